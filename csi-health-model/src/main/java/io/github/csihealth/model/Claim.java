@@ -4,9 +4,11 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a PersistentVolumeClaim says about health.
@@ -19,6 +21,9 @@ import java.util.Map;
  * @param nodeHealth what the nodes say that use the volume, by the name of the node. Only
  *     csi-addons stores this in claims; Kubernetes has it in pods
  * @param annotations the annotations of the claim
+ * @param healthNotBefore the PVC's creation time if its health may have come with a copy or a
+ *     restore, otherwise null. Health from before that time describes another object. This applies
+ *     to third-party annotations, which name no UID, and to PVCs that Velero restored
  */
 public record Claim(
     String namespace,
@@ -31,15 +36,47 @@ public record Claim(
     List<String> problems,
     Map<HealthPlace, VolumeHealthStatus> healthByPlace,
     Map<String, VolumeHealthStatus> nodeHealth,
-    Map<String, String> annotations) {
+    Map<String, String> annotations,
+    @Nullable Instant healthNotBefore) {
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("PersistentVolumeClaim");
+
+  /** The API server drops the status of a new object, but Velero can write it back. */
+  private static final String RESTORE_LABEL = "velero.io/restore-name";
 
   public Claim {
     problems = ImmutableList.copyOf(problems);
     healthByPlace = Maps.immutableEnumMap(healthByPlace);
     nodeHealth = ImmutableMap.copyOf(nodeHealth);
     annotations = ImmutableMap.copyOf(annotations);
+  }
+
+  /** A PVC whose health is known to be its own. */
+  public Claim(
+      String namespace,
+      String name,
+      String uid,
+      String resourceVersion,
+      String volumeName,
+      boolean isBound,
+      VolumeHealthStatus health,
+      List<String> problems,
+      Map<HealthPlace, VolumeHealthStatus> healthByPlace,
+      Map<String, VolumeHealthStatus> nodeHealth,
+      Map<String, String> annotations) {
+    this(
+        namespace,
+        name,
+        uid,
+        resourceVersion,
+        volumeName,
+        isBound,
+        health,
+        problems,
+        healthByPlace,
+        nodeHealth,
+        annotations,
+        null);
   }
 
   /** A claim without annotations. */
@@ -105,6 +142,11 @@ public record Claim(
         .ifPresent(ours -> health.put(HealthPlace.ANNOTATION, ours));
     ForeignAnnotations.vsphere(annotations)
         .ifPresent(theirs -> health.put(HealthPlace.VSPHERE, theirs));
+    Map<String, VolumeHealthStatus> nodeHealth = ForeignAnnotations.csiAddons(annotations);
+    boolean mayBeCopied =
+        health.containsKey(HealthPlace.VSPHERE)
+            || !nodeHealth.isEmpty()
+            || metadata.part("labels").has(RESTORE_LABEL);
     return new Claim(
         metadata.text("namespace"),
         metadata.text("name"),
@@ -115,8 +157,9 @@ public record Claim(
         Iterables.getFirst(health.values(), VolumeHealthStatus.ABSENT),
         claim.problems(),
         health,
-        ForeignAnnotations.csiAddons(annotations),
-        annotations.texts());
+        nodeHealth,
+        annotations.texts(),
+        mayBeCopied ? metadata.time("creationTimestamp") : null);
   }
 
   /** Where {@link #health} is stored. */
@@ -127,5 +170,14 @@ public record Claim(
   /** The health that is stored in one place; {@link VolumeHealthStatus#ABSENT} if there is none. */
   public VolumeHealthStatus healthIn(HealthPlace place) {
     return healthByPlace.getOrDefault(place, VolumeHealthStatus.ABSENT);
+  }
+
+  /**
+   * When each node in {@link #nodeHealth} last checked the volume. A report stays on the PVC after
+   * its node stops checking, and proves nothing past this time. Nodes that give no time are
+   * omitted.
+   */
+  public Map<String, Instant> nodeLastChecked() {
+    return ForeignAnnotations.csiAddonsLastChecked(annotations);
   }
 }

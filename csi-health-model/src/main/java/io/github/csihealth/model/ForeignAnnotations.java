@@ -1,13 +1,17 @@
 package io.github.csihealth.model;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.collect.ImmutableMap;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -56,22 +60,51 @@ final class ForeignAnnotations {
   /** What csi-addons says, by the name of the node that says it. */
   static Map<String, VolumeHealthStatus> csiAddons(JsonPart annotations) {
     var health = ImmutableMap.<String, VolumeHealthStatus>builder();
+    nodeReports(annotations)
+        .forEach(
+            (node, said) -> {
+              List<VolumeHealthCondition> conditions =
+                  switch (said.text("state")) {
+                    case "healthy" -> List.of();
+                    case "unhealthy" -> List.of(VolumeHealthCondition.abnormal(""));
+                    default -> unknown(said.part("state"));
+                  };
+              health.put(node, new VolumeHealthStatus(conditions, said.time("since")));
+            });
+    return health.buildOrThrow();
+  }
+
+  /** When csi-addons last checked the volume, by node name. */
+  static Map<String, Instant> csiAddonsLastChecked(Map<String, String> annotations) {
+    var json = JsonNodeFactory.instance.objectNode();
+    annotations.forEach(json::put);
+    var times = ImmutableMap.<String, Instant>builder();
+    nodeReports(new JsonPart(json, "", new ArrayList<>()))
+        .forEach(
+            (node, report) ->
+                Optional.ofNullable(report.time("lastChecked"))
+                    .ifPresent(time -> times.put(node, time)));
+    return times.buildOrThrow();
+  }
+
+  /** A node that was recreated under the same name has two reports. The later one counts. */
+  private static Map<String, JsonPart> nodeReports(JsonPart annotations) {
+    var reports = new LinkedHashMap<String, JsonPart>();
     for (String name : annotations.texts().keySet()) {
       if (name.startsWith(CSI_ADDONS)) {
-        JsonPart said = annotations.embedded(name);
-        String node = said.text("node");
-        List<VolumeHealthCondition> conditions =
-            switch (said.text("state")) {
-              case "healthy" -> List.of();
-              case "unhealthy" -> List.of(VolumeHealthCondition.abnormal(""));
-              default -> unknown(said.part("state"));
-            };
-        health.put(
+        JsonPart report = annotations.embedded(name);
+        String node = report.text("node");
+        reports.merge(
             node.isEmpty() ? name.substring(CSI_ADDONS.length()) : node,
-            new VolumeHealthStatus(conditions, said.time("since")));
+            report,
+            (one, other) -> lastChecked(one).isAfter(lastChecked(other)) ? one : other);
       }
     }
-    return health.buildKeepingLast();
+    return reports;
+  }
+
+  private static Instant lastChecked(JsonPart report) {
+    return Objects.requireNonNullElse(report.time("lastChecked"), Instant.MIN);
   }
 
   private static List<VolumeHealthCondition> unknown(JsonPart state) {

@@ -35,6 +35,11 @@ public record VolumeHealthStatus(
     return conditions.isEmpty() && time == null ? ABSENT : new VolumeHealthStatus(conditions, time);
   }
 
+  /** Whether a condition has this status. */
+  public boolean has(VolumeHealthStatusType status) {
+    return conditions.stream().anyMatch(condition -> condition.status() == status);
+  }
+
   /** The JSON of a claim's {@code status.healthStatus}. */
   public String toJson() {
     return write(JsonNodeFactory.instance.objectNode());

@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile;
 
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -40,9 +41,16 @@ public final class ConditionAges {
   /** A watch shows a transition sooner. */
   private static final Duration LATE = Duration.ofMinutes(1);
 
-  /** The health that a claim had last, and since when it has had each status. */
+  /**
+   * The health that a claim had last, and since when it has had each status.
+   *
+   * @param mayBeCopied whether the health may describe another object, and so passes its age to no
+   *     other
+   */
   private record Observation(
-      VolumeHealthStatus health, Map<VolumeHealthStatusType, Instant> starts) {}
+      VolumeHealthStatus health,
+      Map<VolumeHealthStatusType, Instant> starts,
+      boolean mayBeCopied) {}
 
   /** By the uid of the claim; only claims with conditions. */
   private final Map<String, Observation> observations = new ConcurrentHashMap<>();
@@ -66,13 +74,13 @@ public final class ConditionAges {
 
   private void observe(Claim claim, Instant now, boolean isListed) {
     if (!claim.uid().isEmpty()) {
-      observations.compute(
-          claim.uid(), (uid, before) -> observe(before, claim.health(), now, isListed));
+      observations.compute(claim.uid(), (uid, before) -> observe(before, claim, now, isListed));
     }
   }
 
   private static @Nullable Observation observe(
-      @Nullable Observation before, VolumeHealthStatus health, Instant now, boolean isListed) {
+      @Nullable Observation before, Claim claim, Instant now, boolean isListed) {
+    VolumeHealthStatus health = claim.health();
     if (health.conditions().isEmpty()) {
       return null;
     }
@@ -82,14 +90,24 @@ public final class ConditionAges {
     boolean isNew = stored != null && (storedBefore == null || stored.isAfter(storedBefore));
     Instant start = isNew ? stored : now;
     Map<VolumeHealthStatusType, Instant> known =
-        before == null || mayHaveRecovered(before.health, health, now, isListed)
+        before == null
+                || (before.mayBeCopied && !before.health.equals(health))
+                || mayHaveRecovered(before.health, health, now, isListed)
             ? Map.of()
             : before.starts;
     var starts = new EnumMap<VolumeHealthStatusType, Instant>(VolumeHealthStatusType.class);
     for (VolumeHealthCondition condition : health.conditions()) {
       starts.put(condition.status(), known.getOrDefault(condition.status(), start));
     }
-    return new Observation(health, starts);
+    return new Observation(
+        health,
+        starts,
+        claim.place() == HealthPlace.VSPHERE || predates(health, claim.healthNotBefore()));
+  }
+
+  /** Whether the health may be from before this time, if there is one. */
+  static boolean predates(VolumeHealthStatus health, @Nullable Instant time) {
+    return time != null && later(Instant.MIN, health.lastTransitionTime()).isBefore(time);
   }
 
   /** Whether a status that both have may have been gone in between. */
@@ -105,7 +123,7 @@ public final class ConditionAges {
         || HealthChange.between(before, health) != HealthChange.CONDITIONS;
   }
 
-  private static @Nullable Instant plausibleTime(VolumeHealthStatus health, Instant now) {
+  static @Nullable Instant plausibleTime(VolumeHealthStatus health, Instant now) {
     Instant stored = health.lastTransitionTime();
     return stored == null || stored.isBefore(EARLIEST) || stored.isAfter(now) ? null : stored;
   }
@@ -113,14 +131,30 @@ public final class ConditionAges {
   /**
    * Since when the claim has had a condition of this status without a break; empty if it has none,
    * or was not observed.
+   *
+   * <p>The result is never before {@link Claim#healthNotBefore}. If this version of the PVC has a
+   * transition that was not observed yet, the volume may have recovered in between, so the age
+   * counts from that transition.
    */
   public Optional<Instant> since(Claim claim, VolumeHealthStatusType status) {
     Observation last = observations.get(claim.uid());
-    boolean hasStatus =
-        claim.health().conditions().stream().anyMatch(condition -> condition.status() == status);
-    return hasStatus && last != null
-        ? Optional.ofNullable(last.starts.get(status))
-        : Optional.empty();
+
+    if (!claim.health().has(status) || last == null) {
+      return Optional.empty();
+    }
+    Instant observed = last.health.lastTransitionTime();
+    Instant given = claim.health().lastTransitionTime();
+    if (given == null && observed != null) {
+      return Optional.empty();
+    }
+    boolean isNewer = given != null && (observed == null || given.isAfter(observed));
+    return Optional.ofNullable(last.starts.get(status))
+        .map(start -> isNewer ? later(start, given) : start)
+        .map(start -> later(start, claim.healthNotBefore()));
+  }
+
+  static Instant later(Instant time, @Nullable Instant other) {
+    return other != null && other.isAfter(time) ? other : time;
   }
 
   /** Forgets a claim that was deleted. */

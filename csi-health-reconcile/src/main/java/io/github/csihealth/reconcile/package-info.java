@@ -12,7 +12,8 @@
  * as proof, above all of a recovery.
  *
  * <p>{@link io.github.csihealth.reconcile.ConditionAges} is for readers of health: it knows since
- * when a claim has been, say, inaccessible.
+ * when a claim has been, say, inaccessible. {@link io.github.csihealth.reconcile.ActionGuard}
+ * builds on it, and decides whether it is safe to act.
  *
  * <p>Later versions may add constants to enums and components to records. So write a {@code
  * default} in each {@code switch} over an enum. Record patterns are not supported.

@@ -1,0 +1,193 @@
+package io.github.csihealth.reconcile;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.reconcile.Pvcs.at;
+import static io.github.csihealth.reconcile.Pvcs.failed;
+import static io.github.csihealth.reconcile.Pvcs.healthy;
+import static io.github.csihealth.reconcile.Pvcs.node;
+import static io.github.csihealth.reconcile.Pvcs.onNodes;
+import static io.github.csihealth.reconcile.Pvcs.restored;
+import static io.github.csihealth.reconcile.Pvcs.volumeOf;
+import static io.github.csihealth.reconcile.Pvcs.vsphere;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.reconcile.Decision.Reason;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ActionGuardTest {
+  private final ActionGuard guard = new ActionGuard();
+
+  private Claim watch(Claim claim, int minute) {
+    guard.observe(volumeOf(claim));
+    guard.observe(claim, at(minute));
+    return claim;
+  }
+
+  private Decision check(Claim claim, int minute) {
+    return guard.checkLoneFailure(
+        claim, Set.of(INACCESSIBLE, DEGRADED), Duration.ofMinutes(5), at(minute));
+  }
+
+  private void expect(Claim claim, int minute, Reason reason) {
+    assertThat(check(claim, minute).reason()).isEqualTo(reason);
+  }
+
+  private void addHealthy(int count) {
+    IntStream.range(0, count).forEach(i -> watch(healthy("a-healthy" + i), 0));
+  }
+
+  @Test
+  void aLoneFailureIsSafeAtItsMinimumAge() {
+    expect(watch(healthy("a1"), 0), 0, Reason.NOT_FAILED);
+    watch(failed("b0", 0), 0);
+    Claim claim = watch(failed("a0", 0), 0);
+    assertThat(check(claim, 2).checkAgain()).contains(Duration.ofMinutes(3));
+    expect(claim, 5, Reason.SAFE);
+  }
+
+  @Test
+  void twoFailuresAreAnOutageThatMustSettle() {
+    addHealthy(50);
+    Claim claim = watch(failed("a0", 0), 0);
+    watch(failed("a1", 1), 1);
+    expect(claim, 5000, Reason.OUTAGE);
+    watch(healthy("a1"), 5000);
+    assertThat(check(claim, 5001).checkAgain()).contains(Duration.ofMinutes(9));
+    expect(claim, 5010, Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 3, SAFE", "2, 2, OUTAGE", "10, 30, SAFE", "11, 30, OUTAGE"})
+  void stragglersAreASmallMinorityOfTheirOutage(int left, int recovered, Reason reason) {
+    addHealthy(50);
+    IntStream.range(0, left + recovered).forEach(i -> watch(failed("a" + i, 0), 0));
+    IntStream.range(left, left + recovered).forEach(i -> watch(healthy("a" + i), 60));
+    assertThat(check(failed("a0", 0), 69).isSafe()).isFalse();
+    expect(failed("a0", 0), 70, reason);
+  }
+
+  @Test
+  void anAbandonedPvcBlocksNothingUnlessMostVolumesHaveFailed() {
+    watch(failed("a1", 0), 0);
+    Claim claim = watch(failed("a0", 2000), 2000);
+    expect(claim, 2005, Reason.OUTAGE);
+    addHealthy(2);
+    expect(claim, 2005, Reason.SAFE);
+  }
+
+  @Test
+  void aPvcOfAnUnknownDriverMayBePartOfTheOutage() {
+    guard.observe(failed("b0", 0), at(0));
+    expect(watch(failed("a0", 0), 0), 60, Reason.OUTAGE);
+  }
+
+  @Test
+  void deletingTheOtherPvcsOfAnOutageMustSettleToo() {
+    Claim claim = watch(failed("a0", 0), 0);
+    guard.forget(watch(failed("a1", 0), 0), at(60));
+    expect(claim, 69, Reason.SETTLING);
+    expect(claim, 70, Reason.SAFE);
+  }
+
+  @Test
+  void aFailureFoundByAListMayBeTheEndOfAnOutage() {
+    addHealthy(1);
+    watch(failed("a0", 0), 0);
+    for (int poll = 0; poll < 18; poll++) {
+      guard.observeListed(failed("a0", 0), at(60).plusSeconds(30L * poll));
+    }
+    expect(failed("a0", 0), 69, Reason.SETTLING);
+    expect(failed("a0", 0), 70, Reason.SAFE);
+  }
+
+  @Test
+  void aNewerVersionDoesNotInheritTheObservedOutage() {
+    assertThat(guard.hasObserved(watch(failed("a0", 0), 0))).isTrue();
+    assertThat(guard.hasObserved(failed("a0", 59))).isFalse();
+    expect(failed("a0", 59), 60, Reason.TOO_EARLY);
+  }
+
+  @Test
+  void copiedHealthProvesNothing() {
+    for (Claim copy : List.of(vsphere("a0", 60, "inaccessible", 0), restored("b0", 60, 0))) {
+      var ages = new ConditionAges();
+      ages.observe(copy, at(61));
+      assertThat(ages.since(copy, INACCESSIBLE)).contains(at(60));
+      expect(watch(copy, 61), 600, Reason.UNPROVEN);
+    }
+    expect(watch(vsphere("a0", 60, "inaccessible", 600), 600), 605, Reason.SAFE);
+  }
+
+  @Test
+  void aBackupAppliedOverTheLivePvcProvesNothing() {
+    watch(vsphere("a0", 0, "accessible", 30), 30);
+    expect(watch(vsphere("a0", 0, "inaccessible", 10), 60), 600, Reason.UNPROVEN);
+  }
+
+  @Test
+  void aNodeReportCountsOnlyUntilItWasLastChecked() {
+    expect(watch(onNodes("a0", 0, node("unhealthy", 0, 3)), 3), 7, Reason.TOO_EARLY);
+    Claim renewed = watch(onNodes("a0", 0, node("unhealthy", 0, 7)), 7);
+    expect(renewed, 7, Reason.SAFE);
+    expect(renewed, 13, Reason.UNPROVEN);
+    expect(watch(onNodes("a0", 0, node("unhealthy", 0, 60)), 60), 60, Reason.TOO_EARLY);
+  }
+
+  @Test
+  void aCopiedNodeReportCountsFromTheCreationOfThePvc() {
+    expect(watch(onNodes("a0", 60, node("unhealthy", 0, 59)), 60), 60, Reason.UNPROVEN);
+    expect(watch(onNodes("a0", 60, node("unhealthy", 0, 62)), 62), 62, Reason.TOO_EARLY);
+    expect(watch(onNodes("a0", 60, node("unhealthy", 0, 65)), 65), 65, Reason.SAFE);
+  }
+
+  @Test
+  void allNodesThatStillCheckMustAgree() {
+    expect(
+        watch(onNodes("a0", 0, node("unhealthy", 0, 60), node("healthy", 0, 60)), 60),
+        60,
+        Reason.UNPROVEN);
+    expect(
+        watch(onNodes("b0", 0, node("unhealthy", 0, 60), node("healthy", 0, 20)), 60),
+        60,
+        Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3,2,1,1,true",
+    "3,2,1,2,false",
+    "3,2,0,1,false",
+    "2,2,0,0,true",
+    "2,2,0,1,false",
+    "1,2,0,0,false"
+  })
+  void aBudgetMustCoverAllPodsOfThePvc(
+      int healthy, int desired, int allowed, int evicted, boolean isSafe) {
+    var budget = new Disruption.Budget("db", healthy, desired, allowed, evicted);
+    assertThat(new Disruption(List.of(), List.of(budget)).check().isSafe()).isEqualTo(isSafe);
+  }
+
+  @Test
+  void otherReplicasMustBeReadyAndOneMustHaveItsData() {
+    var good = new Disruption.Replica("db-0", true, List.of(healthy("a0")));
+    var syncing = new Disruption.Replica("db-1", false, List.of(healthy("a1")));
+    var broken = new Disruption.Replica("db-2", true, List.of(failed("a2", 0)));
+    assertThat(new Disruption(List.of(good, broken), List.of()).check().isSafe()).isTrue();
+    assertThat(new Disruption(List.of(good, syncing), List.of()).check().isSafe()).isFalse();
+    assertThat(new Disruption(List.of(broken), List.of()).check().isSafe()).isFalse();
+  }
+
+  @Test
+  void aNewFailureDoesNotInheritTheAgeOfCopiedHealth() {
+    watch(vsphere("a0", 60, "inaccessible", 0), 60);
+    expect(watch(failed("a0", 90), 90), 90, Reason.TOO_EARLY);
+  }
+}
