@@ -110,6 +110,7 @@
             <configuration>
               <includes>
                 <include>**/apiserver/KubeApiServer.class</include>
+                <include>**/apiserver/ControlPlane.class</include>
                 <include>**/apiserver/Rest*.class</include>
                 <include>**/kubelet/OddAnswers.class</include>
                 <include>**/kubelet/OddAnswers$*.class</include>

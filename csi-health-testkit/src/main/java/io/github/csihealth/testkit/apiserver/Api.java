@@ -50,7 +50,8 @@ final class Api {
     ObjectKey key = new ObjectKey(type, request.namespace(), request.name());
     String body = request.body();
     Query query = Query.parse(request.query());
-    if (!query.text("dryRun").isEmpty()) {
+    boolean isDryRun = !query.text("dryRun").isEmpty();
+    if (isDryRun && !request.subresource().equals(EVICTION)) {
       throw ApiException.badRequest("dryRun is not supported");
     }
     if (request.contentType().equals("application/vnd.kubernetes.protobuf")) {
@@ -66,7 +67,7 @@ final class Api {
       case "watch" -> new Watch(store, type, Selector.of(key, query), query);
       case "create" ->
           request.subresource().equals(EVICTION)
-              ? evict(key, Json.parse(body))
+              ? evict(key, Json.parse(body), isDryRun)
               : new Answer(201, writes.create(type, request.namespace(), Json.parse(body)));
       case "update" -> Answer.ok(writes.replace(target, Json.parse(body)));
       case "patch" -> patch(target, request.contentType(), body);
@@ -155,11 +156,15 @@ final class Api {
   }
 
   /** Deletes a pod; disruption budgets do not protect it. */
-  private Answer evict(ObjectKey pod, JsonNode eviction) {
+  private Answer evict(ObjectKey pod, JsonNode eviction, boolean isDryRun) {
     if (!Json.metadata(eviction, "name").equals(pod.name())) {
       throw ApiException.badRequest("name in URL does not match name in Eviction object");
     }
-    writes.delete(pod, eviction.path("deleteOptions").path("preconditions"));
+    if (isDryRun || !eviction.at("/deleteOptions/dryRun").isEmpty()) {
+      store.require(pod);
+    } else {
+      writes.delete(pod, eviction.path("deleteOptions").path("preconditions"));
+    }
     ObjectNode success = Json.object().put("kind", "Status").put("apiVersion", "v1");
     success.putObject("metadata");
     return new Answer(201, success.put("status", "Success").put("code", 201));

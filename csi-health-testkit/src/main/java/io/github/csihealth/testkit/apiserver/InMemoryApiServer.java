@@ -47,7 +47,7 @@ import java.util.function.Supplier;
  *       what must be there and must not change. Other content is stored as it is sent, without
  *       defaults.
  *   <li>Server-side apply takes JSON, and never conflicts, as if {@code force} was set.
- *   <li>Strategic merge patches with lists, protobuf and dry runs are refused.
+ *   <li>Strategic merge patches with lists, protobuf and dry runs other than evictions are refused.
  * </ul>
  *
  * <p>All methods may be called from any thread. Resources are named by their plural ({@code

@@ -146,7 +146,28 @@ public final class KubeApiServer implements AutoCloseable {
     return start("kube-apiserver-oldest", "");
   }
 
+  /**
+   * Starts the API server, and a kube-controller-manager for StatefulSets, their PVCs and budgets.
+   */
+  Rest startWithControllers() throws Exception {
+    Rest rest = start("kube-apiserver", "CSIVolumeHealth=true", "ServiceAccount");
+    launch(
+        "kube-controller-manager",
+        "--kubeconfig=" + Files.writeString(folder.resolve("kubeconfig"), kubeconfig()),
+        "--secure-port=0",
+        "--leader-elect=false",
+        "--pvclaimbinder-sync-period=1s",
+        "--controllers=statefulset,garbagecollector,disruption,persistentvolume-binder,pvc-protection,pv-protection");
+    return rest;
+  }
+
   private Rest start(String program, String featureGates) throws Exception {
+    // They need controllers, or add finalizers that only controllers remove.
+    return start(program, featureGates, "ServiceAccount,StorageObjectInUseProtection");
+  }
+
+  private Rest start(String program, String featureGates, String disabledAdmission)
+      throws Exception {
     Process server =
         launch(
             program,
@@ -167,8 +188,7 @@ public final class KubeApiServer implements AutoCloseable {
             "--allow-privileged=true",
             "--audit-policy-file=" + folder.resolve("audit-policy.yaml"),
             "--audit-log-path=" + folder.resolve("audit.log"),
-            // They need controllers, or add finalizers that only controllers remove.
-            "--disable-admission-plugins=ServiceAccount,StorageObjectInUseProtection",
+            "--disable-admission-plugins=" + disabledAdmission,
             "--feature-gates=" + featureGates);
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
     while (server.isAlive() && System.nanoTime() < deadline) {
