@@ -1,25 +1,21 @@
 package io.github.csihealth.examples.scaler;
 
-import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
-import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
-
+import com.google.common.collect.Multimaps;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.model.Claim;
-import io.github.csihealth.reconcile.ConditionAges;
+import io.github.csihealth.reconcile.ActionGuard;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,34 +25,52 @@ import org.slf4j.LoggerFactory;
  */
 final class Scaler {
 
-  /** On a StatefulSet that this operator has stopped: the replicas that it had. */
-  static final String REPLICAS = "scaler.example.com/replicas";
-
-  private static final Duration LIMIT = Duration.ofMinutes(10);
-
   private static final Logger LOG = LoggerFactory.getLogger(Scaler.class);
 
   private final KubernetesClient client;
   private final InstantSource clock;
-  private final ConditionAges ages = new ConditionAges();
+  private final boolean isDryRun;
+  private final EventRecorder events;
+  private final ActionGuard guard = new ActionGuard();
   private List<Claim> claims = List.of();
 
-  private Scaler(KubernetesClient client, InstantSource clock) {
+  /** The UIDs of the StatefulSets that had no replicas at the last poll. */
+  private final Set<String> atZero = new HashSet<>();
+
+  private Scaler(KubernetesClient client, InstantSource clock, boolean isDryRun) {
     this.client = client;
     this.clock = clock;
+    this.isDryRun = isDryRun;
+    this.events = new EventRecorder(client);
   }
 
   public static void main(String[] args) {
+    boolean isDryRun = List.of(args).equals(List.of("--dry-run"));
+    if (args.length > 0 && !isDryRun) {
+      System.err.println("Usage: java -jar scaler.jar [--dry-run]");
+      System.exit(args[0].equals("--help") ? 0 : 2);
+    }
+    LOG.info(isDryRun ? "dry run: emitting Events only" : "scaling StatefulSets in all namespaces");
     start(
         new KubernetesClientBuilder().build(),
         Clock.systemUTC(),
-        Executors.newSingleThreadScheduledExecutor());
+        Executors.newSingleThreadScheduledExecutor(),
+        isDryRun);
   }
 
   /** Looks at the cluster twice a minute, until the scheduler is shut down. */
   static void start(
       KubernetesClient client, InstantSource clock, ScheduledExecutorService scheduler) {
-    var scaler = new Scaler(client, clock);
+    start(client, clock, scheduler, false);
+  }
+
+  /** The same, optionally as a dry run that only emits Events. */
+  static void start(
+      KubernetesClient client,
+      InstantSource clock,
+      ScheduledExecutorService scheduler,
+      boolean isDryRun) {
+    var scaler = new Scaler(client, clock, isDryRun);
     var unused =
         scheduler.scheduleWithFixedDelay(
             () -> scaler.attempt("look at the cluster", scaler::look), 0, 30, TimeUnit.SECONDS);
@@ -72,71 +86,63 @@ final class Scaler {
   }
 
   private void look() {
-    List<Claim> listed = Claim.parseList(client.raw("/api/v1/persistentvolumeclaims"));
-    Set<String> uids = listed.stream().map(Claim::uid).collect(Collectors.toSet());
-    claims.stream().filter(claim -> !uids.contains(claim.uid())).forEach(ages::forget);
-    claims = listed;
-
+    List<StatefulSet> sets = client.apps().statefulSets().inAnyNamespace().list().getItems();
+    List<SetClaims.Entry> listed =
+        client.persistentVolumeClaims().inAnyNamespace().list().getItems().stream()
+            .map(
+                claim ->
+                    new SetClaims.Entry(
+                        Claim.parse(client.getKubernetesSerialization().asJson(claim)),
+                        claim.getMetadata()))
+            .toList();
     Instant now = clock.instant();
-    claims.forEach(claim -> ages.observeListed(claim, now));
-    for (StatefulSet set : client.apps().statefulSets().inAnyNamespace().list().getItems()) {
-      attempt("scale " + set.getMetadata().getName(), () -> scale(set, now));
+    observe(listed.stream().map(SetClaims.Entry::claim).toList(), now);
+
+    var byPrefix = Multimaps.index(listed, SetClaims::prefix);
+    for (StatefulSet set : sets) {
+      attempt(
+          "scale " + set.getMetadata().getName(),
+          () -> scale(new ScalePlanner(set, byPrefix), now));
+    }
+    atZero.retainAll(
+        sets.stream().map(set -> set.getMetadata().getUid()).collect(Collectors.toSet()));
+    events.flush();
+  }
+
+  private void observe(List<Claim> listed, Instant now) {
+    Set<String> uids = listed.stream().map(Claim::uid).collect(Collectors.toSet());
+    claims.stream()
+        .filter(claim -> !uids.contains(claim.uid()))
+        .forEach(claim -> guard.forget(claim, now));
+    claims = listed;
+    claims.forEach(claim -> guard.observeListed(claim, now));
+  }
+
+  private void scale(ScalePlanner planner, Instant now) {
+    StatefulSet set = planner.set();
+    String uid = set.getMetadata().getUid();
+    StatefulSet stored =
+        planner
+            .plan(guard, atZero.contains(uid), now)
+            .map(step -> take(step, set, now))
+            .orElse(set);
+    if (ScalePlanner.replicas(stored) == 0) {
+      atZero.add(uid);
+    } else {
+      atZero.remove(uid);
     }
   }
 
-  private void scale(StatefulSet set, Instant now) {
-    String before = set.getMetadata().getAnnotations().get(REPLICAS);
-    int replicas = set.getSpec().getReplicas();
-    if (replicas > 0) {
-      if (claimsOf(set, replicas).stream().anyMatch(claim -> isLost(claim, now))) {
-        LOG.info("stopping {}", set.getMetadata().getName());
-        update(
-            new StatefulSetBuilder(set)
-                .editMetadata()
-                .addToAnnotations(REPLICAS, Integer.toString(replicas))
-                .endMetadata(),
-            0);
-      }
-    } else if (before != null
-        && claimsOf(set, Integer.parseInt(before)).stream().allMatch(Scaler::isAccessible)) {
-      LOG.info("starting {}", set.getMetadata().getName());
-      update(
-          new StatefulSetBuilder(set).editMetadata().removeFromAnnotations(REPLICAS).endMetadata(),
-          Integer.parseInt(before));
+  /** Returns the StatefulSet after the step. */
+  private StatefulSet take(ScalePlanner.Step step, StatefulSet set, Instant now) {
+    if (isDryRun && step.update().isPresent()) {
+      events.record(set, "DryRun", "Not done in a dry run: " + step.message(), now);
+      return set;
     }
-  }
-
-  /** Refused if somebody else has changed the StatefulSet since it was read. */
-  private void update(StatefulSetBuilder set, int replicas) {
-    client
-        .resource(set.editSpec().withReplicas(replicas).endSpec().build())
-        .lockResourceVersion()
-        .update();
-  }
-
-  /** Claims of replicas that are no longer wanted stay in the cluster, and do not count. */
-  private List<Claim> claimsOf(StatefulSet set, int replicas) {
-    Set<String> names =
-        set.getSpec().getVolumeClaimTemplates().stream()
-            .map(template -> template.getMetadata().getName() + "-" + set.getMetadata().getName())
-            .flatMap(name -> IntStream.range(0, replicas).mapToObj(number -> name + "-" + number))
-            .collect(Collectors.toSet());
-    return claims.stream()
-        .filter(claim -> claim.namespace().equals(set.getMetadata().getNamespace()))
-        .filter(claim -> names.contains(claim.name()))
-        .toList();
-  }
-
-  private boolean isLost(Claim claim, Instant now) {
-    return ages.since(claim, INACCESSIBLE)
-        .filter(since -> !since.isAfter(now.minus(LIMIT)))
-        .isPresent();
-  }
-
-  /** If nobody knows, the volume may still be inaccessible. */
-  private static boolean isAccessible(Claim claim) {
-    return claim.health().conditions().stream()
-        .noneMatch(
-            condition -> condition.status() == INACCESSIBLE || condition.status() == UNKNOWN);
+    // Rejected if the StatefulSet has changed since it was read.
+    StatefulSet stored =
+        step.update().map(next -> client.resource(next).lockResourceVersion().update()).orElse(set);
+    events.record(set, step.reason(), step.message(), now);
+    return stored;
   }
 }

@@ -1,9 +1,11 @@
 package io.github.csihealth.examples.scaler;
 
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.RollableScalableResource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -11,6 +13,8 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** The StatefulSet in {@code database.yaml}. */
@@ -39,13 +43,39 @@ record Database(KubernetesClient client, String namespace) {
   }
 
   void scale(int replicas) {
-    statefulSet().scale(replicas);
+    patch("{'spec': {'replicas': " + replicas + "}}");
+  }
+
+  void patch(String json) {
+    statefulSet().patch(PatchContext.of(PatchType.JSON_MERGE), json.replace('\'', '"'));
+  }
+
+  int readyReplicas() {
+    return Objects.requireNonNullElse(statefulSet().get().getStatus().getReadyReplicas(), 0);
+  }
+
+  Resource<PersistentVolumeClaim> claim(String name) {
+    return client.persistentVolumeClaims().inNamespace(namespace).withName(name);
+  }
+
+  List<String> claimUids() {
+    return client.persistentVolumeClaims().inNamespace(namespace).list().getItems().stream()
+        .map(claim -> claim.getMetadata().getUid())
+        .toList();
+  }
+
+  /** The reasons of the scaler's Events. */
+  List<String> events() {
+    return client.v1().events().inNamespace(namespace).list().getItems().stream()
+        .filter(event -> "scaler".equals(event.getReportingComponent()))
+        .map(event -> event.getReason())
+        .toList();
   }
 
   /** Creates the claims, as Kubernetes does with the pods. */
   void createClaims() {
     var template = statefulSet().get().getSpec().getVolumeClaimTemplates().get(0);
-    for (int i = 0; i < replicas(); i++) {
+    for (int i = 0; i < 2; i++) {
       client
           .resource(
               new PersistentVolumeClaimBuilder()
@@ -71,6 +101,9 @@ record Database(KubernetesClient client, String namespace) {
         .patch(
             PatchContext.of(PatchType.JSON_MERGE),
             "{\"status\": {\"healthStatus\": %s}}"
-                .formatted(new VolumeHealthStatus(conditions, since).toJson()));
+                .formatted(
+                    conditions.isEmpty()
+                        ? null
+                        : new VolumeHealthStatus(conditions, since).toJson()));
   }
 }

@@ -29,7 +29,7 @@ class ScalerHistoryTest {
   private static void createDatabases(LiveCluster cluster) {
     try (var client = TestServer.client(cluster.server().kubeconfig())) {
       Database.create(client, "shop");
-      Database.create(client, "bank");
+      Database.create(client, "bank").scale(1);
     }
   }
 

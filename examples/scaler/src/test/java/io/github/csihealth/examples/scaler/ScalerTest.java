@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class ScalerTest {
@@ -46,6 +48,7 @@ class ScalerTest {
 
   @AfterEach
   void stop() throws Exception {
+    client.apps().statefulSets().inNamespace(database.namespace()).delete();
     client.close();
     server.close();
   }
@@ -95,5 +98,143 @@ class ScalerTest {
     report("data-db-1", INACCESSIBLE);
     clock.advance(Duration.ofMinutes(11));
     assertThat(database.replicas()).isEqualTo(1);
+  }
+
+  private void fail() {
+    report("data-db-1", INACCESSIBLE);
+    clock.advance(Duration.ofMinutes(11));
+  }
+
+  private void recover() {
+    report("data-db-1");
+    clock.advance(Duration.ofMinutes(1));
+  }
+
+  private void expect(int replicas, String... events) {
+    assertThat(database.replicas()).isEqualTo(replicas);
+    assertThat(database.events()).containsExactlyInAnyOrder(events);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'persistentVolumeClaimRetentionPolicy': {'whenScaled': 'Delete'}}",
+        """
+        {'template': {'spec': {'volumes': [{'name': 'cache', 'ephemeral': {'volumeClaimTemplate':
+          {'spec': {'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}}}}]}}}
+        """
+      })
+  void itNeverScalesDownWhereThatDeletesPvcs(String spec) {
+    database.patch("{'spec': " + spec + "}");
+    fail();
+    expect(2, "NotScalingDown");
+  }
+
+  @Test
+  void aPvcThatAPodOwnsWouldBeDeletedToo() {
+    database
+        .claim("data-db-0")
+        .edit(
+            claim ->
+                claim
+                    .edit()
+                    .editMetadata()
+                    .addNewOwnerReference()
+                    .withApiVersion("v1")
+                    .withKind("Pod")
+                    .withName("db-0")
+                    .withUid("u")
+                    .endOwnerReference()
+                    .endMetadata()
+                    .build());
+    fail();
+    expect(2, "NotScalingDown");
+  }
+
+  @Test
+  void itNeverRestartsWithoutAPvc() {
+    fail();
+    database.claim("data-db-0").delete();
+    recover();
+    expect(0, "ScaledDown", "NotScalingUp");
+  }
+
+  @Test
+  void itNeverRestartsOnAPvcThatNoLongerHasItsVolume() {
+    database
+        .claim("data-db-0")
+        .editStatus(claim -> claim.edit().editStatus().withPhase("Bound").endStatus().build());
+    fail();
+    database.claim("data-db-0").delete();
+    database.claim("data-db-1").delete();
+    database.createClaims();
+    recover();
+    expect(0, "ScaledDown", "NotScalingUp");
+  }
+
+  @Test
+  void aUserWhoStartsTheSetWinsUntilTheNextFailure() {
+    fail();
+    database.scale(3);
+    fail();
+    expect(3, "ScaledDown", "ScalingOverridden");
+    recover();
+    fail();
+    expect(0, "ScaledDown", "ScalingOverridden", "ScalingResumed", "ScaledDown");
+  }
+
+  @Test
+  void soDoesAUserWhoStoppedItToo() {
+    database.scale(0);
+    fail();
+    database.scale(2);
+    fail();
+    expect(2, "ScalingOverridden");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aUserWhoStartsAndStopsTheSetWins(int minutesBetween) {
+    fail();
+    database.scale(1);
+    clock.advance(Duration.ofMinutes(minutesBetween));
+    database.scale(0);
+    recover();
+    assertThat(database.replicas()).isZero();
+  }
+
+  @Test
+  void anotherChangeOfTheSpecIsNoScaling() {
+    fail();
+    database.patch("{'spec': {'minReadySeconds': 5}}");
+    recover();
+    expect(2, "ScaledDown", "SpecChanged", "ScaledUp");
+  }
+
+  @Test
+  void ordinalsMayStartElsewhere() {
+    database.patch("{'spec': {'replicas': 1, 'ordinals': {'start': 1}}}");
+    fail();
+    recover();
+    expect(1, "ScaledDown", "ScaledUp");
+  }
+
+  @Test
+  void aSetWithOnlyTheReplicasAnnotationIsRestarted() {
+    database.patch(
+        "{'metadata': {'annotations': {'scaler.example.com/replicas': '1'}}, 'spec': {'replicas': 0}}");
+    database
+        .claim("data-db-0")
+        .editStatus(claim -> claim.edit().editStatus().withPhase("Bound").endStatus().build());
+    recover();
+    expect(1, "ScaledUp");
+  }
+
+  @Test
+  void aDryRunOnlyEmitsEvents() {
+    scheduler.shutdown();
+    Scaler.start(client, clock, clock.scheduler(), true);
+    fail();
+    expect(2, "DryRun");
   }
 }

@@ -1,0 +1,64 @@
+package io.github.csihealth.examples.scaler;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.testkit.ManualClock;
+import io.github.csihealth.testkit.apiserver.ControlPlane;
+import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+
+/**
+ * The scaler with its own ClusterRole, beside the real StatefulSet controller and garbage
+ * collector.
+ */
+@EnabledIfEnvironmentVariable(
+    named = KubeApiServer.ASSETS,
+    matches = ".+",
+    disabledReason = "it must name the folder that .ci/build-tools prints")
+class ControllerManagerRealTest {
+
+  @Test
+  @Timeout(300)
+  void noPvcIsLostUnderEitherRetentionPolicy() throws Exception {
+    var clock = new ManualClock(Instant.now());
+    var cluster = new ControlPlane();
+    try (var admin = TestServer.client(cluster.kubeconfig());
+        var scaler =
+            TestServer.client(cluster.kubeconfig("csi-health-scaler", Path.of("rbac.yaml")))) {
+      var retaining = Database.create(admin, "retaining");
+      var deleting = Database.create(admin, "deleting");
+      deleting.patch(
+          "{'spec': {'persistentVolumeClaimRetentionPolicy': {'whenScaled': 'Delete'}}}");
+      cluster.await(() -> retaining.readyReplicas() == 2 && deleting.readyReplicas() == 2);
+      List<String> retained = retaining.claimUids();
+      List<String> endangered = deleting.claimUids();
+
+      Scaler.start(scaler, clock, clock.scheduler());
+      retaining.report("data-db-1", clock.instant(), INACCESSIBLE);
+      deleting.report("data-db-1", clock.instant(), INACCESSIBLE);
+      clock.advance(Duration.ofMinutes(12));
+      cluster.await(() -> admin.pods().inNamespace("retaining").list().getItems().isEmpty());
+      assertThat(deleting.events()).containsExactly("NotScalingDown");
+
+      retaining.report("data-db-1", clock.instant());
+      clock.advance(Duration.ofMinutes(5));
+      cluster.await(() -> retaining.readyReplicas() == 2);
+      assertThat(retaining.events()).containsExactlyInAnyOrder("ScaledDown", "ScaledUp");
+      assertThat(retaining.claimUids()).isEqualTo(retained);
+      assertThat(deleting.claimUids()).hasSize(2).isEqualTo(endangered);
+
+      // The danger is real in this cluster.
+      deleting.scale(0);
+      cluster.await(() -> deleting.claimUids().isEmpty());
+    } finally {
+      cluster.stop();
+    }
+  }
+}
