@@ -4,31 +4,32 @@ import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.github.csihealth.model.Claim;
-import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.model.VolumeHealthStatusType;
-import io.github.csihealth.reconcile.ConditionAges;
+import io.github.csihealth.reconcile.ActionGuard;
+import io.github.csihealth.reconcile.Decision;
 import io.javaoperatorsdk.operator.api.config.informer.InformerEventSourceConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
-import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
-/** The claims of the cluster. It sees every change of their health, and so knows its age. */
+/** Watches the PVCs of the cluster, and feeds them and their PVs to the guard. */
 final class Claims extends InformerEventSource<PersistentVolumeClaim, PersistentVolume> {
 
   private final KubernetesSerialization json;
-  private final ConditionAges ages = new ConditionAges();
-  private volatile boolean isListing;
+  private final EventSourceContext<PersistentVolume> context;
+  private final ActionGuard guard;
+  private volatile boolean isListing = true;
 
-  Claims(EventSourceContext<PersistentVolume> context) {
+  Claims(EventSourceContext<PersistentVolume> context, ActionGuard guard) {
     super(
         InformerEventSourceConfiguration.from(PersistentVolumeClaim.class, PersistentVolume.class)
             .withSecondaryToPrimaryMapper(Claims::volumeOf)
             .build(),
         context);
+    this.context = context;
+    this.guard = guard;
     json = context.getClient().getKubernetesSerialization();
   }
 
@@ -47,11 +48,25 @@ final class Claims extends InformerEventSource<PersistentVolumeClaim, Persistent
     isListing = false;
   }
 
+  /** Whether the guard has seen only part of a list. */
+  boolean isListing() {
+    return isListing;
+  }
+
+  void observe(PersistentVolume volume) {
+    guard.observe(io.github.csihealth.model.PersistentVolume.parse(json.asJson(volume)));
+  }
+
   private void observe(PersistentVolumeClaim claim) {
+    if (claim.isMarkedForDeletion()) {
+      guard.forget(read(claim), Instant.now());
+      return;
+    }
+    volumeOf(claim).forEach(id -> context.getPrimaryCache().get(id).ifPresent(this::observe));
     if (isListing) {
-      ages.observeListed(read(claim), Instant.now());
+      guard.observeListed(read(claim), Instant.now());
     } else {
-      ages.observe(read(claim), Instant.now());
+      guard.observe(read(claim), Instant.now());
     }
   }
 
@@ -63,13 +78,16 @@ final class Claims extends InformerEventSource<PersistentVolumeClaim, Persistent
 
   @Override
   public void onUpdate(PersistentVolumeClaim before, PersistentVolumeClaim claim) {
+    if (!before.getMetadata().getUid().equals(claim.getMetadata().getUid())) {
+      guard.forget(read(before), Instant.now()); // Recreated while the watch was down.
+    }
     observe(claim);
     super.onUpdate(before, claim);
   }
 
   @Override
   public synchronized void onDelete(PersistentVolumeClaim claim, boolean isFinalStateUnknown) {
-    ages.forget(read(claim));
+    guard.forget(read(claim), Instant.now());
     super.onDelete(claim, isFinalStateUnknown);
   }
 
@@ -85,53 +103,20 @@ final class Claims extends InformerEventSource<PersistentVolumeClaim, Persistent
         : "%s, stored as %s".formatted(read.health().conditions(), read.place());
   }
 
-  /** Whether the volume has had one of these statuses for longer than the limit. */
-  boolean isUnwellFor(
-      Duration limit, PersistentVolumeClaim claim, Set<VolumeHealthStatusType> statuses) {
-    Instant latest = Instant.now().minus(limit);
-    Claim read = read(claim);
-    return statuses.stream()
-            .flatMap(status -> ages.since(read, status).stream())
-            .anyMatch(since -> since.isBefore(latest))
-        || isUnwellOnNodes(read, statuses, latest);
+  Optional<Claim> named(String namespace, String name) {
+    return get(new ResourceID(name, namespace)).map(this::read);
   }
 
-  /**
-   * All nodes have to agree: a volume that works on one of them is not broken. And what a node says
-   * stays for a while after it has stopped using the volume.
-   */
-  private static boolean isUnwellOnNodes(
-      Claim claim, Set<VolumeHealthStatusType> statuses, Instant latest) {
-    return !claim.nodeHealth().isEmpty()
-        && claim.nodeHealth().values().stream()
-            .allMatch(
-                health -> {
-                  Instant since = health.lastTransitionTime();
-                  return has(health, statuses) && since != null && since.isBefore(latest);
-                });
+  Decision check(PersistentVolumeClaim claim, Consent consent) {
+    return guard.checkLoneFailure(read(claim), consent.statuses(), consent.minAge(), Instant.now());
   }
 
-  private static boolean has(VolumeHealthStatus health, Set<VolumeHealthStatusType> statuses) {
-    return health.conditions().stream()
-        .anyMatch(condition -> statuses.contains(condition.status()));
-  }
-
-  /**
-   * Whether all other claims of the namespace with this annotation are bound, and nobody says that
-   * they have one of these statuses. Those that are being replaced do not count.
-   */
-  boolean othersAreWell(
-      PersistentVolumeClaim claim, String annotation, Set<VolumeHealthStatusType> statuses) {
-    return list(claim.getMetadata().getNamespace())
-        .filter(other -> other.getMetadata().getAnnotations().containsKey(annotation))
-        .filter(other -> !other.getMetadata().getName().equals(claim.getMetadata().getName()))
-        .filter(other -> !other.isMarkedForDeletion())
+  /** Whether the watch has delivered the health of every Bound PVC that the API server has now. */
+  boolean isUpToDate() {
+    return context.getClient().persistentVolumeClaims().inAnyNamespace().list().getItems().stream()
+        .filter(claim -> !claim.isMarkedForDeletion())
         .map(this::read)
-        .allMatch(
-            other ->
-                other.isBound()
-                    && Stream.concat(
-                            Stream.of(other.health()), other.nodeHealth().values().stream())
-                        .noneMatch(health -> has(health, statuses)));
+        .filter(Claim::isBound)
+        .allMatch(guard::hasObserved);
   }
 }

@@ -8,12 +8,16 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Publishes Events on claims. */
 record Events(KubernetesClient client) {
 
+  private static final Logger LOG = LoggerFactory.getLogger(Events.class);
+
   /**
-   * Publishes an Event, unless there is one with this reason and subject already.
+   * Publishes an Event, unless there is one with this reason, subject and message already.
    *
    * @param subject what the message is about: the claim, its volume or a pod
    */
@@ -23,7 +27,12 @@ record Events(KubernetesClient client) {
         new EventBuilder()
             .withNewMetadata()
             .withNamespace(claim.getMetadata().getNamespace())
-            .withName(reason.toLowerCase(Locale.ROOT) + "." + subject.getMetadata().getUid())
+            .withName(
+                "%s.%s.%x"
+                    .formatted(
+                        reason.toLowerCase(Locale.ROOT),
+                        subject.getMetadata().getUid(),
+                        message.hashCode()))
             .endMetadata()
             .withNewInvolvedObject()
             .withApiVersion(claim.getApiVersion())
@@ -42,6 +51,12 @@ record Events(KubernetesClient client) {
             .build();
     try {
       client.resource(event).create();
+      LOG.info(
+          "{}/{} {}: {}",
+          claim.getMetadata().getNamespace(),
+          claim.getMetadata().getName(),
+          reason,
+          message);
     } catch (KubernetesClientException e) {
       if (e.getCode() != 409) { // It exists.
         throw e;

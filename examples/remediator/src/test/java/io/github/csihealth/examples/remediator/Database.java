@@ -187,12 +187,22 @@ final class Database {
 
   /** The reasons of the Events so far, in the order of their creation. */
   List<String> events() {
+    return events("");
+  }
+
+  List<String> events(String claimPrefix) {
     return client.v1().events().inNamespace(NAMESPACE).list().getItems().stream()
+        .filter(event -> event.getInvolvedObject().getName().startsWith(claimPrefix))
         .sorted(
             Comparator.comparingLong(
                 event -> Long.parseLong(event.getMetadata().getResourceVersion())))
         .map(event -> event.getReason())
         .toList();
+  }
+
+  boolean hasEvent(String text) {
+    return client.v1().events().inNamespace(NAMESPACE).list().getItems().stream()
+        .anyMatch(event -> event.getMessage().contains(text));
   }
 
   /** Waits, while Kubernetes does its part. */

@@ -4,60 +4,137 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.github.csihealth.reconcile.ActionGuard;
+import io.github.csihealth.testkit.apiserver.ControlPlane;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.javaoperatorsdk.operator.Operator;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 
-/** A real API server validates more than the one in memory. */
+/**
+ * The remediator with its own ClusterRole, beside the real StatefulSet and disruption controllers.
+ */
 @EnabledIfEnvironmentVariable(
     named = KubeApiServer.ASSETS,
     matches = ".+",
-    disabledReason = "it must name a folder with kube-apiserver v1.37 and etcd")
+    disabledReason = "it must name the folder that .ci/build-tools prints")
+@Timeout(300)
 class RemediatorRealTest {
 
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  private ControlPlane cluster;
+  private KubernetesClient admin;
+  private Database database;
+  private String kubeconfig;
+  private Operator operator;
+
+  @BeforeEach
+  void start() throws Exception {
+    cluster = new ControlPlane();
+    kubeconfig = cluster.kubeconfig("csi-health-remediator", Path.of("rbac.yaml"));
+    admin = client(cluster.kubeconfig());
+    admin
+        .resource(new NamespaceBuilder().withNewMetadata().withName("shop").endMetadata().build())
+        .create();
+    admin.load(getClass().getResourceAsStream("/database.yaml")).inNamespace("shop").create();
+    database = new Database(admin);
+    awaitReadyPods(3);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    operator.stop();
+    admin.close();
+    cluster.stop();
+  }
+
+  private static KubernetesClient client(String kubeconfig) {
+    return new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(kubeconfig)).build();
+  }
+
+  private void startRemediator(ActionGuard guard) {
+    operator =
+        new Operator(
+            options ->
+                options
+                    .withKubernetesClient(client(kubeconfig))
+                    .withConcurrentReconciliationThreads(1));
+    operator.register(
+        new Remediator(operator.getKubernetesClient(), false, Duration.ofMillis(200), guard));
+    operator.start();
+  }
+
+  private void awaitReadyPods(int count) throws InterruptedException {
+    var budget = admin.policy().v1().podDisruptionBudget().inNamespace("shop").withName("db");
+    cluster.await(() -> budget.get().getStatus().getCurrentHealthy() == count);
+  }
+
+  private void setMinAvailable(int count) {
+    admin
+        .policy()
+        .v1()
+        .podDisruptionBudget()
+        .inNamespace("shop")
+        .withName("db")
+        .patch(
+            PatchContext.of(PatchType.JSON_MERGE), "{\"spec\": {\"minAvailable\": " + count + "}}");
+  }
+
   @Test
-  @Timeout(180)
-  void anInaccessibleVolumeIsReplaced() throws Exception {
-    try (var server = new KubeApiServer()) {
-      server.start(true);
-      Config config = Config.fromKubeconfig(server.kubeconfig());
-      try (var client = new KubernetesClientBuilder().withConfig(config).build()) {
-        var shop = new NamespaceBuilder().withNewMetadata().withName("shop").endMetadata().build();
-        client.resource(shop).create();
-        var database = new Database(client);
-        database.start("db-0", Map.of(Remediator.REPLACE_AFTER, "5m"));
-        String failed = database.claim("db-0").getSpec().getVolumeName();
-        database.failDisk("db-0", Duration.ofHours(1));
+  void theLastVolumeOfAnOutageSurvivesItsEndAndARestart() throws Exception {
+    setMinAvailable(2);
+    List.of("db-0", "db-1", "db-2").forEach(name -> database.failDisk(name, HOUR));
+    startRemediator(new ActionGuard());
+    cluster.await(() -> database.hasEvent("backend outage"));
+    database.repairDisk("db-0");
+    database.repairDisk("db-1");
+    cluster.await(() -> database.hasEvent("recovered recently"));
+    operator.stop();
+    startRemediator(new ActionGuard());
+    cluster.await(() -> database.hasEvent("not watched"));
+    assertThat(database.events()).doesNotContain("ReplacingVolume", "DeletingClaim");
+  }
 
-        var operator =
-            new Operator(
-                options ->
-                    options
-                        .withKubernetesClient(client)
-                        .withCloseClientOnStop(false)
-                        .withConcurrentReconciliationThreads(1));
-        operator.register(new Remediator(client, false, Duration.ofMillis(100)));
-        operator.start();
-        database.await(() -> database.events().contains("VolumeReplaced"));
-        database.await(() -> database.claim("db-0").getSpec().getVolumeName() != null);
-        operator.stop();
+  @Test
+  void replicasAreReplacedWithinTheBudgetAndOneAfterTheOther() throws Exception {
+    String failed = database.claim("db-2").getSpec().getVolumeName();
+    database.failDisk("db-2", HOUR);
+    startRemediator(new ActionGuard(Duration.ZERO));
+    cluster.await(() -> database.hasEvent("PodDisruptionBudget db"));
+    assertThat(database.volume(failed).getSpec().getPersistentVolumeReclaimPolicy())
+        .isEqualTo("Delete");
 
-        assertThat(database.events())
-            .containsExactly(
-                "ReplacingVolume",
-                "DeletingClaim",
-                "DeletingPod",
-                "CreatingClaim",
-                "VolumeReplaced");
-        assertThat(database.claim("db-0").getSpec().getVolumeName()).isNotEqualTo(failed);
-        assertThat(database.volume(failed).getSpec().getPersistentVolumeReclaimPolicy())
-            .isEqualTo("Retain");
-      }
-    }
+    // No disruption is allowed now either, but evicting a pod that is not Ready is none.
+    cluster.setReady("db-2", false);
+    awaitReadyPods(2);
+    setMinAvailable(2);
+    cluster.await(() -> database.events().contains("VolumeReplaced") && database.isRunning("db-2"));
+    assertThat(database.events())
+        .containsSubsequence("ReplacingVolume", "DeletingClaim", "DeletingPod", "VolumeReplaced");
+    assertThat(database.claim("db-2").getSpec().getVolumeName()).isNotEqualTo(failed);
+    assertThat(database.volume(failed).getSpec().getPersistentVolumeReclaimPolicy())
+        .isEqualTo("Retain");
+
+    setMinAvailable(1);
+    String second = database.claim("db-1").getSpec().getVolumeName();
+    database.failDisk("db-1", HOUR);
+    cluster.await(() -> database.hasEvent("db-2 is not Ready"));
+    assertThat(database.events()).containsOnlyOnce("DeletingClaim");
+
+    cluster.setReady("db-2", true);
+    cluster.await(() -> database.hasEvent("The old data is on volume " + second));
+    awaitReadyPods(3);
+    assertThat(database.claim("db-1").getSpec().getVolumeName()).isNotEqualTo(second);
   }
 }

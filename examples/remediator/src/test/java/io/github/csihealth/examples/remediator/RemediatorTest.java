@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.ActionGuard;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -22,10 +23,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
@@ -36,7 +39,13 @@ class RemediatorTest {
   private static final Map<String, String> CONSENT_TO_DEGRADED =
       Map.of(Remediator.REPLACE_AFTER, "5m", Remediator.REPLACE_ON, "Degraded");
 
-  private final InMemoryApiServer server = InMemoryApiServer.start();
+  private static final Predicate<ApiRequest> EVICTION =
+      ApiRequest.matching("create", "pods", "eviction");
+
+  /** PVCs are a day old, so that they can have been unhealthy for an hour. */
+  private final InMemoryApiServer server =
+      InMemoryApiServer.start(() -> Instant.now().minus(Duration.ofDays(1)));
+
   private final KubernetesClient client = client();
   private final Database database = new Database(client);
   private Operator operator;
@@ -48,12 +57,16 @@ class RemediatorTest {
   }
 
   private void startRemediator(boolean isDryRun) {
+    startRemediator(isDryRun, new ActionGuard(Duration.ZERO));
+  }
+
+  private void startRemediator(boolean isDryRun, ActionGuard guard) {
     operator =
         new Operator(
             options ->
                 options.withKubernetesClient(client()).withConcurrentReconciliationThreads(1));
     operator.register(
-        new Remediator(operator.getKubernetesClient(), isDryRun, Duration.ofMillis(20)));
+        new Remediator(operator.getKubernetesClient(), isDryRun, Duration.ofMillis(20), guard));
     operator.start();
   }
 
@@ -74,7 +87,7 @@ class RemediatorTest {
     expectReplacement(old);
     assertThat(server.requests())
         .filteredOn(request -> request.verb().equals("delete"))
-        .hasSize(2)
+        .hasSize(1)
         .allMatch(request -> request.body().contains("\"preconditions\":{\"resourceVersion\""));
   }
 
@@ -134,8 +147,8 @@ class RemediatorTest {
   private static Map<String, String> saidBy(String node, String state, Duration time) {
     return Map.of(
         "csiaddons.openshift.io/volumehealth.uid-of-" + node,
-        "{\"state\": \"%s\", \"since\": \"%s\", \"node\": \"%s\"}"
-            .formatted(state, Instant.now().minus(time), node));
+        "{\"state\": \"%s\", \"since\": \"%s\", \"lastChecked\": \"%s\", \"node\": \"%s\"}"
+            .formatted(state, Instant.now().minus(time), Instant.now(), node));
   }
 
   @Test
@@ -150,6 +163,7 @@ class RemediatorTest {
     database.start("db-0", CONSENT);
     database.failDisk("db-0", HOUR);
     expectReplacementWithoutOldHealth("STATUS");
+    assertThat(database.events()).containsOnlyOnce("ReplacingVolume");
   }
 
   @Test
@@ -191,13 +205,14 @@ class RemediatorTest {
         .or(ApiRequest.matching("create", "persistentvolumeclaims", ""))
         .or(ApiRequest.matching("update", "persistentvolumes", ""))
         .or(ApiRequest.matching("delete", ApiRequest.ANY, ""))
+        .or(EVICTION.and(eviction -> !eviction.body().contains("dryRun")))
         .test(request);
   }
 
   private void expectReplacement(PersistentVolumeClaim old) throws InterruptedException {
     String oldVolume = old.getSpec().getVolumeName();
     database.await(() -> !isMarked(oldVolume));
-    assertThat(database.events())
+    assertThat(database.events(old.getMetadata().getName()))
         .containsExactly(
             "ReplacingVolume", "DeletingClaim", "DeletingPod", "CreatingClaim", "VolumeReplaced");
     assertThat(database.isRunning("db-0")).isFalse();
@@ -232,13 +247,45 @@ class RemediatorTest {
   void aClaimWithoutConsentIsLeftAlone() throws Exception {
     database.start("db-0", Map.of());
     database.failDisk("db-0", HOUR);
-    database.start("db-1", CONSENT);
-    database.failDisk("db-1", HOUR);
+    database.start("db-1", Map.of(Remediator.REPLACE_AFTER, "soon"));
     startRemediator(false);
-    database.await(() -> database.events().contains("VolumeReplaced"));
-    assertThat(database.isRunning("db-1")).isFalse();
+    awaitLooks(5);
+    assertThat(database.events()).containsExactly("InvalidAnnotation");
+  }
+
+  @Test
+  void aPvcWithoutConsentInAnotherNamespaceShowsAnOutage() throws Exception {
+    server.boundClaim("bank", "data", Database.DRIVER, "disk");
+    server.setHealth(
+        "bank", "data", Instant.now(), new VolumeHealthCondition(INACCESSIBLE, "Offline", ""));
+    expectBlocked("backend outage");
+  }
+
+  @Test
+  void aBudgetIsCheckedBeforeAnythingChanges() throws Exception {
+    server.create(
+        """
+        {"kind": "PodDisruptionBudget", "metadata": {"namespace": "shop", "name": "db"},
+         "spec": {"selector": {}}, "status": {"currentHealthy": 1, "desiredHealthy": 2}}
+        """);
+    expectBlocked("PodDisruptionBudget db");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"429, would reject", "403, rbac.yaml"})
+  void anEvictionIsTriedBeforeAnythingChanges(int code, String message) throws Exception {
+    server.failNext(Integer.MAX_VALUE, EVICTION, Fault.status(code, "Rejected"));
+    expectBlocked(message);
+  }
+
+  private void expectBlocked(String message) throws InterruptedException {
+    database.start("db-0", CONSENT);
+    database.failDisk("db-0", HOUR);
+    startRemediator(false);
+    awaitLooks(3);
+    assertThat(database.events()).containsExactly("NotReplacingVolume");
+    assertThat(database.hasEvent(message)).isTrue();
     assertThat(database.isRunning("db-0")).isTrue();
-    assertThat(database.claim("db-0").isMarkedForDeletion()).isFalse();
   }
 
   @Test
@@ -272,19 +319,19 @@ class RemediatorTest {
   }
 
   @Test
-  void nothingIsDoneInAnOutage() throws Exception {
+  void nothingIsDoneInAnOutageOrAtItsEnd() throws Exception {
     database.start("db-0", CONSENT);
     database.start("db-1", CONSENT);
     database.failDisk("db-0", HOUR);
     database.failDisk("db-1", Duration.ZERO);
-    startRemediator(false);
+    startRemediator(false, new ActionGuard());
     awaitLooks(3);
     assertThat(database.events()).containsExactly("NotReplacingVolume");
 
     database.repairDisk("db-1");
-    database.await(() -> database.events().contains("VolumeReplaced"));
-    assertThat(database.isRunning("db-0")).isFalse();
-    assertThat(database.isRunning("db-1")).isTrue();
+    database.await(() -> database.events().size() > 1);
+    awaitLooks(3);
+    assertThat(database.events()).containsOnly("NotReplacingVolume");
   }
 
   @Test
@@ -303,6 +350,18 @@ class RemediatorTest {
     assertThat(database.events()).containsOnlyOnce("ReplacingVolume");
 
     server.clearFaults();
+    database.await(() -> database.hasEvent("no Ready pod yet"));
+    operator.stop();
+    startRemediator(false);
+    database.startPod("db-0");
+    awaitLooks(5);
+    assertThat(database.events()).containsOnlyOnce("ReplacingVolume");
+
+    server.patchStatus(
+        "pods",
+        "shop",
+        "db-0",
+        "{\"status\": {\"conditions\": [{\"type\": \"Ready\", \"status\": \"True\"}]}}");
     database.await(() -> !database.isRunning("db-1"));
   }
 
@@ -325,7 +384,7 @@ class RemediatorTest {
   /** Something refuses to create the claim again, such as a quota, or keeps the old one. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aReplacementThatDoesNotEndHoldsUpNoOther(boolean isRefused) throws Exception {
+  void aReplacementThatDoesNotEndHoldsUpOnlyItsNamespace(boolean isRefused) throws Exception {
     database.start("db-0", CONSENT);
     database.start("db-1", CONSENT);
     String stuck = database.claim("db-0").getSpec().getVolumeName();
@@ -355,8 +414,22 @@ class RemediatorTest {
               volume.getMetadata().getAnnotations().put(Remediator.SINCE, "2026-01-01T00:00:00Z");
               return volume;
             });
-    database.await(() -> database.events().contains("VolumeReplaced"));
-    assertThat(database.isRunning("db-1")).isFalse();
+    awaitLooks(10);
+    assertThat(database.isRunning("db-1")).isTrue();
+
+    server.boundClaim("bank", "data", "other.example.com", "disk");
+    client
+        .persistentVolumeClaims()
+        .inNamespace("bank")
+        .withName("data")
+        .edit(claim -> claim.edit().editMetadata().withAnnotations(CONSENT).endMetadata().build());
+    server.setHealth(
+        "bank",
+        "data",
+        Instant.now().minus(HOUR),
+        new VolumeHealthCondition(INACCESSIBLE, "Offline", ""));
+    database.await(() -> server.list("events").toString().contains("VolumeReplaced"));
+    assertThat(database.isRunning("db-1")).isTrue();
     assertThat(isMarked(stuck)).isTrue();
   }
 

@@ -1,0 +1,28 @@
+package io.github.csihealth.examples.remediator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FlagsTest {
+  @Test
+  void onlyActActs() {
+    assertThat(Flags.parse()).isEqualTo(new Flags(true, Duration.ofMinutes(10)));
+    assertThat(Flags.parse("--act", "--settle-time=1h30m"))
+        .isEqualTo(new Flags(false, Duration.ofMinutes(90)));
+    assertThat(Flags.parse("--settle-time", "30s", "--act", "--dry-run"))
+        .isEqualTo(new Flags(true, Duration.ofSeconds(30)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--settle-time", "--settle-time=-5m", "--settle-time=10", "--settle"})
+  void aMistakeIsNamed(String flag) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Flags.parse("--act", flag))
+        .withMessageContaining("--settle");
+  }
+}
