@@ -175,9 +175,9 @@ class ScalerTest {
   @Test
   void aUserWhoStartsTheSetWinsUntilTheNextFailure() {
     fail();
-    database.scale(3);
+    database.scale(2);
     fail();
-    expect(3, "ScaledDown", "ScalingOverridden");
+    expect(2, "ScaledDown", "ScalingOverridden");
     recover();
     fail();
     expect(0, "ScaledDown", "ScalingOverridden", "ScalingResumed", "ScaledDown");
