@@ -2,10 +2,10 @@ module ci/apiserver-newest
 
 go 1.27.0
 
-require k8s.io/kubernetes v1.38.0-beta.0
+require k8s.io/kubernetes v1.38.0-rc.0
 
 require (
-	cel.dev/cel-go v0.33.2 // indirect
+	cel.dev/cel-go v0.33.4 // indirect
 	cel.dev/expr v0.25.3 // indirect
 	cyphar.com/go-pathrs v0.2.5 // indirect
 	github.com/Azure/go-ansiterm v0.0.0-20250102033503-faa5f7b0171c // indirect
@@ -17,7 +17,7 @@ require (
 	github.com/blang/semver/v4 v4.0.0 // indirect
 	github.com/cenkalti/backoff/v5 v5.0.3 // indirect
 	github.com/cespare/xxhash/v2 v2.3.0 // indirect
-	github.com/container-storage-interface/spec v1.13.0 // indirect
+	github.com/container-storage-interface/spec v1.14.0 // indirect
 	github.com/containerd/containerd/api v1.12.0 // indirect
 	github.com/containerd/log v0.2.0 // indirect
 	github.com/containerd/ttrpc v1.2.10 // indirect
@@ -27,7 +27,6 @@ require (
 	github.com/cyphar/filepath-securejoin v0.7.0 // indirect
 	github.com/davecgh/go-spew v1.1.2-0.20180830191138-d8f796af33cc // indirect
 	github.com/distribution/reference v0.6.0 // indirect
-	github.com/docker/go-units v0.5.0 // indirect
 	github.com/emicklei/go-restful/v3 v3.14.0 // indirect
 	github.com/felixge/httpsnoop v1.1.0 // indirect
 	github.com/fsnotify/fsnotify v1.9.0 // indirect
@@ -44,7 +43,7 @@ require (
 	github.com/go-openapi/swag/typeutils v0.29.2 // indirect
 	github.com/godbus/dbus/v5 v5.2.4 // indirect
 	github.com/golang/protobuf v1.5.4 // indirect
-	github.com/google/cadvisor/lib v0.60.6 // indirect
+	github.com/google/cadvisor/lib v0.61.0 // indirect
 	github.com/google/gnostic-models v0.7.1 // indirect
 	github.com/google/go-cmp v0.7.0 // indirect
 	github.com/google/uuid v1.6.0 // indirect
@@ -112,39 +111,39 @@ require (
 	gopkg.in/evanphx/json-patch.v4 v4.13.0 // indirect
 	gopkg.in/inf.v0 v0.9.1 // indirect
 	gopkg.in/natefinch/lumberjack.v2 v2.2.1 // indirect
-	k8s.io/api v0.38.0-beta.0 // indirect
-	k8s.io/apiextensions-api v0.38.0-beta.0 // indirect
-	k8s.io/apiextensions-apiserver v0.38.0-beta.0 // indirect
-	k8s.io/apimachinery v0.38.0-beta.0 // indirect
-	k8s.io/apiserver v0.38.0-beta.0 // indirect
-	k8s.io/client-go v0.38.0-beta.0 // indirect
-	k8s.io/cloud-provider v0.38.0-beta.0 // indirect
-	k8s.io/cluster-bootstrap v0.38.0-beta.0 // indirect
-	k8s.io/component-base v0.38.0-beta.0 // indirect
-	k8s.io/component-helpers v0.38.0-beta.0 // indirect
-	k8s.io/controller-manager v0.38.0-beta.0 // indirect
-	k8s.io/cri-api v0.38.0-beta.0 // indirect
-	k8s.io/cri-client v0.38.0-beta.0 // indirect
-	k8s.io/cri-streaming v0.38.0-beta.0 // indirect
-	k8s.io/csi-translation-lib v0.38.0-beta.0 // indirect
-	k8s.io/dynamic-resource-allocation v0.38.0-beta.0 // indirect
-	k8s.io/endpointslice v0.38.0-beta.0 // indirect
-	k8s.io/externaljwt v0.38.0-beta.0 // indirect
+	k8s.io/api v0.38.0-rc.0 // indirect
+	k8s.io/apiextensions-api v0.38.0-rc.0 // indirect
+	k8s.io/apiextensions-apiserver v0.38.0-rc.0 // indirect
+	k8s.io/apimachinery v0.38.0-rc.0 // indirect
+	k8s.io/apiserver v0.38.0-rc.0 // indirect
+	k8s.io/client-go v0.38.0-rc.0 // indirect
+	k8s.io/cloud-provider v0.38.0-rc.0 // indirect
+	k8s.io/cluster-bootstrap v0.38.0-rc.0 // indirect
+	k8s.io/component-base v0.38.0-rc.0 // indirect
+	k8s.io/component-helpers v0.38.0-rc.0 // indirect
+	k8s.io/controller-manager v0.38.0-rc.0 // indirect
+	k8s.io/cri-api v0.38.0-rc.0 // indirect
+	k8s.io/cri-client v0.38.0-rc.0 // indirect
+	k8s.io/cri-streaming v0.38.0-rc.0 // indirect
+	k8s.io/csi-translation-lib v0.38.0-rc.0 // indirect
+	k8s.io/dynamic-resource-allocation v0.38.0-rc.0 // indirect
+	k8s.io/endpointslice v0.38.0-rc.0 // indirect
+	k8s.io/externaljwt v0.38.0-rc.0 // indirect
 	k8s.io/klog/v2 v2.140.0 // indirect
-	k8s.io/kms v0.38.0-beta.0 // indirect
-	k8s.io/kube-aggregator v0.38.0-beta.0 // indirect
-	k8s.io/kube-controller-manager v0.38.0-beta.0 // indirect
+	k8s.io/kms v0.38.0-rc.0 // indirect
+	k8s.io/kube-aggregator v0.38.0-rc.0 // indirect
+	k8s.io/kube-controller-manager v0.38.0-rc.0 // indirect
 	k8s.io/kube-openapi v0.0.0-20261014044854-ca3452a79603 // indirect
-	k8s.io/kube-proxy v0.38.0-beta.0 // indirect
-	k8s.io/kube-scheduler v0.38.0-beta.0 // indirect
-	k8s.io/kubectl v0.38.0-beta.0 // indirect
-	k8s.io/kubelet v0.38.0-beta.0 // indirect
-	k8s.io/metrics v0.38.0-beta.0 // indirect
-	k8s.io/mount-utils v0.38.0-beta.0 // indirect
-	k8s.io/pod-security-admission v0.38.0-beta.0 // indirect
-	k8s.io/streaming v0.38.0-beta.0 // indirect
+	k8s.io/kube-proxy v0.38.0-rc.0 // indirect
+	k8s.io/kube-scheduler v0.38.0-rc.0 // indirect
+	k8s.io/kubectl v0.38.0-rc.0 // indirect
+	k8s.io/kubelet v0.38.0-rc.0 // indirect
+	k8s.io/metrics v0.38.0-rc.0 // indirect
+	k8s.io/mount-utils v0.38.0-rc.0 // indirect
+	k8s.io/pod-security-admission v0.38.0-rc.0 // indirect
+	k8s.io/streaming v0.38.0-rc.0 // indirect
 	k8s.io/utils v0.0.0-20260626114624-be93311217bd // indirect
-	sigs.k8s.io/apiserver-network-proxy/konnectivity-client v0.37.0 // indirect
+	sigs.k8s.io/apiserver-network-proxy/konnectivity-client v0.37.1 // indirect
 	sigs.k8s.io/iptables-wrappers v1.0.0 // indirect
 	sigs.k8s.io/json v0.0.0-20250730193827-2d320260d730 // indirect
 	sigs.k8s.io/randfill v1.0.0 // indirect
@@ -153,41 +152,41 @@ require (
 )
 
 // Kubernetes replaces its staging modules by folders of its own repository;
-// from outside, the same code is published as v0.38.0-beta.0.
+// from outside, the same code is published as v0.38.0-rc.0.
 replace (
-	k8s.io/api => k8s.io/api v0.38.0-beta.0
-	k8s.io/apiextensions-api => k8s.io/apiextensions-api v0.38.0-beta.0
-	k8s.io/apiextensions-apiserver => k8s.io/apiextensions-apiserver v0.38.0-beta.0
-	k8s.io/apimachinery => k8s.io/apimachinery v0.38.0-beta.0
-	k8s.io/apiserver => k8s.io/apiserver v0.38.0-beta.0
-	k8s.io/cli-runtime => k8s.io/cli-runtime v0.38.0-beta.0
-	k8s.io/client-go => k8s.io/client-go v0.38.0-beta.0
-	k8s.io/cloud-provider => k8s.io/cloud-provider v0.38.0-beta.0
-	k8s.io/cluster-bootstrap => k8s.io/cluster-bootstrap v0.38.0-beta.0
-	k8s.io/code-generator => k8s.io/code-generator v0.38.0-beta.0
-	k8s.io/component-base => k8s.io/component-base v0.38.0-beta.0
-	k8s.io/component-helpers => k8s.io/component-helpers v0.38.0-beta.0
-	k8s.io/controller-manager => k8s.io/controller-manager v0.38.0-beta.0
-	k8s.io/cri-api => k8s.io/cri-api v0.38.0-beta.0
-	k8s.io/cri-client => k8s.io/cri-client v0.38.0-beta.0
-	k8s.io/cri-streaming => k8s.io/cri-streaming v0.38.0-beta.0
-	k8s.io/csi-translation-lib => k8s.io/csi-translation-lib v0.38.0-beta.0
-	k8s.io/dynamic-resource-allocation => k8s.io/dynamic-resource-allocation v0.38.0-beta.0
-	k8s.io/endpointslice => k8s.io/endpointslice v0.38.0-beta.0
-	k8s.io/externaljwt => k8s.io/externaljwt v0.38.0-beta.0
-	k8s.io/kms => k8s.io/kms v0.38.0-beta.0
-	k8s.io/ktesting => k8s.io/ktesting v0.38.0-beta.0
-	k8s.io/kube-aggregator => k8s.io/kube-aggregator v0.38.0-beta.0
-	k8s.io/kube-controller-manager => k8s.io/kube-controller-manager v0.38.0-beta.0
-	k8s.io/kube-proxy => k8s.io/kube-proxy v0.38.0-beta.0
-	k8s.io/kube-scheduler => k8s.io/kube-scheduler v0.38.0-beta.0
-	k8s.io/kubectl => k8s.io/kubectl v0.38.0-beta.0
-	k8s.io/kubelet => k8s.io/kubelet v0.38.0-beta.0
-	k8s.io/metrics => k8s.io/metrics v0.38.0-beta.0
-	k8s.io/mount-utils => k8s.io/mount-utils v0.38.0-beta.0
-	k8s.io/pod-security-admission => k8s.io/pod-security-admission v0.38.0-beta.0
-	k8s.io/sample-apiserver => k8s.io/sample-apiserver v0.38.0-beta.0
-	k8s.io/sample-cli-plugin => k8s.io/sample-cli-plugin v0.38.0-beta.0
-	k8s.io/sample-controller => k8s.io/sample-controller v0.38.0-beta.0
-	k8s.io/streaming => k8s.io/streaming v0.38.0-beta.0
+	k8s.io/api => k8s.io/api v0.38.0-rc.0
+	k8s.io/apiextensions-api => k8s.io/apiextensions-api v0.38.0-rc.0
+	k8s.io/apiextensions-apiserver => k8s.io/apiextensions-apiserver v0.38.0-rc.0
+	k8s.io/apimachinery => k8s.io/apimachinery v0.38.0-rc.0
+	k8s.io/apiserver => k8s.io/apiserver v0.38.0-rc.0
+	k8s.io/cli-runtime => k8s.io/cli-runtime v0.38.0-rc.0
+	k8s.io/client-go => k8s.io/client-go v0.38.0-rc.0
+	k8s.io/cloud-provider => k8s.io/cloud-provider v0.38.0-rc.0
+	k8s.io/cluster-bootstrap => k8s.io/cluster-bootstrap v0.38.0-rc.0
+	k8s.io/code-generator => k8s.io/code-generator v0.38.0-rc.0
+	k8s.io/component-base => k8s.io/component-base v0.38.0-rc.0
+	k8s.io/component-helpers => k8s.io/component-helpers v0.38.0-rc.0
+	k8s.io/controller-manager => k8s.io/controller-manager v0.38.0-rc.0
+	k8s.io/cri-api => k8s.io/cri-api v0.38.0-rc.0
+	k8s.io/cri-client => k8s.io/cri-client v0.38.0-rc.0
+	k8s.io/cri-streaming => k8s.io/cri-streaming v0.38.0-rc.0
+	k8s.io/csi-translation-lib => k8s.io/csi-translation-lib v0.38.0-rc.0
+	k8s.io/dynamic-resource-allocation => k8s.io/dynamic-resource-allocation v0.38.0-rc.0
+	k8s.io/endpointslice => k8s.io/endpointslice v0.38.0-rc.0
+	k8s.io/externaljwt => k8s.io/externaljwt v0.38.0-rc.0
+	k8s.io/kms => k8s.io/kms v0.38.0-rc.0
+	k8s.io/ktesting => k8s.io/ktesting v0.38.0-rc.0
+	k8s.io/kube-aggregator => k8s.io/kube-aggregator v0.38.0-rc.0
+	k8s.io/kube-controller-manager => k8s.io/kube-controller-manager v0.38.0-rc.0
+	k8s.io/kube-proxy => k8s.io/kube-proxy v0.38.0-rc.0
+	k8s.io/kube-scheduler => k8s.io/kube-scheduler v0.38.0-rc.0
+	k8s.io/kubectl => k8s.io/kubectl v0.38.0-rc.0
+	k8s.io/kubelet => k8s.io/kubelet v0.38.0-rc.0
+	k8s.io/metrics => k8s.io/metrics v0.38.0-rc.0
+	k8s.io/mount-utils => k8s.io/mount-utils v0.38.0-rc.0
+	k8s.io/pod-security-admission => k8s.io/pod-security-admission v0.38.0-rc.0
+	k8s.io/sample-apiserver => k8s.io/sample-apiserver v0.38.0-rc.0
+	k8s.io/sample-cli-plugin => k8s.io/sample-cli-plugin v0.38.0-rc.0
+	k8s.io/sample-controller => k8s.io/sample-controller v0.38.0-rc.0
+	k8s.io/streaming => k8s.io/streaming v0.38.0-rc.0
 )
