@@ -7,4 +7,7 @@ module io.github.csihealth.model {
   uses com.fasterxml.jackson.core.JsonFactory;
 
   exports io.github.csihealth.model;
+
+  // For the mappers and other reflection-based tools of users.
+  opens io.github.csihealth.model;
 }

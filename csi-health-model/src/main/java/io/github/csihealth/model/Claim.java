@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param healthNotBefore the PVC's creation time if its health may have come with a copy or a
  *     restore, otherwise null. Health from before that time describes another object. This applies
  *     to third-party annotations, which name no UID, and to PVCs that Velero restored
+ * @param ownerPodUid the pod that controls the PVC, as for a generic ephemeral volume; empty if
+ *     none
  */
 public record Claim(
     String namespace,
@@ -37,7 +39,8 @@ public record Claim(
     Map<HealthPlace, VolumeHealthStatus> healthByPlace,
     Map<String, VolumeHealthStatus> nodeHealth,
     Map<String, String> annotations,
-    @Nullable Instant healthNotBefore) {
+    @Nullable Instant healthNotBefore,
+    String ownerPodUid) {
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("PersistentVolumeClaim");
 
@@ -76,7 +79,8 @@ public record Claim(
         healthByPlace,
         nodeHealth,
         annotations,
-        null);
+        null,
+        "");
   }
 
   /** A claim without annotations. */
@@ -159,7 +163,14 @@ public record Claim(
         health,
         nodeHealth,
         annotations.texts(),
-        mayBeCopied ? metadata.time("creationTimestamp") : null);
+        mayBeCopied ? metadata.time("creationTimestamp") : null,
+        metadata.objects("ownerReferences").stream()
+            .filter(
+                owner ->
+                    owner.text("kind").equals("Pod") && owner.part("controller").node().asBoolean())
+            .map(owner -> owner.text("uid"))
+            .findFirst()
+            .orElse(""));
   }
 
   /** Where {@link #health} is stored. */
@@ -179,5 +190,14 @@ public record Claim(
    */
   public Map<String, Instant> nodeLastChecked() {
     return ForeignAnnotations.csiAddonsLastChecked(annotations);
+  }
+
+  /**
+   * Whether {@link #health} may be from before {@link #healthNotBefore}, and so about another
+   * object.
+   */
+  public boolean mayHaveCopiedHealth() {
+    Instant since = health.lastTransitionTime();
+    return healthNotBefore != null && (since == null || since.isBefore(healthNotBefore));
   }
 }

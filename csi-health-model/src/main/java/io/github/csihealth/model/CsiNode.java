@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What a CSINode says about the CSI drivers of a node and their storage backends.
@@ -56,7 +57,9 @@ public record CsiNode(
     }
     return new CsiNode(
         node.object("metadata").text("name"),
-        node.object("spec").objects("drivers").stream()
+        Stream.of("drivers", "driverRegistrations")
+            .map(node.object("spec")::objects)
+            .flatMap(List::stream)
             .map(driver -> driver.text("name"))
             .collect(ImmutableSet.toImmutableSet()),
         health.buildKeepingLast(),

@@ -44,7 +44,7 @@ final class ForeignAnnotations {
                       VolumeHealthStatusType.INACCESSIBLE, "VolumeInaccessible", ""));
           default -> unknown(annotations.part(VSPHERE));
         };
-    return Optional.of(new VolumeHealthStatus(conditions, unixDate(annotations)));
+    return Optional.of(new VolumeHealthStatus(conditions, unixDate(annotations), true));
   }
 
   private static @Nullable Instant unixDate(JsonPart annotations) {
@@ -69,7 +69,7 @@ final class ForeignAnnotations {
                     case "unhealthy" -> List.of(VolumeHealthCondition.abnormal(""));
                     default -> unknown(said.part("state"));
                   };
-              health.put(node, new VolumeHealthStatus(conditions, said.time("since")));
+              health.put(node, new VolumeHealthStatus(conditions, said.time("since"), true));
             });
     return health.buildOrThrow();
   }

@@ -10,13 +10,19 @@ package io.github.csihealth.model;
 public sealed interface HealthCondition<C extends HealthCondition<C>> extends Comparable<C>
     permits VolumeHealthCondition, StorageHealthCondition {
 
+  /**
+   * The status as the Kubernetes API names it, also if this version does not recognize it. It is
+   * part of the key, but {@code equals} treats all unrecognized statuses as {@code UNKNOWN}.
+   */
+  String statusText();
+
   /** A short CamelCase name of the cause, such as {@code ReplicaDown}. */
   String reason();
 
   /** Details for people; may be empty. */
   String message();
 
-  /** Whether this version knows the status and modes. Only known conditions can be written. */
+  /** Whether this version knows the status and modes. */
   boolean isKnown();
 
   /** The same condition with another reason and message. */

@@ -2,8 +2,10 @@ package io.github.csihealth.model;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <C> the type of the conditions
  */
-abstract sealed class HealthReport<C extends HealthCondition<C>>
+public abstract sealed class HealthReport<C extends HealthCondition<C>> implements Health<C>
     permits VolumeHealthReport, StorageHealthReport {
 
   private static final int MAX_PROBLEMS = 20;
@@ -19,13 +21,21 @@ abstract sealed class HealthReport<C extends HealthCondition<C>>
 
   private final ImmutableList<C> conditions;
   private final ImmutableList<String> problems;
-  private final boolean isUnknown;
+  private final ImmutableList<C> unknown;
 
   HealthReport(List<C> reported) {
     var problems = new ArrayList<String>();
     this.conditions = ReportedConditions.valid(reported, problems);
     this.problems = shown(problems);
-    this.isUnknown = conditions.isEmpty() && !reported.isEmpty();
+    this.unknown = conditions.isEmpty() ? ReportedConditions.unknown(reported) : ImmutableList.of();
+  }
+
+  /** A report that is unknown if any of these conditions is. */
+  HealthReport(List<C> all, List<String> earlierProblems) {
+    var problems = new ArrayList<>(earlierProblems);
+    this.conditions = ReportedConditions.valid(all.stream().filter(C::isKnown).toList(), problems);
+    this.problems = shown(problems);
+    this.unknown = ReportedConditions.unknown(all);
   }
 
   /** Both reports together: what is wrong in one of them is wrong. */
@@ -35,7 +45,28 @@ abstract sealed class HealthReport<C extends HealthCondition<C>>
     problems.addAll(other.problems);
     this.conditions = ReportedConditions.union(one.conditions, other.conditions, problems);
     this.problems = shown(problems);
-    this.isUnknown = conditions.isEmpty() && (one.isUnknown || other.isUnknown);
+    this.unknown =
+        conditions.isEmpty() || one.isPartial() || other.isPartial()
+            ? ReportedConditions.unknown(Iterables.concat(one.unknown, other.unknown))
+            : ImmutableList.of();
+  }
+
+  private boolean isPartial() {
+    return isUnknown() && !conditions.isEmpty();
+  }
+
+  static <C extends HealthCondition<C>, R extends HealthReport<C>> R combine(
+      List<R> reports, BiFunction<List<C>, List<String>, R> constructor) {
+    var all =
+        ReportedConditions.sorted(
+            reports.stream().flatMap(report -> report.all().stream()).toList());
+    return constructor.apply(
+        MapList.of(all), reports.stream().flatMap(report -> report.problems().stream()).toList());
+  }
+
+  /** The known and the unknown conditions. */
+  final List<C> all() {
+    return ImmutableList.copyOf(Iterables.concat(conditions, unknown));
   }
 
   /** A driver can make any number of problems of any length. They must not fill the memory. */
@@ -48,6 +79,7 @@ abstract sealed class HealthReport<C extends HealthCondition<C>>
   }
 
   /** The conditions that can be written, the worst first. None means healthy or unknown. */
+  @Override
   public final List<C> conditions() {
     return conditions;
   }
@@ -57,9 +89,22 @@ abstract sealed class HealthReport<C extends HealthCondition<C>>
     return problems;
   }
 
-  /** Whether something is wrong, but nothing that can be written. It does not mean healthy. */
+  /**
+   * Whether the health is not known, or after {@code combine} only in part. Such a report is not
+   * healthy, and clears no adverse condition.
+   */
   public final boolean isUnknown() {
-    return isUnknown;
+    return !unknown.isEmpty();
+  }
+
+  /** The conditions that make this report {@linkplain #isUnknown unknown}. */
+  public final List<C> unknownConditions() {
+    return unknown;
+  }
+
+  @Override
+  public final HealthState state() {
+    return MapList.state(conditions.isEmpty() ? unknown : conditions, true);
   }
 
   @Override
@@ -68,7 +113,7 @@ abstract sealed class HealthReport<C extends HealthCondition<C>>
         || (other instanceof HealthReport<?> that
             && conditions.equals(that.conditions)
             && problems.equals(that.problems)
-            && isUnknown == that.isUnknown);
+            && unknown.equals(that.unknown));
   }
 
   @Override
@@ -78,8 +123,7 @@ abstract sealed class HealthReport<C extends HealthCondition<C>>
 
   @Override
   public final String toString() {
-    String health =
-        isUnknown ? "unknown" : conditions.isEmpty() ? "healthy" : conditions.toString();
+    String health = conditions.isEmpty() ? (isUnknown() ? "unknown" : "healthy") : all().toString();
     return problems.isEmpty() ? health : health + " " + problems;
   }
 }

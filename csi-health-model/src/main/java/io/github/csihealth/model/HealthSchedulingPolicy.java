@@ -56,14 +56,13 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
     }
 
     private boolean matches(StorageHealthCondition condition, PersistentVolume volume) {
-      AccessMode affected = condition.accessMode();
+
       return condition.isKnown()
           && condition.status() == status
           && !accessModes.contains(AccessMode.UNKNOWN)
           && volumeMode != VolumeMode.UNKNOWN
           && includes(volume, accessModes, volumeMode)
-          && includes(
-              volume, affected == null ? Set.of() : Set.of(affected), condition.volumeMode());
+          && condition.mayAffect(volume.accessModes(), volume.volumeMode());
     }
 
     private static boolean includes(

@@ -3,6 +3,7 @@ package io.github.csihealth.model;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.POJONode;
 import com.google.common.base.Ascii;
+import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableMap;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -10,6 +11,7 @@ import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -146,16 +148,33 @@ record JsonPart(JsonNode node, String path, List<String> problems) {
     return items(field).stream().map(JsonPart::asObject).toList();
   }
 
-  /**
-   * The items of a health object's list of conditions. Later versions of Kubernetes may say that
-   * all is well with a condition, which is left out.
-   */
+  /** The conditions of a health object, without the one by which Kubernetes v1.38 says healthy. */
   List<JsonPart> conditions() {
+    return objects(conditionsField()).stream().filter(item -> !item.saysHealthy()).toList();
+  }
+
+  /** The condition that says healthy. Call this only if there are no others. */
+  Optional<JsonPart> healthyCondition() {
+    return objects(conditionsField()).stream().filter(JsonPart::saysHealthy).findFirst();
+  }
+
+  private String conditionsField() {
     // "conditions" is the name in the drafts of the API.
-    String list = has("healthConditions") ? "healthConditions" : "conditions";
-    return objects(list).stream()
-        .filter(item -> !HEALTHY.contains(item.node.path("status").asText()))
-        .toList();
+    return has("healthConditions") ? "healthConditions" : "conditions";
+  }
+
+  private boolean saysHealthy() {
+    return HEALTHY.contains(statusText());
+  }
+
+  /** The status of a condition; empty if it is not a string. */
+  String statusText() {
+    return Strings.nullToEmpty(node.path("status").textValue());
+  }
+
+  /** The strings in the list in a field. */
+  List<String> strings(String field) {
+    return items(field).stream().map(item -> item.node.asText()).toList();
   }
 
   /** Any other field is a problem. */

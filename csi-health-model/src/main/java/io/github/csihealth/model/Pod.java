@@ -10,23 +10,58 @@ import java.util.Map;
  *
  * @param volumeHealth the stored health by the name of the volume in the pod
  * @param problems what could not be read, with its path
+ * @param nodeName empty until the pod is scheduled
+ * @param volumes the volumes that can have health: those of PVCs, and inline CSI volumes
  */
 public record Pod(
     String namespace,
     String name,
     String uid,
     Map<String, VolumeHealthStatus> volumeHealth,
-    List<String> problems) {
+    List<String> problems,
+    String nodeName,
+    List<Volume> volumes) {
+
+  /**
+   * A volume in the spec of a pod.
+   *
+   * @param claimName its PVC; empty for an inline CSI volume
+   * @param isEphemeral whether it is a generic ephemeral volume, whose PVC the pod must own
+   * @param inlineDriver the driver of an inline CSI volume; otherwise empty
+   */
+  public record Volume(String name, String claimName, boolean isEphemeral, String inlineDriver) {
+
+    private static Volume read(JsonPart json, String pod) {
+      String name = json.text("name");
+      boolean isEphemeral = json.has("ephemeral");
+      return new Volume(
+          name,
+          isEphemeral ? pod + "-" + name : json.object("persistentVolumeClaim").text("claimName"),
+          isEphemeral,
+          json.object("csi").text("driver"));
+    }
+  }
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("Pod");
 
   public Pod {
     volumeHealth = ImmutableMap.copyOf(volumeHealth);
     problems = ImmutableList.copyOf(problems);
+    volumes = ImmutableList.copyOf(volumes);
+  }
+
+  /** A pod without its spec. */
+  public Pod(
+      String namespace,
+      String name,
+      String uid,
+      Map<String, VolumeHealthStatus> volumeHealth,
+      List<String> problems) {
+    this(namespace, name, uid, volumeHealth, problems, "", List.of());
   }
 
   /**
-   * Reads a pod as the API server sends it, in the shape of Kubernetes v1.37 or the proposed one.
+   * Reads a pod as the API server sends it, in the shape of Kubernetes v1.37 or v1.38.
    *
    * @throws IllegalArgumentException if the text is not JSON
    */
@@ -58,11 +93,18 @@ public record Pod(
         health.put(volume.text("name"), VolumeHealthStatus.read(volume.object("healthStatus")));
       }
     }
+    JsonPart spec = pod.object("spec");
+    String name = metadata.text("name");
     return new Pod(
         metadata.text("namespace"),
-        metadata.text("name"),
+        name,
         metadata.text("uid"),
         health.buildKeepingLast(),
-        pod.problems());
+        pod.problems(),
+        spec.text("nodeName"),
+        spec.objects("volumes").stream()
+            .map(volume -> Volume.read(volume, name))
+            .filter(volume -> !volume.claimName.isEmpty() || !volume.inlineDriver.isEmpty())
+            .toList());
   }
 }

@@ -37,7 +37,7 @@ final class ReportedConditions {
         problems.add("unknown status or mode, not written: " + condition);
         continue;
       }
-      C next = condition.with(validReason(condition.reason()), validMessage(condition.message()));
+      C next = withValidTexts(condition);
       if (!next.reason().equals(condition.reason())) {
         problems.add("invalid reason, written as " + next.reason() + ": " + condition);
       }
@@ -51,6 +51,19 @@ final class ReportedConditions {
     return worst(valid, problems);
   }
 
+  /** The unknown ones among the conditions, within the same limits. */
+  static <C extends HealthCondition<C>> ImmutableList<C> unknown(Iterable<C> reported) {
+    var unknown = new TreeSet<C>();
+    sorted(reported).stream()
+        .filter(condition -> !condition.isKnown())
+        .forEach(condition -> unknown.add(withValidTexts(condition)));
+    return ImmutableList.copyOf(Iterables.limit(unknown, MAX_CONDITIONS));
+  }
+
+  private static <C extends HealthCondition<C>> C withValidTexts(C condition) {
+    return condition.with(validReason(condition.reason()), validMessage(condition.message()));
+  }
+
   /** The conditions of two valid lists together, the worst first. */
   static <C extends HealthCondition<C>> ImmutableList<C> union(
       List<C> one, List<C> other, List<String> problems) {
@@ -58,7 +71,7 @@ final class ReportedConditions {
   }
 
   /** Of equal conditions, the one with the smallest message comes first, whoever reports it. */
-  private static <C extends HealthCondition<C>> ImmutableList<C> sorted(Iterable<C> conditions) {
+  static <C extends HealthCondition<C>> ImmutableList<C> sorted(Iterable<C> conditions) {
     return ImmutableList.sortedCopyOf(
         Comparator.<C>naturalOrder()
             .thenComparing(HealthCondition::message, ReportedConditions::compareBytes),

@@ -5,11 +5,14 @@ import static java.util.Comparator.naturalOrder;
 import static java.util.Comparator.nullsFirst;
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,12 +30,14 @@ public record StorageHealthCondition(
     String message,
     @Nullable AccessMode accessMode,
     @Nullable VolumeMode volumeMode,
-    @Nullable Instant lastTransitionTime)
+    @Nullable Instant lastTransitionTime,
+    String statusText)
     implements HealthCondition<StorageHealthCondition> {
 
   private static final Comparator<StorageHealthCondition> BY_SEVERITY =
       comparing(StorageHealthCondition::status)
           .thenComparing(StorageHealthCondition::reason)
+          .thenComparing(StorageHealthCondition::statusText)
           .thenComparing(StorageHealthCondition::accessMode, nullsFirst(naturalOrder()))
           .thenComparing(StorageHealthCondition::volumeMode, nullsFirst(naturalOrder()));
 
@@ -40,8 +45,23 @@ public record StorageHealthCondition(
     requireNonNull(status, "status");
     requireNonNull(reason, "reason");
     requireNonNull(message, "message");
+    statusText =
+        status == StorageHealthStatusType.UNKNOWN && !statusText.isEmpty()
+            ? statusText
+            : status.value();
     lastTransitionTime =
         lastTransitionTime == null ? null : lastTransitionTime.truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  /** A condition with the usual name of its status. */
+  public StorageHealthCondition(
+      StorageHealthStatusType status,
+      String reason,
+      String message,
+      @Nullable AccessMode accessMode,
+      @Nullable VolumeMode volumeMode,
+      @Nullable Instant lastTransitionTime) {
+    this(status, reason, message, accessMode, volumeMode, lastTransitionTime, "");
   }
 
   /** A reported condition that affects all volumes. */
@@ -58,22 +78,16 @@ public record StorageHealthCondition(
         json.text("message"),
         json.constant("accessMode", AccessMode.values(), AccessMode::value),
         json.constant("volumeMode", VolumeMode.values(), VolumeMode::value),
-        json.time("lastTransitionTime"));
+        json.time("lastTransitionTime"),
+        json.statusText());
   }
 
-  void write(ArrayNode list) {
-    ObjectNode json = list.addObject().put("status", status.value()).put("reason", reason);
-    if (!message.isEmpty()) {
-      json.put("message", message);
-    }
-    if (accessMode != null) {
-      json.put("accessMode", accessMode.value());
-    }
-    if (volumeMode != null) {
-      json.put("volumeMode", volumeMode.value());
-    }
-    json.put(
-        "lastTransitionTime", lastTransitionTime == null ? null : lastTransitionTime.toString());
+  /** Whether this applies to a volume with these modes. An unrecognized mode may apply to any. */
+  boolean mayAffect(Set<AccessMode> accessModes, VolumeMode mode) {
+    return (accessMode == null
+            || accessMode == AccessMode.UNKNOWN
+            || accessModes.contains(accessMode))
+        && (volumeMode == null || volumeMode == VolumeMode.UNKNOWN || volumeMode == mode);
   }
 
   @Override
@@ -86,17 +100,49 @@ public record StorageHealthCondition(
   @Override
   public StorageHealthCondition with(String reason, String message) {
     return new StorageHealthCondition(
-        status, reason, message, accessMode, volumeMode, lastTransitionTime);
+        status, reason, message, accessMode, volumeMode, lastTransitionTime, statusText);
   }
 
   /** The same condition with another time. */
   public StorageHealthCondition since(@Nullable Instant lastTransitionTime) {
     return new StorageHealthCondition(
-        status, reason, message, accessMode, volumeMode, lastTransitionTime);
+        status, reason, message, accessMode, volumeMode, lastTransitionTime, statusText);
   }
 
   @Override
   public int compareTo(StorageHealthCondition other) {
     return BY_SEVERITY.compare(this, other);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof StorageHealthCondition that
+        && status == that.status
+        && reason.equals(that.reason)
+        && message.equals(that.message)
+        && accessMode == that.accessMode
+        && volumeMode == that.volumeMode
+        && Objects.equals(lastTransitionTime, that.lastTransitionTime);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(status, reason, message, accessMode, volumeMode, lastTransitionTime);
+  }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  static StorageHealthCondition fromJackson(Map<String, Object> json) {
+    return read(MappedJson.storage(json));
+  }
+
+  @JsonValue
+  JsonShapes.StorageCondition shape() {
+    return new JsonShapes.StorageCondition(
+        statusText,
+        reason,
+        message,
+        accessMode == null ? null : accessMode.value(),
+        volumeMode == null ? null : volumeMode.value(),
+        JsonShapes.text(lastTransitionTime));
   }
 }

@@ -9,8 +9,8 @@ public enum StorageHealthStatusType {
   /** The backend works, but slower or with less redundancy than it should. */
   STORAGE_DEGRADED("StorageDegraded"),
 
-  /** A status that this version does not know. It is neither healthy nor ever written. */
-  UNKNOWN("StorageUnknown");
+  /** A status that Kubernetes or this version does not recognize. It is never healthy. */
+  UNKNOWN("StorageHealthUnknown");
 
   private final String value;
 

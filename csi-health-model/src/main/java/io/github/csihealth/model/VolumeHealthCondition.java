@@ -2,17 +2,30 @@ package io.github.csihealth.model;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** One thing that is wrong with a volume. Status and reason identify it. */
 @Alpha("Kubernetes v1.37 stores it only behind the alpha feature gate CSIVolumeHealth")
-public record VolumeHealthCondition(VolumeHealthStatusType status, String reason, String message)
+public record VolumeHealthCondition(
+    VolumeHealthStatusType status, String reason, String message, String statusText)
     implements HealthCondition<VolumeHealthCondition> {
 
   public VolumeHealthCondition {
     requireNonNull(status, "status");
     requireNonNull(reason, "reason");
     requireNonNull(message, "message");
+    statusText =
+        status == VolumeHealthStatusType.UNKNOWN && !statusText.isEmpty()
+            ? statusText
+            : status.value();
+  }
+
+  /** A condition with the usual name of its status. */
+  public VolumeHealthCondition(VolumeHealthStatusType status, String reason, String message) {
+    this(status, reason, message, "");
   }
 
   /**
@@ -30,14 +43,8 @@ public record VolumeHealthCondition(VolumeHealthStatusType status, String reason
     return new VolumeHealthCondition(
         status == null ? VolumeHealthStatusType.UNKNOWN : status,
         json.text("reason"),
-        json.text("message"));
-  }
-
-  void write(ArrayNode list) {
-    var json = list.addObject().put("status", status.value()).put("reason", reason);
-    if (!message.isEmpty()) {
-      json.put("message", message);
-    }
+        json.text("message"),
+        json.statusText());
   }
 
   @Override
@@ -47,18 +54,42 @@ public record VolumeHealthCondition(VolumeHealthStatusType status, String reason
 
   @Override
   public VolumeHealthCondition with(String reason, String message) {
-    return new VolumeHealthCondition(status, reason, message);
+    return new VolumeHealthCondition(status, reason, message, statusText);
   }
 
   @Override
   public int compareTo(VolumeHealthCondition other) {
     int bySeverity = status.compareTo(other.status);
-    return bySeverity == 0 ? reason.compareTo(other.reason) : bySeverity;
+    int byReason = bySeverity == 0 ? reason.compareTo(other.reason) : bySeverity;
+    return byReason == 0 ? statusText.compareTo(other.statusText) : byReason;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof VolumeHealthCondition that
+        && status == that.status
+        && reason.equals(that.reason)
+        && message.equals(that.message);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * (31 * status.hashCode() + reason.hashCode()) + message.hashCode();
   }
 
   /** Reads like {@code Degraded/ReplicaDown: 1 of 3 replicas is down}. */
   @Override
   public String toString() {
-    return status.value() + "/" + reason + (message.isEmpty() ? "" : ": " + message);
+    return statusText + "/" + reason + (message.isEmpty() ? "" : ": " + message);
+  }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  static VolumeHealthCondition fromJackson(Map<String, Object> json) {
+    return read(MappedJson.volume(json));
+  }
+
+  @JsonValue
+  JsonShapes.VolumeCondition shape() {
+    return new JsonShapes.VolumeCondition(statusText, reason, message);
   }
 }

@@ -1,6 +1,9 @@
 package io.github.csihealth.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What is wrong with a volume now.
@@ -14,12 +17,16 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
   /** Nothing is wrong. */
   public static final VolumeHealthReport HEALTHY = new VolumeHealthReport(List.of());
 
-  /** Nobody can tell now. It never means healthy: the health that is stored stays as it is. */
+  /** Nobody can tell now. It never means healthy: stored adverse conditions stay. */
   public static final VolumeHealthReport UNKNOWN =
       of(new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "HealthUnknown", ""));
 
   private VolumeHealthReport(List<VolumeHealthCondition> conditions) {
     super(conditions);
+  }
+
+  private VolumeHealthReport(List<VolumeHealthCondition> all, List<String> problems) {
+    super(all, problems);
   }
 
   private VolumeHealthReport(VolumeHealthReport one, VolumeHealthReport other) {
@@ -36,8 +43,42 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
     return conditions.isEmpty() ? HEALTHY : new VolumeHealthReport(conditions);
   }
 
-  /** Both reports of one volume together: what is wrong in one of them is wrong. */
+  /**
+   * Both reports of one volume together: what is wrong in one of them is wrong. An unknown report
+   * is ignored beside one with conditions; use {@link #combine} for separate checks.
+   */
   public VolumeHealthReport plus(VolumeHealthReport other) {
     return new VolumeHealthReport(this, other);
+  }
+
+  /**
+   * The result of several checks. If one is unknown, so is the result: it adds the conditions that
+   * the others found, and clears none. Without any check it is unknown too.
+   */
+  public static VolumeHealthReport combine(List<VolumeHealthReport> checks) {
+    return checks.isEmpty()
+        ? UNKNOWN
+        : HealthReport.<VolumeHealthCondition, VolumeHealthReport>combine(
+            checks, VolumeHealthReport::new);
+  }
+
+  /** Whether one of the {@link #conditions} or {@link #unknownConditions} has this status. */
+  public boolean has(VolumeHealthStatusType status) {
+    return all().stream().anyMatch(condition -> condition.status() == status);
+  }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  static VolumeHealthReport fromJackson(Map<String, Object> json) {
+    JsonPart report = MappedJson.volume(json);
+    var status = VolumeHealthStatus.read(report);
+    return status.state() == HealthState.NOT_REPORTED
+        ? UNKNOWN
+        : new VolumeHealthReport(status.conditions(), report.strings("problems"));
+  }
+
+  @JsonValue
+  JsonShapes.VolumeReport shape() {
+    return new JsonShapes.VolumeReport(
+        new VolumeHealthStatus(all(), null, true).shape().healthConditions(), problems());
   }
 }

@@ -12,7 +12,7 @@ public enum VolumeHealthStatusType {
   /** The volume works, but slower or with less redundancy than it should. */
   DEGRADED("Degraded"),
 
-  /** A status that this version does not know. It is neither healthy nor ever written. */
+  /** A status that Kubernetes or this version does not recognize. It is never healthy. */
   UNKNOWN("Unknown");
 
   private final String value;

@@ -12,8 +12,9 @@
  * claim.health().conditions().forEach(System.out::println);
  * }</pre>
  *
- * <p>Both shapes of the API are read: that of Kubernetes v1.37 and v1.38, and one that is proposed.
- * What is written is the shape of v1.37.
+ * <p>The shapes of Kubernetes v1.37 and v1.38 are both read, and {@link
+ * io.github.csihealth.model.HealthPatch} writes either. Conditions, statuses and reports round-trip
+ * through a default mapper of Jackson 2 or 3.
  *
  * <p>Later versions may add constants to enums and components to records. So write a {@code
  * default} in each {@code switch} over an enum. Record patterns are not supported.

@@ -53,7 +53,12 @@ class RecordedFactsTest {
     var storageProblems =
         CsiNode.parse(patch).storageHealth().values().stream()
             .map(health -> StorageHealthReport.of(health.conditions()).problems());
-    assertThat(Stream.concat(problems, storageProblems).allMatch(list -> list.isEmpty()))
+    // A status holds each key once, so duplicates are a problem of reading.
+    boolean hasDuplicates =
+        ("" + Claim.parse(patch).problems() + Pod.parse(patch).problems()).contains("occur twice");
+    assertThat(
+            !hasDuplicates
+                && Stream.concat(problems, storageProblems).allMatch(list -> list.isEmpty()))
         .isEqualTo(step.get("code").asInt() == 200);
   }
 

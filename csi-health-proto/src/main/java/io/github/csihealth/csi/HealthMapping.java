@@ -64,10 +64,13 @@ public final class HealthMapping {
 
   private HealthMapping() {}
 
-  /** The health of a volume. */
+  /**
+   * The health of a volume. It is unknown for the empty message that protobuf returns if a response
+   * has no {@code volume_health}.
+   */
   public static VolumeHealthReport toReport(VolumeHealth health) {
     return health.getHealthStatusesCount() == 0
-        ? VolumeHealthReport.HEALTHY
+        ? (health.getVolumeId().isEmpty() ? VolumeHealthReport.UNKNOWN : VolumeHealthReport.HEALTHY)
         : shared(
             VolumeHealthReport.of(
                 health.getHealthStatusesList().stream()

@@ -100,14 +100,7 @@ public final class ConditionAges {
       starts.put(condition.status(), known.getOrDefault(condition.status(), start));
     }
     return new Observation(
-        health,
-        starts,
-        claim.place() == HealthPlace.VSPHERE || predates(health, claim.healthNotBefore()));
-  }
-
-  /** Whether the health may be from before this time, if there is one. */
-  static boolean predates(VolumeHealthStatus health, @Nullable Instant time) {
-    return time != null && later(Instant.MIN, health.lastTransitionTime()).isBefore(time);
+        health, starts, claim.place() == HealthPlace.VSPHERE || claim.mayHaveCopiedHealth());
   }
 
   /** Whether a status that both have may have been gone in between. */

@@ -139,8 +139,8 @@ final class FailureHistory {
   }
 
   private boolean mayBeCopied(Claim claim) {
-    return ConditionAges.predates(claim.health(), claim.healthNotBefore())
+    return claim.mayHaveCopiedHealth()
         || (claim.place() == HealthPlace.VSPHERE
-            && ConditionAges.predates(claim.health(), vsphereNotBefore));
+            && later(Instant.MIN, claim.health().lastTransitionTime()).isBefore(vsphereNotBefore));
   }
 }
