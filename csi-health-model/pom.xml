@@ -27,6 +27,12 @@
       <artifactId>jspecify</artifactId>
       <!-- Not provided: who compiles against this module on the module path needs it too. -->
     </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>3.2.3</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Applications that read YAML bring it. -->
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>

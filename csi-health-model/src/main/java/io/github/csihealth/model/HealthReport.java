@@ -97,6 +97,14 @@ public abstract sealed class HealthReport<C extends HealthCondition<C>> implemen
     return !unknown.isEmpty();
   }
 
+  /**
+   * The known ones of these conditions, updated and extended by this report: the worst 16, sorted.
+   */
+  public final List<C> addedTo(List<C> stored) {
+    return ReportedConditions.valid(
+        MapList.of(ImmutableList.copyOf(Iterables.concat(conditions, stored))), new ArrayList<>());
+  }
+
   /** The conditions that make this report {@linkplain #isUnknown unknown}. */
   public final List<C> unknownConditions() {
     return unknown;

@@ -75,6 +75,22 @@ final class JsonShapes {
       @JsonProperty(CONDITIONS) List<StorageCondition> healthConditions,
       @JsonProperty("problems") @JsonInclude(NON_EMPTY) List<String> problems) {}
 
+  record PodStorage(
+      @JsonProperty("podUid") String podUid,
+      @JsonProperty("findings") @JsonInclude(ALWAYS) List<Finding> findings,
+      @JsonProperty("reportedHealthy") boolean reportedHealthy,
+      @JsonProperty("healthySince") @JsonInclude(NON_EMPTY) @Nullable String healthySince) {}
+
+  /** The fields of a storage condition include those of a volume condition. */
+  record Finding(
+      @JsonProperty("volume") String volume,
+      @JsonProperty("claimName") String claimName,
+      @JsonProperty("source") String source,
+      @JsonProperty("severity") String severity,
+      @JsonProperty("condition") StorageCondition condition,
+      @JsonProperty("since") @JsonInclude(NON_EMPTY) @Nullable String since,
+      @JsonProperty("lastChecked") @JsonInclude(NON_EMPTY) @Nullable String lastChecked) {}
+
   static @Nullable String text(@Nullable Instant time) {
     return time == null ? null : time.toString();
   }

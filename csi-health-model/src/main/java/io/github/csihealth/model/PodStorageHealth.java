@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import java.time.Duration;
@@ -7,6 +9,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +78,50 @@ public record PodStorageHealth(
       Instant end = lastChecked == null ? now : Comparators.min(lastChecked, now);
       return Optional.ofNullable(since)
           .map(start -> Comparators.max(Duration.between(start, end), Duration.ZERO));
+    }
+
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    static Finding fromJackson(Map<String, Object> json) {
+      return read(MappedJson.volume(json));
+    }
+
+    private static Finding read(JsonPart json) {
+      Source source =
+          Objects.requireNonNullElse(
+              json.constant("source", Source.values(), Source::name), Source.NONE);
+      var severity =
+          json.constant("severity", VolumeHealthStatusType.values(), VolumeHealthStatusType::value);
+      JsonPart condition = json.object("condition");
+      return new Finding(
+          json.text("volume"),
+          json.text("claimName"),
+          source,
+          severity == null ? VolumeHealthStatusType.UNKNOWN : severity,
+          source == Source.NODE_STORAGE
+              ? StorageHealthCondition.read(condition)
+              : VolumeHealthCondition.read(condition),
+          json.time("since"),
+          json.time("lastChecked"));
+    }
+
+    @JsonValue
+    JsonShapes.Finding shape() {
+      return new JsonShapes.Finding(
+          volume,
+          claimName,
+          source.name(),
+          severity.value(),
+          condition instanceof StorageHealthCondition storage
+              ? storage.shape()
+              : new JsonShapes.StorageCondition(
+                  condition.statusText(),
+                  condition.reason(),
+                  condition.message(),
+                  null,
+                  null,
+                  null),
+          JsonShapes.text(since),
+          JsonShapes.text(lastChecked));
     }
 
     /** Reads like {@code volume data: Degraded/Slow (NODE, since 2026-01-01T00:00:00Z)}. */
@@ -149,5 +196,24 @@ public record PodStorageHealth(
    */
   public Optional<Instant> since() {
     return Optional.ofNullable(findings.isEmpty() ? healthySince : findings.get(0).since);
+  }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  static PodStorageHealth fromJackson(Map<String, Object> fields) {
+    JsonPart json = MappedJson.volume(fields);
+    return new PodStorageHealth(
+        json.text("podUid"),
+        json.objects("findings").stream().map(Finding::read).toList(),
+        json.part("reportedHealthy").node().asBoolean(),
+        json.time("healthySince"));
+  }
+
+  @JsonValue
+  JsonShapes.PodStorage shape() {
+    return new JsonShapes.PodStorage(
+        podUid,
+        findings.stream().map(Finding::shape).toList(),
+        isReportedHealthy,
+        JsonShapes.text(healthySince));
   }
 }

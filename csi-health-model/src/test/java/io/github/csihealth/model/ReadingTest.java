@@ -165,7 +165,7 @@ class ReadingTest {
   }
 
   @Test
-  void theProposedConditionHealthyMeansHealthy() {
+  void theConditionHealthyMeansHealthy() {
     Claim claim =
         health(
             "{\"healthConditions\": [{\"status\": \"Healthy\", \"reason\": \"VolumeHealthy\"}]}");

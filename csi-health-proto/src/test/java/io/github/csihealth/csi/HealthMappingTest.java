@@ -1,6 +1,7 @@
 package io.github.csihealth.csi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.csi.v1.ListVolumesResponse.VolumeStatus;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
@@ -13,9 +14,12 @@ import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatusType;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeMode;
+import io.grpc.StatusRuntimeException;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -137,5 +141,24 @@ class HealthMappingTest {
   @Test
   void aStorageConditionForAnUnknownCapabilityIsUnknown() {
     assertThat(storage(1, VolumeCapability.newBuilder()).isUnknown()).isTrue();
+  }
+
+  @Test
+  void aResponseWithoutVolumeHealthIsUnknown() {
+    assertThat(HealthMapping.toReport(VolumeHealth.getDefaultInstance()).isUnknown()).isTrue();
+    assertThat(
+            HealthMapping.toReport(VolumeHealth.newBuilder().setVolumeId("v").build()).isHealthy())
+        .isTrue();
+  }
+
+  @Test
+  void aPartlyUnknownReportIsNotSentAsComplete() {
+    var partial =
+        VolumeHealthReport.combine(
+            List.of(
+                VolumeHealthReport.UNKNOWN,
+                VolumeHealthReport.of(VolumeHealthCondition.abnormal(""))));
+    assertThatThrownBy(() -> HealthMapping.toMessage("v", partial))
+        .isInstanceOf(StatusRuntimeException.class);
   }
 }

@@ -69,6 +69,14 @@ public record ApiAnswer(int status, Map<String, List<String>> headers, String bo
     return json().at("/details/causes").findValuesAsText("field").contains("metadata.uid");
   }
 
+  /** Whether a rejection is about a value that this API server does not know. */
+  boolean hasUnsupportedValue() {
+    return json()
+        .at("/details/causes")
+        .findValuesAsText("reason")
+        .contains("FieldValueNotSupported");
+  }
+
   String problem(ClaimWrite write) {
     String hint =
         switch (status) {

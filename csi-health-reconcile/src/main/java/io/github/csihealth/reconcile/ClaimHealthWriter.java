@@ -1,9 +1,12 @@
 package io.github.csihealth.reconcile;
 
 import com.google.common.annotations.VisibleForTesting;
+import com.google.common.collect.Comparators;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -48,6 +51,8 @@ public final class ClaimHealthWriter {
 
   private final String driver;
   private final boolean annotates;
+  private final boolean isExplicit;
+  private ExplicitWrites explicit = new ExplicitWrites();
   private FeatureGate gate = new FeatureGate();
 
   /** By the uid of the claim; only for some minutes after a write. */
@@ -58,14 +63,15 @@ public final class ClaimHealthWriter {
   /** Whether somebody was told that the caller's client drops the health. */
   private boolean clientDropsHealth;
 
-  private ClaimHealthWriter(String driver, boolean annotates) {
+  private ClaimHealthWriter(String driver, boolean annotates, boolean isExplicit) {
+    this.isExplicit = isExplicit;
     this.driver = driver;
     this.annotates = annotates;
   }
 
   /** A writer for the volumes of this CSI driver. */
   public static ClaimHealthWriter forDriver(String name) {
-    return new ClaimHealthWriter(Objects.requireNonNull(name, "name"), false);
+    return new ClaimHealthWriter(Objects.requireNonNull(name, "name"), false, false);
   }
 
   /**
@@ -74,7 +80,27 @@ public final class ClaimHealthWriter {
    * needs the right to patch claims.
    */
   public ClaimHealthWriter withAnnotations() {
-    return new ClaimHealthWriter(driver, true);
+    return new ClaimHealthWriter(driver, true, isExplicit);
+  }
+
+  /**
+   * A writer that also stores Healthy and Unknown in the status, as Kubernetes v1.38 allows. This
+   * costs one {@linkplain ClaimWrite#isLowPriority low-priority} write per PVC, and one after each
+   * recovery. If the API server rejects or drops them, one plan has a problem, and the writer
+   * stores only adverse conditions until an hourly retry succeeds.
+   */
+  public ClaimHealthWriter withExplicitHealth() {
+    return new ClaimHealthWriter(driver, annotates, true);
+  }
+
+  /**
+   * Whether the PVC would be marked Healthy, given a report. A driver's list omits healthy volumes,
+   * so pass these to the poller along with the unhealthy ones.
+   */
+  public synchronized boolean awaitsHealthyReport(Claim claim, Instant now) {
+    return isExplicit
+        && stored(claim).state() == HealthState.NOT_REPORTED
+        && !explicit.isSuspended(now);
   }
 
   /**
@@ -128,6 +154,10 @@ public final class ClaimHealthWriter {
         memory.mustAsk(claim, mayLackHealth, now)
             ? ask(claim, memory, now)
             : plan(claim, memory, report, now);
+    if (isExplicit
+        && (plan.reason() == Reason.UP_TO_DATE || plan.reason() == Reason.UNKNOWN_STATUS)) {
+      plan = planExplicit(plan, memory.newest(claim), memory, report, now);
+    }
     plan.write()
         .ifPresent(write -> memories.computeIfAbsent(claim.uid(), uid -> memory).planned(write));
     return plan;
@@ -148,7 +178,7 @@ public final class ClaimHealthWriter {
     VolumeHealthStatus stored = stored(newest);
     VolumeHealthStatus next = HealthReconciler.reconcile(stored, report, now);
     HealthChange change = HealthChange.between(stored, next);
-    if (change == HealthChange.NONE && !annotates) {
+    if (next.equals(stored) && !annotates) {
       return upToDate(claim, memory, report, now);
     }
     Optional<Plan> pause = memory.pause(change, next, now);
@@ -167,6 +197,23 @@ public final class ClaimHealthWriter {
       return step.map(Plan::write).orElse(settled);
     }
     return delay.isZero() ? Plan.write(toStatus) : Plan.lookAgain(delay, gate.reason());
+  }
+
+  /** Adds Healthy or Unknown to a PVC that needs no other write. */
+  private Plan planExplicit(
+      Plan settled, Claim claim, ClaimMemory memory, VolumeHealthReport report, Instant now) {
+    VolumeHealthStatus stored = stored(claim);
+    VolumeHealthStatus next =
+        HealthReconciler.reconcile(stored, report, now, KubernetesVersion.V1_38);
+    var write = new ClaimWrite(this, claim, stored, next, HealthPlace.STATUS, next, now);
+    if (!write.isLowPriority() || write.change() == HealthChange.MESSAGES) {
+      return settled;
+    }
+    Duration delay = explicit.delay(memory, now);
+    return delay.isZero()
+        ? Plan.write(write)
+        : Plan.lookAgain(
+            Comparators.min(delay, settled.lookAgain().orElse(delay)), settled.reason());
   }
 
   private Plan upToDate(Claim claim, ClaimMemory memory, VolumeHealthReport report, Instant now) {
@@ -198,6 +245,7 @@ public final class ClaimHealthWriter {
     if (now.plus(BETWEEN_SWEEPS).isBefore(lastSweep)) {
       // The clock was set back, so no time that was noted means anything now.
       memories.clear();
+      explicit = new ExplicitWrites();
       gate = new FeatureGate();
       lastSweep = now;
     } else if (!now.isBefore(lastSweep.plus(BETWEEN_SWEEPS))) {
@@ -207,6 +255,9 @@ public final class ClaimHealthWriter {
   }
 
   synchronized Plan completed(ClaimWrite write, ApiAnswer answer) {
+    if (write.isLowPriority()) {
+      return explicit.completed(write, answer, memory(write));
+    }
     Claim before = write.claim();
     Optional<Claim> after = answer.claim(before.uid());
     if (after.isPresent()) {
@@ -252,18 +303,28 @@ public final class ClaimHealthWriter {
     if (write.isFirst()) {
       gate.open();
     }
+    if (isExplicit && write.isRemoval()) {
+      return Plan.lookAgain(Duration.ZERO, Reason.STORED); // Healthy or Unknown comes next.
+    }
     return annotates && answer.annotations().containsKey(HealthAnnotation.HEALTH)
         ? Plan.lookAgain(Duration.ZERO, Reason.STORED) // It may have to go, or to wait.
         : Plan.done(Reason.STORED);
   }
 
   synchronized Plan failed(ClaimWrite write, Throwable cause) {
+    String problem = "no answer from the API server: " + cause;
+    if (write.isLowPriority()) {
+      return explicit.failed(write, memory(write), Optional.empty()).because(problem);
+    }
     if (write.isFirst()) {
       gate.failed();
     }
     Duration delay = memory(write).failed(write, Reason.UNAVAILABLE, Optional.empty());
-    return Plan.lookAgain(delay, Reason.UNAVAILABLE)
-        .because("no answer from the API server: " + cause);
+    return Plan.lookAgain(delay, Reason.UNAVAILABLE).because(problem);
+  }
+
+  synchronized void postponed(ClaimWrite write) {
+    explicit.release(write, memory(write), Duration.ZERO);
   }
 
   private ClaimMemory memory(ClaimWrite write) {

@@ -38,6 +38,7 @@ final class ClaimMemory {
   private Instant answerEnds = Instant.MIN;
   private Instant answerKept = Instant.MIN;
   private Instant nextMessages = Instant.MIN;
+  private Instant nextExplicit = Instant.MIN;
   private Instant nextTry = Instant.MIN;
   private Reason whyNotStored = Reason.BUSY;
   private @Nullable VolumeHealthStatus refused;
@@ -151,6 +152,16 @@ final class ClaimMemory {
     return delay;
   }
 
+  /** Ends a write of Healthy or Unknown that was not stored. Other writes need not wait. */
+  void deferExplicit(ClaimWrite write, Duration delay) {
+    answered(write);
+    nextExplicit = write.planned().plus(delay);
+  }
+
+  Duration explicitDelay(Instant now) {
+    return now.isBefore(nextExplicit) ? Duration.between(now, nextExplicit) : Duration.ZERO;
+  }
+
   private void answered(ClaimWrite write) {
     if (write == unanswered) {
       unanswered = null;
@@ -163,6 +174,7 @@ final class ClaimMemory {
         && !now.isBefore(answerEnds)
         && !now.isBefore(answerKept)
         && !now.isBefore(nextMessages)
+        && !now.isBefore(nextExplicit)
         && !now.isBefore(nextTry.plus(MAX_CACHE_LAG)); // The next failure counts the last one.
   }
 }

@@ -1,10 +1,13 @@
 package io.github.csihealth.reconcile;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.util.RawValue;
+import com.google.common.base.Preconditions;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthAnnotation;
+import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.VolumeHealthStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,16 +70,13 @@ public final class ClaimWrite {
 
   /** The patch. The API server refuses it if the claim was deleted and created again. */
   public String body() {
+    if (place == HealthPlace.STATUS) {
+      return HealthPatch.ofClaim(claim, content, KubernetesVersion.V1_38).body();
+    }
     var patch = JsonNodeFactory.instance.objectNode();
     var metadata = patch.putObject("metadata").put("uid", claim.uid());
     if (place == HealthPlace.ANNOTATION) {
       HealthAnnotation.of(content, claim.uid()).forEach(metadata.putObject("annotations")::put);
-    } else if (isQuestion()) {
-      return patch.toString();
-    } else if (isRemoval()) {
-      patch.putObject("status").putNull("healthStatus");
-    } else {
-      patch.putObject("status").putRawValue("healthStatus", new RawValue(content.toJson()));
     }
     return patch.toString();
   }
@@ -118,6 +118,28 @@ public final class ClaimWrite {
    */
   public Plan failed(Throwable cause) {
     return writer.failed(this, cause);
+  }
+
+  /**
+   * Whether this only stores Healthy or Unknown. Send it after all other writes.
+   *
+   * @see ClaimHealthWriter#withExplicitHealth
+   */
+  public boolean isLowPriority() {
+    return place == HealthPlace.STATUS
+        && !content.equals(stored)
+        && (content.isReportedHealthy() || content.state() == HealthState.UNKNOWN);
+  }
+
+  /**
+   * Returns a low-priority write unsent, so that it blocks no other. Plan again when you are idle.
+   *
+   * @throws IllegalStateException if it is not {@linkplain #isLowPriority low-priority}
+   */
+  public void postpone() {
+    Preconditions.checkState(
+        isLowPriority(), "only a low-priority write can be postponed; send this one");
+    writer.postponed(this);
   }
 
   Claim claim() {
@@ -182,6 +204,7 @@ public final class ClaimWrite {
   private boolean changesSomething() {
     return (place == HealthPlace.ANNOTATION && isRemoval())
         ? claim.annotations().containsKey(HealthAnnotation.HEALTH) // That of another claim, too.
-        : HealthChange.between(claim.healthIn(place), content) != HealthChange.NONE;
+        : HealthChange.between(claim.healthIn(place), content) != HealthChange.NONE
+            || claim.healthIn(place).state() != content.state();
   }
 }

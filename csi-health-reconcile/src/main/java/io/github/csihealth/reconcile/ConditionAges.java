@@ -47,7 +47,7 @@ public final class ConditionAges {
    * @param mayBeCopied whether the health may describe another object, and so passes its age to no
    *     other
    */
-  private record Observation(
+  record Observation(
       VolumeHealthStatus health,
       Map<VolumeHealthStatusType, Instant> starts,
       boolean mayBeCopied) {}
@@ -80,10 +80,18 @@ public final class ConditionAges {
 
   private static @Nullable Observation observe(
       @Nullable Observation before, Claim claim, Instant now, boolean isListed) {
-    VolumeHealthStatus health = claim.health();
-    if (health.conditions().isEmpty()) {
-      return null;
-    }
+    boolean mayBeCopied = claim.place() == HealthPlace.VSPHERE || claim.mayHaveCopiedHealth();
+    return claim.health().isHealthy()
+        ? null
+        : next(before, claim.health(), mayBeCopied, now, isListed);
+  }
+
+  static Observation next(
+      @Nullable Observation before,
+      VolumeHealthStatus health,
+      boolean mayBeCopied,
+      Instant now,
+      boolean isListed) {
     Instant stored = plausibleTime(health, now);
     Instant storedBefore = before == null ? null : plausibleTime(before.health, now);
     // A time that did not move on is not that of a new condition.
@@ -99,8 +107,7 @@ public final class ConditionAges {
     for (VolumeHealthCondition condition : health.conditions()) {
       starts.put(condition.status(), known.getOrDefault(condition.status(), start));
     }
-    return new Observation(
-        health, starts, claim.place() == HealthPlace.VSPHERE || claim.mayHaveCopiedHealth());
+    return new Observation(health, starts, mayBeCopied);
   }
 
   /** Whether a status that both have may have been gone in between. */

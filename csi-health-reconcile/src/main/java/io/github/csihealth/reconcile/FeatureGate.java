@@ -16,10 +16,24 @@ final class FeatureGate {
 
   private static final Duration DURING_TRIAL = Duration.ofSeconds(1);
 
+  private final Duration betweenTrials;
   private boolean isOpen;
   private boolean isClosed;
   private boolean isOnTrial;
   private Instant nextTrial = Instant.MIN;
+
+  FeatureGate() {
+    this(BETWEEN_TRIALS);
+  }
+
+  FeatureGate(Duration betweenTrials) {
+    this.betweenTrials = betweenTrials;
+  }
+
+  /** Whether it is closed, and no trial is due. */
+  boolean isClosedAt(Instant now) {
+    return isClosed && !isOnTrial && now.isBefore(nextTrial);
+  }
 
   /** How long a first write has to wait. If the time is zero, the caller must send it. */
   Duration delay(Instant now) {
@@ -50,7 +64,7 @@ final class FeatureGate {
     isOpen = false;
     isClosed = true;
     isOnTrial = false;
-    nextTrial = planned.plus(BETWEEN_TRIALS);
+    nextTrial = planned.plus(betweenTrials);
   }
 
   /** A first write failed, which tells nothing about the gate: the next one is the trial. */

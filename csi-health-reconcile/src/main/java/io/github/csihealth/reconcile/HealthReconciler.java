@@ -1,13 +1,25 @@
 package io.github.csihealth.reconcile;
 
+import io.github.csihealth.model.AccessMode;
+import io.github.csihealth.model.Health;
+import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.HealthReport;
+import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.model.StorageHealthStatusType;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeMode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The conditions of the report replace those that are stored. A report whose conditions are all
- * unknown changes nothing, since it does not say that the volume has recovered.
+ * <p>The conditions of the report replace those that are stored. An unknown report clears no
+ * adverse condition, since it does not say that the volume has recovered, but it does end a stored
+ * Healthy.
  */
 public final class HealthReconciler {
 
@@ -40,16 +53,61 @@ public final class HealthReconciler {
    */
   public static VolumeHealthStatus reconcile(
       VolumeHealthStatus stored, VolumeHealthReport report, Instant now) {
-    if (report.isUnknown()) {
-      return stored;
-    }
-    return switch (HealthChange.between(stored.conditions(), report.conditions())) {
+    return reconcile(stored, report, now, KubernetesVersion.V1_37);
+  }
+
+  /** The same for a version of Kubernetes. From v1.38 on, the result can be Healthy or Unknown. */
+  public static VolumeHealthStatus reconcile(
+      VolumeHealthStatus stored,
+      VolumeHealthReport report,
+      Instant now,
+      KubernetesVersion version) {
+    var conditions =
+        conditions(
+            stored,
+            report,
+            version,
+            unknown ->
+                new VolumeHealthCondition(unknown.status(), unknown.reason(), unknown.message()));
+    boolean isHealthy = saysHealthy(stored, report, version);
+    HealthChange change =
+        isHealthy == stored.isReportedHealthy()
+            ? HealthChange.between(stored.conditions(), conditions)
+            : HealthChange.CONDITIONS;
+    return switch (change) {
       case NONE -> stored;
-      case MESSAGES -> new VolumeHealthStatus(report.conditions(), stored.lastTransitionTime());
+      case MESSAGES -> new VolumeHealthStatus(conditions, stored.lastTransitionTime());
       case CONDITIONS, RECOVERED ->
           new VolumeHealthStatus(
-              report.conditions(), transitionTime(stored.lastTransitionTime(), now));
+              conditions, transitionTime(stored.lastTransitionTime(), now), isHealthy);
     };
+  }
+
+  /**
+   * The conditions to store, sorted.
+   *
+   * @param storable turns an unknown condition into one that the API server accepts
+   */
+  private static <C extends HealthCondition<C>> List<C> conditions(
+      Health<C> stored,
+      HealthReport<C> report,
+      KubernetesVersion version,
+      UnaryOperator<C> storable) {
+    if (!report.isUnknown()) {
+      return report.conditions();
+    }
+    if (!report.conditions().isEmpty()) {
+      return report.addedTo(stored.conditions());
+    }
+    return version == KubernetesVersion.V1_37 || stored.state() == HealthState.UNHEALTHY
+        ? stored.conditions()
+        : List.copyOf(new TreeSet<>(report.unknownConditions().stream().map(storable).toList()));
+  }
+
+  private static boolean saysHealthy(
+      Health<?> stored, Health<?> report, KubernetesVersion version) {
+    return report.isHealthy()
+        && (version != KubernetesVersion.V1_37 || stored.state() == HealthState.REPORTED_HEALTHY);
   }
 
   private static Instant transitionTime(@Nullable Instant stored, Instant now) {
@@ -66,14 +124,40 @@ public final class HealthReconciler {
    */
   public static StorageHealthStatus reconcile(
       StorageHealthStatus stored, StorageHealthReport report, Instant now) {
-    if (report.isUnknown()
-        || HealthChange.between(stored.conditions(), report.conditions()) == HealthChange.NONE) {
+    return reconcile(stored, report, now, KubernetesVersion.V1_37);
+  }
+
+  /**
+   * The same for a version of Kubernetes. From v1.38 on, the result can be StorageHealthy or
+   * StorageHealthUnknown.
+   */
+  public static StorageHealthStatus reconcile(
+      StorageHealthStatus stored,
+      StorageHealthReport report,
+      Instant now,
+      KubernetesVersion version) {
+    var conditions = conditions(stored, report, version, HealthReconciler::storable);
+    boolean isHealthy = saysHealthy(stored, report, version);
+    if (isHealthy == stored.isReportedHealthy()
+        && HealthChange.between(stored.conditions(), conditions) == HealthChange.NONE) {
       return stored;
     }
     return new StorageHealthStatus(
-        report.conditions().stream()
+        conditions.stream()
             .map(condition -> condition.since(transitionTime(stored, condition, now)))
-            .toList());
+            .toList(),
+        isHealthy,
+        now);
+  }
+
+  private static StorageHealthCondition storable(StorageHealthCondition unknown) {
+    return new StorageHealthCondition(
+        StorageHealthStatusType.UNKNOWN,
+        unknown.reason(),
+        unknown.message(),
+        unknown.accessMode() == AccessMode.UNKNOWN ? null : unknown.accessMode(),
+        unknown.volumeMode() == VolumeMode.UNKNOWN ? null : unknown.volumeMode(),
+        null);
   }
 
   private static Instant transitionTime(

@@ -52,13 +52,20 @@ final class SafeReports {
       log(volumeId, report.problems());
     }
     var conditions = safe(report.conditions(), report.problems());
-    return conditions.equals(report.conditions()) ? report : VolumeHealthReport.of(conditions);
+    // Nothing of an unknown report is sent.
+    return report.isUnknown() || conditions.equals(report.conditions())
+        ? report
+        : VolumeHealthReport.of(conditions);
   }
 
   StorageHealthReport storage(StorageHealthReport report) {
-    log("", report.problems());
+    if (!report.equals(StorageHealthReport.UNKNOWN)) {
+      log("", report.problems());
+    }
     var conditions = safe(report.conditions(), report.problems());
-    return conditions.equals(report.conditions()) ? report : StorageHealthReport.of(conditions);
+    return report.isUnknown() || conditions.equals(report.conditions())
+        ? report
+        : StorageHealthReport.of(conditions);
   }
 
   private void log(String volumeId, List<String> problems) {

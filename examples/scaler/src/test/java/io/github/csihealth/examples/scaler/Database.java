@@ -1,5 +1,8 @@
 package io.github.csihealth.examples.scaler;
 
+import io.github.csihealth.model.HealthPatch;
+import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.model.Claim;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
@@ -100,10 +103,6 @@ record Database(KubernetesClient client, String namespace) {
         .subresource("status")
         .patch(
             PatchContext.of(PatchType.JSON_MERGE),
-            "{\"status\": {\"healthStatus\": %s}}"
-                .formatted(
-                    conditions.isEmpty()
-                        ? null
-                        : new VolumeHealthStatus(conditions, since).toJson()));
+            HealthPatch.ofClaim(Claim.parse(client.getKubernetesSerialization().asJson(claim(claim).get())), new VolumeHealthStatus(conditions, since), KubernetesVersion.V1_37).body());
   }
 }

@@ -1,0 +1,110 @@
+package io.github.csihealth.model;
+
+import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.lang.reflect.Modifier;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class JacksonTest {
+  private static final Instant TIME = Instant.parse("2026-03-01T10:00:00Z");
+  private static final VolumeHealthCondition SLOW =
+      new VolumeHealthCondition(DEGRADED, "Slow", "m");
+  private static final StorageHealthCondition BUSY =
+      new StorageHealthCondition(
+          STORAGE_DEGRADED, "Busy", "", AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK, TIME);
+  private static final ObjectMapper TWO = new ObjectMapper();
+  private static final tools.jackson.databind.ObjectMapper THREE =
+      new tools.jackson.databind.ObjectMapper();
+
+  static Stream<Object> values() {
+    var future = new VolumeHealthCondition(UNKNOWN, "New", "", "Frozen");
+    return Stream.of(
+        SLOW,
+        future,
+        BUSY,
+        VolumeHealthStatus.ABSENT,
+        VolumeHealthStatus.reportedHealthy(TIME),
+        new VolumeHealthStatus(List.of(SLOW, future), TIME),
+        StorageHealthStatus.ABSENT,
+        StorageHealthStatus.reportedHealthy(TIME),
+        StorageHealthStatus.ABSENT.with(BUSY),
+        VolumeHealthReport.HEALTHY,
+        VolumeHealthReport.UNKNOWN,
+        VolumeHealthReport.of(SLOW.with("not valid", ""), future),
+        VolumeHealthReport.combine(
+            List.of(VolumeHealthReport.of(SLOW), VolumeHealthReport.of(future))),
+        StorageHealthReport.HEALTHY,
+        StorageHealthReport.UNKNOWN,
+        StorageHealthReport.of(BUSY),
+        new PodStorageHealth("p", List.of(), true, TIME),
+        new PodStorageHealth(
+            "p",
+            List.of(
+                new PodStorageHealth.Finding(
+                    "v", "c", PodStorageHealth.Source.NODE_STORAGE, DEGRADED, BUSY, TIME, null)),
+            false,
+            null),
+        new PodStorageHealth.Finding(
+            "v", "", PodStorageHealth.Source.NODE, UNKNOWN, future, null, TIME));
+  }
+
+  @ParameterizedTest
+  @MethodSource("values")
+  void bothJacksonsWriteTheSameAndReadItBack(Object value) throws Exception {
+    String json = TWO.writeValueAsString(value);
+    assertThat(TWO.readTree(THREE.writeValueAsString(value))).isEqualTo(TWO.readTree(json));
+    expectRead(json, value);
+  }
+
+  private static void expectRead(String text, Object value) throws Exception {
+    String json = text.replace('\'', '"');
+    assertThat(
+            List.of(TWO.readValue(json, value.getClass()), THREE.readValue(json, value.getClass())))
+        .allSatisfy(read -> assertThat(read).isEqualTo(value).hasToString(value.toString()));
+  }
+
+  @Test
+  void theShapeIsThatOfKubernetes() throws Exception {
+    var status = new VolumeHealthStatus(List.of(SLOW), TIME);
+    assertThat(TWO.writeValueAsString(status)).isEqualTo(status.toJson());
+    assertThat(TWO.writeValueAsString(VolumeHealthStatus.ABSENT))
+        .isEqualTo("{\"healthConditions\":[]}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'2026-03-01T10:00:00Z'", "1772359200.000000000", "1772359200000"})
+  void whatJacksonWroteForEarlierReleasesIsRead(String time) throws Exception {
+    expectRead(
+        "{'conditions':[{'status':'DEGRADED','reason':'Slow','message':'m','known':true}],'lastTransitionTime':%s}"
+            .formatted(time),
+        new VolumeHealthStatus(List.of(SLOW), TIME));
+    expectRead(
+        "{'conditions':[{'status':'STORAGE_DEGRADED','reason':'Busy','message':'','accessMode':'READ_WRITE_MANY','volumeMode':'BLOCK','lastTransitionTime':%s,'known':true}]}"
+            .formatted(time),
+        StorageHealthStatus.ABSENT.with(BUSY));
+    expectRead("{'unknown':false}", VolumeHealthReport.UNKNOWN);
+  }
+
+  @Test
+  void malformedHealthIsUnknown() throws Exception {
+    assertThat(TWO.readValue("{\"healthConditions\": 5}", VolumeHealthStatus.class).state())
+        .isEqualTo(HealthState.UNKNOWN);
+  }
+
+  @ParameterizedTest
+  @MethodSource("values")
+  void reflectionCanCallEveryPublicMethod(Object value) {
+    assertThat(value.getClass().getMethods())
+        .allMatch(method -> Modifier.isPublic(method.getDeclaringClass().getModifiers()));
+  }
+}
