@@ -1,0 +1,90 @@
+package example;
+
+import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fabric8.crdv2.generator.CRDGenerator;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.github.csihealth.model.AccessMode;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeMode;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DatabaseTest {
+
+  private static final Instant THEN = Instant.parse("2026-03-01T10:00:00Z");
+  private static final VolumeHealthCondition OFFLINE =
+      new VolumeHealthCondition(INACCESSIBLE, "PoolOffline", "pool 3 is offline");
+  private static final StorageHealthCondition BUSY =
+      new StorageHealthCondition(
+          STORAGE_DEGRADED, "Busy", "", AccessMode.READ_WRITE_ONCE, VolumeMode.FILESYSTEM, THEN);
+
+  @Test
+  void healthFitsTheGeneratedSchemaAndIsReadBack(@TempDir Path folder) throws Exception {
+    try (var server = InMemoryApiServer.start();
+        var api =
+            new KubernetesClientBuilder()
+                .withConfig(Config.fromKubeconfig(server.kubeconfig()))
+                .build()) {
+      server.boundClaim("shop", "data", "disk", "vol-1");
+      server.runPod("shop", "db-0", "n1", "data");
+      server.create(
+          """
+          {"kind": "CSINode", "metadata": {"name": "n1"}, "spec": {"drivers": [{"name": "disk"}]}}
+          """);
+      assertTrue(Storage.of(api, "shop", "db-0").isHealthy());
+
+      var volume = server.setHealth("shop", "data", THEN, OFFLINE).health();
+      var backend = server.setStorageHealth("n1", "disk", BUSY).storageHealth().get("disk");
+      var storage = Storage.of(api, "shop", "db-0");
+      assertFalse(storage.isHealthy());
+      assertEquals(Optional.of(THEN), storage.since());
+
+      new CRDGenerator()
+          .customResourceClasses(Database.class)
+          .inOutputDir(folder.toFile())
+          .generate();
+      api.resource(Files.readString(folder.resolve("databases.example.com-v1.yml"))).create();
+      var database = new Database();
+      database.getMetadata().setNamespace("shop");
+      database.getMetadata().setName("db");
+      database = api.resource(database).create();
+      var status = new Database.Status(storage, volume, backend, VolumeHealthReport.UNKNOWN);
+      database.setStatus(status);
+      api.resource(database).updateStatus();
+      assertEquals(status, api.resource(database).get().getStatus());
+
+      var json = new ObjectMapper();
+      assertFits(
+          json.readTree(server.list("databases").get(0)).get("status"),
+          json.readTree(server.list("customresourcedefinitions").get(0))
+              .at("/spec/versions/0/schema/openAPIV3Schema/properties/status"));
+    }
+  }
+
+  /** A real API server prunes or rejects what the schema does not describe. */
+  private static void assertFits(JsonNode value, JsonNode schema) {
+    String type = schema.path("type").asText();
+    assertTrue(value.getNodeType().name().equalsIgnoreCase(type), value + " against " + schema);
+    if (value.isArray()) {
+      value.forEach(item -> assertFits(item, schema.path("items")));
+    }
+    for (var field : value.properties()) {
+      assertFits(field.getValue(), schema.path("properties").path(field.getKey()));
+    }
+  }
+}
