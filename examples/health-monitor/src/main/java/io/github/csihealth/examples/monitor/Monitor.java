@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor;
 
+import java.util.stream.Stream;
 import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.toMap;
 
@@ -49,7 +50,8 @@ final class Monitor implements AutoCloseable {
    * @param secretOfLists the Secret that the driver gets when it lists its volumes
    * @param workers how many claims are reconciled, and how many calls to the driver are made, at
    *     the same time
-   */
+   * @param reportsHealthy whether Healthy and Unknown are stored too
+*/
   record Settings(
       Duration listInterval,
       Duration getInterval,
@@ -58,7 +60,10 @@ final class Monitor implements AutoCloseable {
       boolean secretsOfVolumes,
       Optional<SecretName> secretOfLists,
       int workers,
-      WriteRate writeRate) {}
+      WriteRate writeRate, boolean reportsHealthy) {
+
+Settings(Duration listInterval, Duration getInterval, String claimSelector, boolean annotates, boolean secretsOfVolumes, Optional<SecretName> secretOfLists, int workers, WriteRate writeRate) {
+this(listInterval, getInterval, claimSelector, annotates, secretsOfVolumes, secretOfLists, workers, writeRate, false); } }
 
   /** Is told what happens. What it throws is logged, and stops nothing. */
   interface Observer {
@@ -90,6 +95,10 @@ final class Monitor implements AutoCloseable {
   private final Observer observer;
   private final ClaimHealthWriter writer;
   private final WorkQueue queue;
+
+/** PVCs that only lack Healthy or Unknown. They wait until the other queue is idle. */
+private final WorkQueue lowPriority;
+
   private final BoundClaims claims;
   private final KnownHealth known = new KnownHealth();
 
@@ -118,10 +127,9 @@ final class Monitor implements AutoCloseable {
     this.settings = settings;
     this.patches = new Patches(client, settings.writeRate(), mayWrite);
     this.observer = observer;
-    var inStatus = ClaimHealthWriter.forDriver(driver.name());
+    var plain = ClaimHealthWriter.forDriver(driver.name()); var inStatus = settings.reportsHealthy() ? plain.withExplicitHealth() : plain;
     writer = settings.annotates() ? inStatus.withAnnotations() : inStatus;
-    queue = new WorkQueue(settings.workers(), this::reconcile);
-    claims =
+    queue = new WorkQueue(settings.workers(), this::reconcile); lowPriority = new WorkQueue(1, this::reconcileWhenIdle); claims =
         new BoundClaims(
             client,
             driver.name(),
@@ -199,7 +207,7 @@ final class Monitor implements AutoCloseable {
                 .map(BoundClaim::volumeHandle)
                 .sorted(comparing(reports::containsKey))
                 .toList(),
-            bound.stream().filter(this::isUnhealthy).map(BoundClaim::volumeHandle).toList());
+            Stream.concat(bound.stream().filter(this::isUnhealthy), bound.stream().filter(claim -> writer.awaitsHealthyReport(claim.claim(), Instant.now()))).map(BoundClaim::volumeHandle).toList());
     reports.keySet().retainAll(certain.keySet());
     if (poller.problem().isEmpty() || !certain.isEmpty()) {
       observe(observer::polled);
@@ -255,12 +263,17 @@ final class Monitor implements AutoCloseable {
 
   /** Brings a claim up to date. Returns when to look at it again, if that is necessary. */
   private Optional<Duration> reconcile(String key) {
-    return claims.get(key).flatMap(this::reconcile);
-  }
+    Optional<BoundClaim> bound = claims.get(key);
+bound.ifPresent(this::tell);
+return bound.flatMap(claim -> write(claim, false)); }
 
-  private Optional<Duration> reconcile(BoundClaim claim) {
-    tell(claim);
-    Plan plan = writer.plan(claim.claim(), claim.volume(), reports, Instant.now());
+private Optional<Duration> reconcileWhenIdle(String key) {
+return queue.awaitIdle() ? claims.get(key).flatMap(claim -> write(claim, true)) : Optional.empty(); }
+
+private Optional<Duration> write(BoundClaim claim, boolean isIdle) {
+Plan plan = writer.plan(claim.claim(), claim.volume(), reports, Instant.now());
+if (!isIdle && plan.write().filter(ClaimWrite::isLowPriority).isPresent()) {
+plan.write().get().postpone(); lowPriority.add(claim.key()); return Optional.empty(); }
     if (plan.write().isPresent()) {
       plan = send(claim.claim(), plan, plan.write().get());
     }
@@ -321,6 +334,6 @@ final class Monitor implements AutoCloseable {
   @Override
   public void close() {
     claims.close();
-    queue.close();
+    queue.close(); lowPriority.close();
   }
 }

@@ -103,6 +103,9 @@ final class RunCommand implements Callable<Integer> {
               + DEFAULT)
   Boolean annotateClaims;
 
+@Option(names = "--report-healthy", arity = "0..1", defaultValue = "false", fallbackValue = "true", description = "Also store Healthy and Unknown in the status of PVCs, at the lowest priority. Needs Kubernetes v1.38, and one write per PVC." + DEFAULT)
+private Boolean reportHealthy;
+
   @Option(
       names = "--wait-for-health",
       arity = "0..1",
@@ -306,7 +309,7 @@ final class RunCommand implements Callable<Integer> {
         useVolumeSecrets,
         Optional.ofNullable(listVolumesSecret),
         workerThreads,
-        WriteRate.ofGoClient(kubeApiQps, kubeApiBurst));
+        WriteRate.ofGoClient(kubeApiQps, kubeApiBurst), reportHealthy);
   }
 
   /** Prints why the program ends, in the form of the log. */

@@ -75,7 +75,7 @@ final class StoredConditions {
 
   private void addVolume(String volume, VolumeHealthStatus health, String place, String node) {
     for (var condition : health.conditions()) {
-      add("volume", volume, condition.status().value(), condition.reason(), condition.message());
+      add("volume", volume, condition.statusText(), condition.reason(), condition.message());
       put("place", place);
       put("node", node);
       put("lastTransitionTime", health.lastTransitionTime());
@@ -83,7 +83,7 @@ final class StoredConditions {
   }
 
   private void addStorage(String driver, StorageHealthCondition condition) {
-    add("driver", driver, condition.status().value(), condition.reason(), condition.message());
+    add("driver", driver, condition.statusText(), condition.reason(), condition.message());
     put("place", STATUS);
     AccessMode accessMode = condition.accessMode();
     VolumeMode volumeMode = condition.volumeMode();
