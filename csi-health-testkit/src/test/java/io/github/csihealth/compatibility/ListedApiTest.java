@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The files in docs/api list the public API, so that a review sees each change of it. */
+/** The files in docs/api list the public API, so that nothing is lost and a review sees changes. */
 class ListedApiTest {
 
   private static final String UPDATE =
@@ -40,12 +40,16 @@ class ListedApiTest {
         "The public API of %s, without the classes made from csi.proto.\n".formatted(module)
             + types(oneOfItsTypes).map(ListedApiTest::described).collect(joining());
     Path list = Path.of("../docs/api", module + ".txt");
+    assertThat(ApiList.breakingChanges(Files.readString(list), api))
+        .as(
+            "Released API must keep working: see \"Nothing breaks\" in CONTRIBUTING.md."
+                + " If it was never released, edit %s yourself",
+            list)
+        .isEmpty();
     if (Boolean.getBoolean("api.update")) {
       Files.writeString(list, api);
     }
-    assertThat(list)
-        .as("The API has changed. If nothing breaks, update its list: " + UPDATE)
-        .hasContent(api);
+    assertThat(list).as("The API has changed. Update its list: " + UPDATE).hasContent(api);
   }
 
   /** The public types in the same folder or jar. */

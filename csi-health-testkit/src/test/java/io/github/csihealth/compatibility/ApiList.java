@@ -1,0 +1,95 @@
+package io.github.csihealth.compatibility;
+
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Compares two versions of a list that {@link ListedApiTest} writes. */
+final class ApiList {
+
+  private static final Pattern HEADER =
+      Pattern.compile("(?<type>.+?)(?:\\((?<components>.*)\\))?(?: : (?<supertypes>.+))?");
+
+  /** What callers rely on, by type. */
+  private final SetMultimap<String, String> members = LinkedHashMultimap.create();
+
+  /** What users must implement, by type. */
+  private final SetMultimap<String, String> abstractMethods = LinkedHashMultimap.create();
+
+  private ApiList(String text) {
+    String type = "";
+    for (String line : text.replace("@Deprecated ", "").lines().skip(1).toList()) {
+      if (line.startsWith(" ")) {
+        addMember(type, line.strip());
+      } else if (!line.isEmpty() && !line.startsWith("@Alpha(")) {
+        type = addType(line);
+      }
+    }
+  }
+
+  /** The changes that break code which was written for the earlier list. */
+  static List<String> breakingChanges(String earlier, String later) {
+    var before = new ApiList(earlier);
+    var after = new ApiList(later);
+    var changes = new ArrayList<String>();
+    for (String type : before.members.keySet()) {
+      Sets.difference(before.members.get(type), after.members.get(type))
+          .forEach(member -> changes.add(type + " has lost " + member));
+      Sets.difference(after.abstractMethods.get(type), before.abstractMethods.get(type))
+          .forEach(method -> changes.add(type + " has a new abstract method " + method));
+    }
+    return changes;
+  }
+
+  private String addType(String line) {
+    Matcher header = HEADER.matcher(line);
+    if (!header.matches()) {
+      throw new IllegalArgumentException("not a type: " + line);
+    }
+    String type = header.group("type");
+    members.put(type, "its declaration");
+    if (header.group("supertypes") != null) {
+      split(header.group("supertypes")).forEach(name -> members.put(type, "supertype " + name));
+    }
+    if (header.group("components") != null) {
+      addMember(type, "new (" + header.group("components") + ")");
+      int position = 0;
+      for (String component : split(header.group("components"))) {
+        members.put(type, "component " + ++position + ", " + component);
+      }
+    }
+    return type;
+  }
+
+  private void addMember(String type, String line) {
+    String member =
+        line.replace("abstract ", "")
+            .replaceFirst("\\bnew [\\w.]*", "constructor")
+            .replaceAll(" [a-z]\\w*(?=[,)])", ""); // Parameter names may change.
+    members.put(type, member);
+    if (line.contains("abstract ") && type.matches("(class|interface) .*")) {
+      abstractMethods.put(type, member);
+    }
+  }
+
+  /** Splits at the commas outside of type arguments. */
+  private static List<String> split(String list) {
+    var parts = new ArrayList<String>();
+    int depth = 0;
+    int start = 0;
+    for (int i = 0; i < list.length(); i++) {
+      char c = list.charAt(i);
+      depth += c == '<' ? 1 : c == '>' ? -1 : 0;
+      if (c == ',' && depth == 0) {
+        parts.add(list.substring(start, i));
+        start = i + ", ".length();
+      }
+    }
+    parts.add(list.substring(start));
+    return parts;
+  }
+}

@@ -1,0 +1,70 @@
+package io.github.csihealth.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ApiListTest {
+
+  private static final String LIST =
+      """
+      The public API.
+
+      @Alpha("only proposed")
+      record a.Disk(String name, String uid) : Map<K, V>
+        static Disk parse(String json)
+
+      interface a.Source
+        abstract Disk get()
+        void close()
+
+      class a.Empty
+      """;
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          only proposed    | still alpha
+          record           | @Deprecated record
+          static           | @Deprecated static
+          String json      | String text
+          Map<K, V>        | Closeable, Map<K, V>
+          a.Empty          | a.Empty : Closeable
+          abstract Disk    | Disk
+          void close()     | void close();  void open()
+          a.Empty          | a.Empty;interface a.New;  abstract void run()
+          uid) : Map<K, V> | uid, int size) : Map<K, V>;  new Disk(String name, String uid)
+          """)
+  void compatibleChangesPass(String before, String after) {
+    assertThat(changes(before, after)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          class a.Empty    | ''                  | a.Empty has lost its declaration
+          interface        | sealed interface    | a.Source has lost its declaration
+          static Disk      | Disk                | lost static Disk parse(String)
+          String json      | Path json           | lost static Disk parse(String)
+          close()          | close() throws X    | lost void close()
+          void close       | abstract void close | new abstract method void close()
+          Map<K, V>        | Map<K, K>           | lost supertype Map<K, V>
+          uid)             | uid, int size)      | lost constructor(String, String)
+          name, String uid | uid, String name    | lost component 1, String name
+          """)
+  void breakingChangesAreNamed(String before, String after, String message) {
+    assertThat(changes(before, after)).anyMatch(change -> change.endsWith(message));
+  }
+
+  /** A semicolon stands for a line break. */
+  private static List<String> changes(String before, String after) {
+    assertThat(LIST).contains(before);
+    return ApiList.breakingChanges(LIST, LIST.replace(before, after.replace(';', '\n')));
+  }
+}
