@@ -217,6 +217,20 @@ class ReleasedNamesTest {
     for (JsonNode flags : document.findValues("args")) {
       flags.forEach(flag -> program.put(file, "flag " + flag.asText()));
     }
+    for (JsonNode rule : document.path("rules")) {
+      addPermissions(file, document.path("kind").asText(), rule);
+    }
+  }
+
+  private void addPermissions(String file, String role, JsonNode rule) {
+    for (JsonNode group : rule.path("apiGroups")) {
+      for (JsonNode resource : rule.path("resources")) {
+        String name = resource.asText() + (group.asText().isEmpty() ? "" : "." + group.asText());
+        for (JsonNode verb : rule.path("verbs")) {
+          program.put(file, "permission to %s %s (%s)".formatted(verb.asText(), name, role));
+        }
+      }
+    }
   }
 
   private static String describe(JsonNode part, String form) {
