@@ -34,9 +34,16 @@ public final class MonitorProcess {
   public static MonitorProcess start(
       String kubeconfig, UnixEndpoint driver, Duration interval, String... flags)
       throws IOException {
+    return start(JAR, kubeconfig, driver, interval, flags);
+  }
+
+  /** Starts the monitor in this jar, which may be of another version. */
+  public static MonitorProcess start(
+      Path jar, String kubeconfig, UnixEndpoint driver, Duration interval, String... flags)
+      throws IOException {
     Path folder = Files.createTempDirectory(Path.of("target"), "monitor");
     Path config = Files.writeString(folder.resolve("kubeconfig"), kubeconfig);
-    var command = new ArrayList<>(List.of("java", "@jvm.options", "-jar", JAR.toString(), "run"));
+    var command = new ArrayList<>(List.of("java", "@jvm.options", "-jar", jar.toString(), "run"));
     command.add("--kubeconfig=" + config);
     command.add("--csi-address=" + driver);
     command.add("--list-volumes-interval=" + interval.toMillis() + "ms");

@@ -12,6 +12,7 @@ import io.github.csihealth.examples.monitor.cluster.ApiProxy.Request;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -59,6 +60,13 @@ final class Replica implements AutoCloseable {
             Duration.ofMillis(100),
             flags);
     return this;
+  }
+
+  /** Starts a released monitor. It skips the proxy, which cannot relay WebSocket watches. */
+  void startReleased(Path jar, String... flags) throws IOException {
+    String config =
+        KubeApiServer.kubeconfig(cluster.server.url(), cluster.token(RealCluster.ACCOUNT));
+    process = MonitorProcess.start(jar, config, driver.endpoint(), Duration.ofMillis(100), flags);
   }
 
   MonitorProcess process() {

@@ -1,0 +1,169 @@
+package io.github.csihealth.examples.monitor.cluster;
+
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DATA_LOSS;
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.INACCESSIBLE;
+import static io.github.csihealth.testkit.driver.FakeDriver.entry;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Iterables;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
+import io.github.csihealth.csi.HealthMapping;
+import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import io.github.csihealth.examples.monitor.cluster.ApiProxy.Request;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A rolling upgrade from each released monitor to the current one, with the released RBAC. */
+@OnRealCluster
+@EnabledIfEnvironmentVariable(
+    named = TakeoverRealIT.BASELINES,
+    matches = ".+",
+    disabledReason = "it must name the folder that .ci/released/build prints")
+class TakeoverRealIT {
+
+  static final String BASELINES = "CSI_HEALTH_BASELINES";
+
+  private static final List<String> ELECTION =
+      List.of(
+          "--leader-election",
+          "--leader-election-namespace=" + RealCluster.DEPLOYED,
+          "--leader-election-lease-duration=40s",
+          "--leader-election-renew-deadline=30s",
+          "--leader-election-retry-period=200ms");
+
+  private static final VolumeHealthEntry[] UNHEALTHY = {
+    entry(DATA_LOSS, "BlocksLost", "pool \"größer\""),
+    entry(INACCESSIBLE, "PathLost", "no path"),
+    entry(DEGRADED, "DiskSlow", "")
+  };
+
+  static Stream<Path> baselines() throws IOException {
+    return Files.readAllLines(Path.of("../../.ci/released/commits")).stream()
+        .map(commit -> Path.of(System.getenv(BASELINES), commit));
+  }
+
+  static Stream<Path> baselinesWithAnnotations() throws IOException {
+    return baselines().filter(baseline -> Files.exists(baseline.resolve("deploy/annotations")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("baselines")
+  void healthInTheStatusIsContinued(Path baseline) throws Exception {
+    try (var cluster = new RealCluster()) {
+      deploy(cluster, baseline, "resources: [%s]");
+      takeOver(cluster, baseline, HealthPlace.STATUS);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("baselinesWithAnnotations")
+  void healthInAnnotationsIsContinued(Path baseline) throws Exception {
+    try (var cluster = RealCluster.withoutHealth(false)) {
+      deploy(cluster, baseline, "resources: [%1$s]\ncomponents: [%1$s/annotations]");
+      takeOver(cluster, baseline, HealthPlace.ANNOTATION, "--annotate-claims");
+    }
+  }
+
+  private static void takeOver(
+      RealCluster cluster, Path baseline, HealthPlace place, String... moreFlags) throws Exception {
+    String[] flags = Stream.concat(ELECTION.stream(), Stream.of(moreFlags)).toArray(String[]::new);
+    try (var released = new Replica(cluster);
+        var current = new Replica(cluster, released.namespace)) {
+      released.bind("orders", UNHEALTHY);
+      released.bind("media", UNHEALTHY);
+      released.startReleased(baseline.resolve("health-monitor.jar"), flags);
+      for (String name : List.of("orders", "media")) {
+        released.until("health is stored", () -> claim(released, name).place() == place);
+        released.until("there is an Event", () -> !events(released, name).isEmpty());
+      }
+      Claim stored = claim(released, "orders");
+      assertThat(stored.problems()).isEmpty();
+      assertThat(stored.health().lastTransitionTime()).isNotNull();
+      assertThat(stored.health().conditions())
+          .hasSameSizeAs(UNHEALTHY)
+          .isEqualTo(HealthMapping.toReport(FakeDriver.health("orders", UNHEALTHY)).conditions());
+      LeaseSpec held = lease(cluster);
+
+      // One volume recovers during the upgrade, so only the stored health shows that it failed.
+      current.driver.setHealth("orders", UNHEALTHY).healthy("media");
+      current.start(flags);
+      current.until("it waits", () -> current.api.requests(Request::isOfLease).size() > 3);
+      assertThat(lease(cluster).getHolderIdentity()).isEqualTo(held.getHolderIdentity());
+      assertThat(current.api.requests(request -> request.method().equals("PATCH"))).isEmpty();
+
+      released.process().stop();
+      List<Event> events = events(current, "orders");
+      awaitRecovery(current, "media");
+      current.awaitPolls(5);
+      assertThat(lease(cluster).getHolderIdentity()).isNotIn(null, held.getHolderIdentity());
+      assertThat(lease(cluster).getLeaseTransitions()).isEqualTo(held.getLeaseTransitions() + 1);
+      assertThat(claim(current, "orders").healthByPlace()).isEqualTo(stored.healthByPlace());
+      assertThat(claim(current, "orders").annotations()).isEqualTo(stored.annotations());
+      assertThat(events(current, "orders")).isEqualTo(events);
+      assertThat(current.api.requests(request -> request.path().endsWith("/orders"))).isEmpty();
+      // With annotations, one status patch finds out whether the feature gate is still disabled.
+      assertThat(current.patches("orders"))
+          .hasSizeLessThanOrEqualTo(place == HealthPlace.ANNOTATION ? 1 : 0);
+
+      current.driver.healthy("orders");
+      awaitRecovery(current, "orders");
+    }
+  }
+
+  private static void awaitRecovery(Replica monitor, String name) {
+    monitor.until(name + " recovers", () -> claim(monitor, name).health().conditions().isEmpty());
+    assertThat(claim(monitor, name).annotations().keySet())
+        .noneMatch(key -> key.startsWith("csihealth.github.io/"));
+    monitor.until(
+        "the recovery has an Event",
+        () ->
+            events(monitor, name).stream()
+                .anyMatch(event -> event.getReason().equals("VolumeHealthRecovered")));
+  }
+
+  /** Applies a kustomization of the baseline's deploy folder, which replaces the current roles. */
+  private static void deploy(RealCluster cluster, Path baseline, String kustomization)
+      throws Exception {
+    Path folder = Files.createTempDirectory(Path.of("target"), "deploy").toRealPath();
+    Files.writeString(
+        folder.resolve("kustomization.yaml"),
+        kustomization.formatted(folder.relativize(baseline.resolve("deploy"))));
+    Path config = Files.writeString(folder.resolve("kubeconfig"), cluster.server.kubeconfig());
+    String kubectl = Path.of(System.getenv(KubeApiServer.ASSETS), "kubectl").toString();
+    Process process =
+        new ProcessBuilder(kubectl, "--kubeconfig=" + config, "apply", "-k", folder.toString())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+  }
+
+  private static Claim claim(Replica monitor, String name) {
+    String path = "/api/v1/namespaces/" + monitor.namespace + "/persistentvolumeclaims/" + name;
+    return Claim.parse(monitor.cluster.admin.raw(path));
+  }
+
+  private static List<Event> events(Replica monitor, String claim) {
+    var events = monitor.cluster.admin.v1().events().inNamespace(monitor.namespace);
+    return events.withField("involvedObject.name", claim).list().getItems();
+  }
+
+  /** Both versions must use the same Lease, or both would lead. */
+  private static LeaseSpec lease(RealCluster cluster) {
+    var leases = cluster.admin.leases().inNamespace(RealCluster.DEPLOYED).list();
+    return Iterables.getOnlyElement(leases.getItems()).getSpec();
+  }
+}
