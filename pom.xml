@@ -333,6 +333,63 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <!-- Compares the API with the released jars in this folder. See .ci/released/README.md. -->
+      <id>baseline</id>
+      <activation>
+        <property>
+          <name>csihealth.baseline</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <version>${japicmp-maven-plugin.version}</version>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${csihealth.baseline}/${project.artifactId}.jar</path>
+                </file>
+              </oldVersion>
+              <newVersion>
+                <file>
+                  <path>${project.build.directory}/${project.build.finalName}.jar</path>
+                </file>
+              </newVersion>
+              <parameter>
+                <includeModules>
+                  <includeModule>csi-health-.*</includeModule>
+                </includeModules>
+                <accessModifier>protected</accessModifier>
+                <excludes>
+                  <!-- Its check of constructors ignores the access modifier. Only package-private ones may be here. -->
+                  <exclude>io.github.csihealth.reconcile.ClaimWrite#ClaimWrite(io.github.csihealth.reconcile.ClaimHealthWriter,io.github.csihealth.model.Claim,io.github.csihealth.model.VolumeHealthStatus,io.github.csihealth.model.VolumeHealthStatus,java.time.Instant)</exclude>
+                </excludes>
+                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                <!-- Otherwise a module without a released jar would pass. -->
+                <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+                <skipDiffReport>true</skipDiffReport>
+                <skipHtmlReport>true</skipHtmlReport>
+                <skipMarkdownReport>true</skipMarkdownReport>
+                <skipXmlReport>true</skipXmlReport>
+              </parameter>
+            </configuration>
+            <executions>
+              <execution>
+                <!-- The plugin has no text of its own to set. Maven prints this when it fails. -->
+                <id>released API stays: bring back what is gone and deprecate it, see "Nothing breaks" in CONTRIBUTING.md</id>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 
   <build>
@@ -627,51 +684,6 @@
             <phase>verify</phase>
             <goals>
               <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-
-      <plugin>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp-maven-plugin</artifactId>
-        <version>${japicmp-maven-plugin.version}</version>
-        <configuration>
-          <oldVersion>
-            <file>
-              <path>${project.basedir}/../.ci/released/${project.artifactId}.jar</path>
-            </file>
-          </oldVersion>
-          <newVersion>
-            <file>
-              <path>${project.build.directory}/${project.build.finalName}.jar</path>
-            </file>
-          </newVersion>
-          <parameter>
-            <includeModules>
-              <includeModule>csi-health-.*</includeModule>
-            </includeModules>
-            <accessModifier>protected</accessModifier>
-            <excludes>
-              <!-- Its check of constructors ignores the access modifier. Only package-private ones may be here. -->
-              <exclude>io.github.csihealth.reconcile.ClaimWrite#ClaimWrite(io.github.csihealth.reconcile.ClaimHealthWriter,io.github.csihealth.model.Claim,io.github.csihealth.model.VolumeHealthStatus,io.github.csihealth.model.VolumeHealthStatus,java.time.Instant)</exclude>
-            </excludes>
-            <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-            <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-            <!-- Otherwise a module without a released jar would pass. -->
-            <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
-            <skipDiffReport>true</skipDiffReport>
-            <skipHtmlReport>true</skipHtmlReport>
-            <skipMarkdownReport>true</skipMarkdownReport>
-            <skipXmlReport>true</skipXmlReport>
-          </parameter>
-        </configuration>
-        <executions>
-          <execution>
-            <!-- The plugin has no text of its own to set. Maven prints this when it fails. -->
-            <id>released API stays: bring back what is gone and deprecate it, see "Nothing breaks" in CONTRIBUTING.md</id>
-            <goals>
-              <goal>cmp</goal>
             </goals>
           </execution>
         </executions>

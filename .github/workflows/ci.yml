@@ -20,6 +20,8 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+          # The compatibility baselines are built from history.
+          fetch-depth: 0
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
@@ -36,6 +38,11 @@ jobs:
         with:
           path: ~/.cache/csi-health/tools
           key: tools-${{ runner.arch }}-${{ hashFiles('.ci/build-tools', '.ci/*/go.*') }}
+      - name: Cache the compatibility baselines
+        uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: ~/.cache/csi-health/released
+          key: released-${{ hashFiles('.ci/released/build', '.ci/released/commits') }}
       - name: Cache what Maven downloads
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
