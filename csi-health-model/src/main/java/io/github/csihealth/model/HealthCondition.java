@@ -10,12 +10,6 @@ package io.github.csihealth.model;
 public sealed interface HealthCondition<C extends HealthCondition<C>> extends Comparable<C>
     permits VolumeHealthCondition, StorageHealthCondition {
 
-  /**
-   * The status as the Kubernetes API names it, also if this version does not recognize it. It is
-   * part of the key, but {@code equals} treats all unrecognized statuses as {@code UNKNOWN}.
-   */
-  String statusText();
-
   /** A short CamelCase name of the cause, such as {@code ReplicaDown}. */
   String reason();
 

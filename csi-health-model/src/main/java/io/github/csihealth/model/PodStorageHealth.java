@@ -114,7 +114,7 @@ public record PodStorageHealth(
           condition instanceof StorageHealthCondition storage
               ? storage.shape()
               : new JsonShapes.StorageCondition(
-                  condition.statusText(),
+                  ((VolumeHealthCondition) condition).statusText(),
                   condition.reason(),
                   condition.message(),
                   null,
@@ -130,7 +130,7 @@ public record PodStorageHealth(
       return "volume %s: %s/%s (%s%s)"
           .formatted(
               volume,
-              condition.statusText(),
+              shape().condition().status(),
               condition.reason(),
               source,
               since == null ? "" : ", since " + since);

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param volumeMode the volumes that are affected; null for those of both modes
  * @param lastTransitionTime since when the condition holds, in whole seconds; null in a report, and
  *     if nobody stored it
+ * @param statusText the status as the Kubernetes API names it, also if this version does not
+ *     recognize it. It is part of the key, but {@code equals} treats all unrecognized statuses
+ *     alike
  */
 @Alpha("Kubernetes v1.37 stores it only behind the alpha feature gate CSIVolumeHealth")
 public record StorageHealthCondition(

@@ -7,7 +7,13 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One thing that is wrong with a volume. Status and reason identify it. */
+/**
+ * One thing that is wrong with a volume. Status and reason identify it.
+ *
+ * @param statusText the status as the Kubernetes API names it, also if this version does not
+ *     recognize it. It is part of the key, but {@code equals} treats all unrecognized statuses
+ *     alike
+ */
 @Alpha("Kubernetes v1.37 stores it only behind the alpha feature gate CSIVolumeHealth")
 public record VolumeHealthCondition(
     VolumeHealthStatusType status, String reason, String message, String statusText)
