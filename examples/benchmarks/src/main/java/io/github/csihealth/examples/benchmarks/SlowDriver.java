@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -121,7 +122,11 @@ public final class SlowDriver {
     }
 
     private static URL jar(String module) throws MalformedURLException {
-      return Path.of(".ci/released/csi-health-" + module + ".jar").toUri().toURL();
+      String baselines =
+          Objects.requireNonNull(
+              System.getenv("CSI_HEALTH_BASELINES"),
+              "set CSI_HEALTH_BASELINES to the folder that .ci/released/build prints");
+      return Path.of(baselines, "1b3f7fe", "csi-health-" + module + ".jar").toUri().toURL();
     }
 
     @Override
