@@ -6,9 +6,7 @@ import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
-import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.model.VolumeHealthStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -251,8 +249,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    */
   public Claim setHealth(
       String namespace, String claim, Instant since, VolumeHealthCondition... conditions) {
-    var status = new VolumeHealthStatus(List.of(conditions), since);
-    run(() -> health.ofClaim(key(CLAIMS, namespace, claim), status));
+    run(() -> health.ofClaim(key(CLAIMS, namespace, claim), since, List.of(conditions)));
     return claim(namespace, claim);
   }
 
@@ -268,8 +265,7 @@ public final class InMemoryApiServer implements AutoCloseable {
       String volume,
       Instant since,
       VolumeHealthCondition... conditions) {
-    var status = new VolumeHealthStatus(List.of(conditions), since);
-    run(() -> health.ofPod(key(PODS, namespace, pod), volume, status));
+    run(() -> health.ofPod(key(PODS, namespace, pod), volume, since, List.of(conditions)));
     return pod(namespace, pod);
   }
 
@@ -281,8 +277,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    */
   public CsiNode setStorageHealth(
       String node, String driver, StorageHealthCondition... conditions) {
-    var status = new StorageHealthStatus(List.of(conditions));
-    run(() -> health.ofNode(key(CSI_NODES, "", node), driver, status));
+    run(() -> health.ofNode(key(CSI_NODES, "", node), driver, List.of(conditions)));
     return csiNode(node);
   }
 

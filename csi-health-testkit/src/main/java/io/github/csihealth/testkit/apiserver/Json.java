@@ -36,6 +36,10 @@ final class Json {
     throw new MalformedException("expected JSON, got an empty text");
   }
 
+  static JsonNode tree(Object value) {
+    return MAPPER.valueToTree(value);
+  }
+
   static String write(JsonNode node) {
     try {
       return MAPPER.writeValueAsString(node);

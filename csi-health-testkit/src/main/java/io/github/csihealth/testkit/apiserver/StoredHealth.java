@@ -3,8 +3,14 @@ package io.github.csihealth.testkit.apiserver;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
+import java.time.Instant;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Stores health where Kubernetes itself does. Of what is healthy it stores nothing. */
@@ -15,28 +21,48 @@ final class StoredHealth {
     this.writes = writes;
   }
 
-  void ofClaim(ObjectKey claim, VolumeHealthStatus health) {
+  void ofClaim(ObjectKey claim, Instant since, List<VolumeHealthCondition> conditions) {
+    var health = new VolumeHealthStatus(conditions, since);
     write(
         claim,
         status -> {
           status.remove("healthStatus");
           if (!health.conditions().isEmpty()) {
-            status.set("healthStatus", Json.parse(health.toJson()));
+            status.set("healthStatus", withDuplicates(health.toJson(), conditions));
           }
         });
   }
 
-  void ofPod(ObjectKey pod, String volume, VolumeHealthStatus health) {
-    String entry = health.conditions().isEmpty() ? "" : health.toJson(volume);
+  void ofPod(ObjectKey pod, String volume, Instant since, List<VolumeHealthCondition> conditions) {
+    var health = new VolumeHealthStatus(conditions, since);
+    ObjectNode entry =
+        health.state() == HealthState.NOT_REPORTED
+            ? Json.object()
+            : withDuplicates(health.toJson(volume), conditions);
     write(pod, status -> replaceEntry(status, "volumeHealth", volume, entry));
   }
 
-  void ofNode(ObjectKey csiNode, String driver, StorageHealthStatus health) {
-    String entry = health.conditions().isEmpty() ? "" : health.toJson(driver);
+  void ofNode(ObjectKey csiNode, String driver, List<StorageHealthCondition> conditions) {
+    var health = new StorageHealthStatus(conditions);
+    ObjectNode entry =
+        health.state() == HealthState.NOT_REPORTED
+            ? Json.object()
+            : withDuplicates(health.toJson(driver), conditions);
     write(csiNode, status -> replaceEntry(status, "storageHealth", driver, entry));
   }
 
-  private static void replaceEntry(ObjectNode status, String field, String name, String entry) {
+  /** A status omits duplicate conditions, but validation has to see them. */
+  private static ObjectNode withDuplicates(
+      String status, List<? extends HealthCondition<?>> conditions) {
+    var json = (ObjectNode) Json.parse(status);
+    if (!conditions.isEmpty()) {
+      json.findParent("healthConditions")
+          .set("healthConditions", Json.tree(conditions.stream().sorted().toList()));
+    }
+    return json;
+  }
+
+  private static void replaceEntry(ObjectNode status, String field, String name, ObjectNode entry) {
     JsonNode old = status.path(field);
     ArrayNode entries = status.putArray(field);
     for (JsonNode other : old) {
@@ -45,7 +71,7 @@ final class StoredHealth {
       }
     }
     if (!entry.isEmpty()) {
-      entries.add(Json.parse(entry));
+      entries.add(entry);
     }
   }
 

@@ -49,4 +49,12 @@ record ApiCalls(FakeKubelet.ApiServer server) {
       return JSON.missingNode();
     }
   }
+
+  static JsonNode tree(Object value) {
+    return JSON.valueToTree(value);
+  }
+
+  static <T> T value(JsonNode json, Class<T> type) {
+    return JSON.convertValue(json, type);
+  }
 }

@@ -3,12 +3,13 @@ package io.github.csihealth.testkit.kubelet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.StorageHealthCondition;
-import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.testkit.kubelet.FakeKubelet.Problem;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -24,10 +25,10 @@ record CsiNodeStatus(String node, ApiCalls api) {
       return;
     }
     JsonNode json = getOrCreate(driver);
-    StorageHealthStatus stored = health(json, driver);
-    var reported = new StorageHealthStatus(conditions.get());
+    var stored = health(json, driver);
+    var reported = sorted(conditions.get());
     if (!identities(stored).equals(identities(reported))) {
-      StorageHealthStatus after = health(write(json, driver, reported), driver);
+      var after = health(write(json, driver, reported), driver);
       if (!after.equals(reported)) {
         problems.add(
             new Problem("", "the API server drops it: open its feature gate CSIVolumeHealth"));
@@ -37,14 +38,29 @@ record CsiNodeStatus(String node, ApiCalls api) {
     }
   }
 
-  private static StorageHealthStatus health(JsonNode csiNode, String driver) {
-    return CsiNode.parse(csiNode.toString())
-        .storageHealth()
-        .getOrDefault(driver, StorageHealthStatus.ABSENT);
+  /** Reads each condition, since a CSINode can hold duplicates that {@link CsiNode} omits. */
+  private static List<StorageHealthCondition> health(JsonNode csiNode, String driver) {
+    var conditions = new ArrayList<StorageHealthCondition>();
+    for (JsonNode entry : csiNode.path("status").path("storageHealth")) {
+      if (entry.path("name").asText().equals(driver)) {
+        entry
+            .path("healthConditions")
+            .forEach(json -> conditions.add(ApiCalls.value(json, StorageHealthCondition.class)));
+      }
+    }
+    return sorted(conditions);
   }
 
-  private static Set<StorageHealthCondition> identities(StorageHealthStatus health) {
-    return health.conditions().stream()
+  private static List<StorageHealthCondition> sorted(List<StorageHealthCondition> conditions) {
+    return conditions.stream()
+        .sorted(
+            Comparator.<StorageHealthCondition>naturalOrder()
+                .thenComparing(StorageHealthCondition::message))
+        .toList();
+  }
+
+  private static Set<StorageHealthCondition> identities(List<StorageHealthCondition> health) {
+    return health.stream()
         .map(condition -> condition.with(condition.reason(), "").since(null))
         .collect(Collectors.toSet());
   }
@@ -71,7 +87,7 @@ record CsiNodeStatus(String node, ApiCalls api) {
   }
 
   /** Puts the health of this driver after that of the others. */
-  private JsonNode write(JsonNode csiNode, String driver, StorageHealthStatus health)
+  private JsonNode write(JsonNode csiNode, String driver, List<StorageHealthCondition> health)
       throws RefusedException {
     ObjectNode patch = JsonNodeFactory.instance.objectNode();
     var version = csiNode.path("metadata").path("resourceVersion");
@@ -82,8 +98,8 @@ record CsiNodeStatus(String node, ApiCalls api) {
         list.add(other);
       }
     }
-    if (!health.conditions().isEmpty()) {
-      list.addRawValue(new RawValue(health.toJson(driver)));
+    if (!health.isEmpty()) {
+      list.addObject().put("name", driver).set("healthConditions", ApiCalls.tree(health));
     }
     return api.patch("%s/%s/status".formatted(CSI_NODES, node), patch);
   }

@@ -3,12 +3,10 @@ package io.github.csihealth.testkit.kubelet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.kubelet.FakeKubelet.Problem;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -45,7 +43,7 @@ final class Pods {
    *     have changed it there
    */
   private record State(
-      Map<String, PersistentVolume> volumes, Map<String, VolumeHealthStatus> health) {}
+      Map<String, PersistentVolume> volumes, Map<String, PodVolumeHealth> health) {}
 
   /** Asks about the volumes of the driver, one after another, and writes what has changed. */
   void poll(String driver, NodeCalls calls, Collection<Problem> problems) throws RefusedException {
@@ -57,14 +55,11 @@ final class Pods {
       if (ENDED.contains(json.path("status").path("phase").asText())) {
         continue;
       }
-      State state =
-          pods.computeIfAbsent(
-              pod.uid(),
-              uid -> new State(new HashMap<>(), new LinkedHashMap<>(pod.volumeHealth())));
+      State state = pods.computeIfAbsent(pod.uid(), uid -> new State(new HashMap<>(), stored(pod)));
       for (JsonNode volume : json.path("spec").path("volumes")) {
         poll(pod, volume, state, driver, calls, problems);
       }
-      if (!state.health.equals(pod.volumeHealth())) {
+      if (!state.health.equals(stored(pod))) {
         write(pod, state, problems);
       }
     }
@@ -126,12 +121,12 @@ final class Pods {
   }
 
   private void remember(
-      Map<String, VolumeHealthStatus> health,
+      Map<String, PodVolumeHealth> health,
       String volume,
       List<VolumeHealthCondition> conditions,
       Consumer<String> problem) {
-    VolumeHealthStatus last = healthOf(volume, health);
-    var next = new VolumeHealthStatus(conditions, clock.instant());
+    PodVolumeHealth last = healthOf(volume, health);
+    var next = PodVolumeHealth.reported(conditions, clock.instant());
     if (!identities(last).equals(identities(next))) {
       health.put(volume, next);
     } else if (!last.conditions().equals(next.conditions())) {
@@ -139,7 +134,7 @@ final class Pods {
     }
   }
 
-  private static Set<VolumeHealthCondition> identities(VolumeHealthStatus health) {
+  private static Set<VolumeHealthCondition> identities(PodVolumeHealth health) {
     return health.conditions().stream()
         .map(condition -> condition.with(condition.reason(), ""))
         .collect(Collectors.toSet());
@@ -149,12 +144,12 @@ final class Pods {
     ObjectNode patch = JsonNodeFactory.instance.objectNode();
     patch.putObject("metadata").put("uid", pod.uid());
     var list = patch.putObject("status").putArray("volumeHealth");
-    state.health.forEach((volume, health) -> list.addRawValue(new RawValue(health.toJson(volume))));
+    state.health.forEach((volume, health) -> list.add(health.toJson(volume)));
     String path = "/api/v1/namespaces/%s/pods/%s/status".formatted(pod.namespace(), pod.name());
-    Map<String, VolumeHealthStatus> stored = pod.volumeHealth();
+    Map<String, PodVolumeHealth> stored = stored(pod);
     String why = "the API server drops it: open its feature gate CSIVolumeHealth";
     try {
-      stored = Pod.parse(api.patch(path, patch).toString()).volumeHealth();
+      stored = stored(Pod.parse(api.patch(path, patch).toString()));
     } catch (RefusedException e) {
       if (e.status() == 404) {
         return; // The pod was deleted.
@@ -173,8 +168,13 @@ final class Pods {
     }
   }
 
-  private static VolumeHealthStatus healthOf(
-      String volume, Map<String, VolumeHealthStatus> health) {
-    return health.getOrDefault(volume, VolumeHealthStatus.ABSENT);
+  private static PodVolumeHealth healthOf(String volume, Map<String, PodVolumeHealth> health) {
+    return health.getOrDefault(volume, PodVolumeHealth.ABSENT);
+  }
+
+  private static Map<String, PodVolumeHealth> stored(Pod pod) {
+    var health = new LinkedHashMap<String, PodVolumeHealth>();
+    pod.volumeHealth().forEach((volume, status) -> health.put(volume, PodVolumeHealth.of(status)));
+    return health;
   }
 }

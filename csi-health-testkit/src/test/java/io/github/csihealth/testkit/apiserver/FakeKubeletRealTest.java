@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
-import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
-import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -124,9 +122,7 @@ class FakeKubeletRealTest {
         CsiMethods.NODE_GET_STORAGE_HEALTH,
         kubelet::poll,
         () ->
-            CsiNode.parse(real.get("/apis/storage.k8s.io/v1/csinodes/node-a").text())
-                .storageHealth()
-                .getOrDefault(driver.name(), StorageHealthStatus.ABSENT)
-                .conditions());
+            OddAnswers.storedIn(
+                real.get("/apis/storage.k8s.io/v1/csinodes/node-a").text(), driver.name()));
   }
 }

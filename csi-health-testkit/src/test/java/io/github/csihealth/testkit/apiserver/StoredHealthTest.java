@@ -94,4 +94,14 @@ class StoredHealthTest {
     assertThatThrownBy(() -> server.setHealth("shop", "data", SINCE, SLOW))
         .isInstanceOf(IllegalStateException.class);
   }
+
+  @Test
+  void duplicateVolumeConditionsAreRejected() {
+    server.boundClaim("shop", "data", "disk.example.com", "vol-1");
+    server.runPod("shop", "web", "n-1", "data");
+    assertThatThrownBy(() -> server.setHealth("shop", "data", SINCE, SLOW, SLOW))
+        .hasMessageContaining("Duplicate value");
+    assertThatThrownBy(() -> server.setPodHealth("shop", "web", "data", SINCE, SLOW, SLOW))
+        .hasMessageContaining("Duplicate value");
+  }
 }

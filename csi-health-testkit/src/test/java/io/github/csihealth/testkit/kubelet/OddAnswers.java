@@ -5,6 +5,8 @@ import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
@@ -19,6 +21,7 @@ import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -47,7 +50,22 @@ public final class OddAnswers {
   private static final StorageHealthCondition STORED_BUSY =
       new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "");
 
+  private static final JsonMapper JSON = new JsonMapper();
+
   private OddAnswers() {}
+
+  /** The adverse conditions of a driver in a CSINode, with the duplicates that the model omits. */
+  public static List<StorageHealthCondition> storedIn(String csiNode, String driver) {
+    var conditions = new ArrayList<StorageHealthCondition>();
+    for (JsonNode entry : ApiCalls.read(csiNode).at("/status/storageHealth")) {
+      for (JsonNode condition : entry.path("healthConditions")) {
+        if (entry.path("name").asText().equals(driver)) {
+          conditions.add(JSON.convertValue(condition, StorageHealthCondition.class));
+        }
+      }
+    }
+    return conditions;
+  }
 
   /**
    * Some answers in a row, each of which the kubelet gets at least once. At first nothing is wrong.

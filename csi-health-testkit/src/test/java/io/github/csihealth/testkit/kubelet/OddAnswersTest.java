@@ -3,7 +3,6 @@ package io.github.csihealth.testkit.kubelet;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
 import io.github.csihealth.model.StorageHealthCondition;
-import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -54,10 +53,7 @@ class OddAnswersTest {
         CsiMethods.NODE_GET_STORAGE_HEALTH,
         kubelet::poll,
         () ->
-            server
-                .csiNode(kubelet.node())
-                .storageHealth()
-                .getOrDefault(driver.name(), StorageHealthStatus.ABSENT)
-                .conditions());
+            OddAnswers.storedIn(
+                server.get("csinodes", "", kubelet.node()).orElseThrow(), driver.name()));
   }
 }

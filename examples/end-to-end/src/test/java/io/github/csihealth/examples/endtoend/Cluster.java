@@ -13,13 +13,12 @@ import io.github.csihealth.examples.monitor.MonitorProcess;
 import io.github.csihealth.examples.monitor.Shell;
 import io.github.csihealth.examples.monitor.cluster.Binder;
 import io.github.csihealth.model.Claim;
-import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
-import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.kubelet.OddAnswers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,10 +110,7 @@ final class Cluster implements AutoCloseable {
   }
 
   List<StorageHealthCondition> storageHealth(String driverName) {
-    return CsiNode.parse(client.raw(CSI_NODE))
-        .storageHealth()
-        .getOrDefault(driverName, StorageHealthStatus.ABSENT)
-        .conditions();
+    return OddAnswers.storedIn(client.raw(CSI_NODE), driverName);
   }
 
   /** The versions of all that stores the health of a pod's volume. They change with each write. */
