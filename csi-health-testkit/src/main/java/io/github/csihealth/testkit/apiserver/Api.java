@@ -41,7 +41,10 @@ final class Api {
   private Reply aboutServer(String path) {
     return switch (path) {
       case "/healthz", "/livez", "/readyz" -> Answer.ok(TextNode.valueOf("ok"));
-      default -> Discovery.document(path, types).map(Answer::ok).orElseThrow(() -> notServed(path));
+      default ->
+          Discovery.document(path, types, writes.version())
+              .map(Answer::ok)
+              .orElseThrow(() -> notServed(path));
     };
   }
 

@@ -1,8 +1,11 @@
 package io.github.csihealth.testkit.apiserver;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.CharMatcher;
+import io.github.csihealth.model.KubernetesVersion;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,20 +16,22 @@ final class Discovery {
   private static final List<String> SUBRESOURCE_VERBS = List.of("get", "patch", "update");
 
   private final List<ResourceType> types;
+  private final KubernetesVersion version;
 
-  private Discovery(List<ResourceType> types) {
+  private Discovery(List<ResourceType> types, KubernetesVersion version) {
     this.types = types;
+    this.version = version;
   }
 
-  static Optional<ObjectNode> document(String path, ResourceTypes types) {
-    return new Discovery(types.all()).document(CharMatcher.is('/').trimTrailingFrom(path));
+  static Optional<ObjectNode> document(
+      String path, ResourceTypes types, KubernetesVersion version) {
+    return new Discovery(types.all(), version).document(CharMatcher.is('/').trimTrailingFrom(path));
   }
 
   private Optional<ObjectNode> document(String path) {
     return switch (path) {
       case "/version" ->
-          Optional.of(
-              Json.object().put("major", "1").put("minor", "37").put("gitVersion", "v1.37.2"));
+          Optional.of(version == V1_37 ? release("37", "v1.37.2") : release("38", "v1.38.0"));
       case "/api" -> Optional.of(coreVersions());
       case "/api/v1" -> Optional.of(resources("v1"));
       case "/apis" -> Optional.of(groups());
@@ -129,5 +134,9 @@ final class Discovery {
     }
     verbs.forEach(resource.putArray("verbs")::add);
     return resource;
+  }
+
+  private static ObjectNode release(String minor, String gitVersion) {
+    return Json.object().put("major", "1").put("minor", minor).put("gitVersion", gitVersion);
   }
 }

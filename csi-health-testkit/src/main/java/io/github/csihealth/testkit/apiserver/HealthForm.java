@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.KubernetesVersion;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -43,24 +44,31 @@ final class HealthForm {
    *
    * @throws MalformedException if a value is of a wrong type
    */
-  static void normalize(ResourceType type, ObjectNode object) {
-    if (!object.path("status").has(type.healthField())) {
+  static void normalize(ResourceType type, ObjectNode object, KubernetesVersion version) {
+    if (!object.path("status").has(type.healthField(version))) {
       return;
     }
     HealthForm status = new HealthForm(object.path("status"), "status");
-    switch (type.healthField()) {
+    switch (type.healthField(version)) {
       case "healthStatus" -> status.object("healthStatus", HealthForm::volumeHealth);
       case "volumeHealth" -> status.list("volumeHealth", HealthForm::podVolume);
+      case "volumeStatuses" -> status.list("volumeStatuses", HealthForm::podVolumeStatus);
       case "storageHealth" -> status.list("storageHealth", HealthForm::driver);
       default -> {}
     }
-    status.given.remove(type.healthField());
+    status.given.remove(type.healthField(version));
     status.given.setAll(status.stored);
   }
 
   private void podVolume() {
     text("name");
     volumeHealth();
+  }
+
+  private void podVolumeStatus() {
+    text("name");
+    object("healthStatus", HealthForm::volumeHealth);
+    optionalText("hostPhase");
   }
 
   private void volumeHealth() {

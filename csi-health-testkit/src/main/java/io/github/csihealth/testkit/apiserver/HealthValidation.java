@@ -1,8 +1,11 @@
 package io.github.csihealth.testkit.apiserver;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.KubernetesVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -13,7 +16,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * What a kube-apiserver v1.37 refuses in health.
+ * What a kube-apiserver rejects in health.
  *
  * <p>Claims and pods may keep what they hold: entries and conditions that are stored already are
  * not checked again, so that an object with content of a newer server can still be updated.
@@ -28,6 +31,10 @@ final class HealthValidation {
       List.of("DataLoss", "Degraded", "Inaccessible");
   private static final List<String> STORAGE_STATUSES =
       List.of("StorageDegraded", "StorageUnreachable");
+  private static final List<String> VOLUME_STATUSES_V1_38 =
+      List.of("DataLoss", "Degraded", "Healthy", "Inaccessible", "Unknown");
+  private static final List<String> STORAGE_STATUSES_V1_38 =
+      List.of("StorageDegraded", "StorageHealthUnknown", "StorageHealthy", "StorageUnreachable");
   private static final List<String> ACCESS_MODES =
       List.of("ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod");
   private static final List<String> VOLUME_MODES = List.of("Filesystem", "Block");
@@ -35,18 +42,22 @@ final class HealthValidation {
   private static final Pattern REASON = Pattern.compile("[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?");
 
   private final List<Cause> causes = new ArrayList<>();
+  private final KubernetesVersion version;
 
-  private HealthValidation() {}
+  private HealthValidation(KubernetesVersion version) {
+    this.version = version;
+  }
 
   /** Returns what is wrong with the health in an object that is to replace {@code old}. */
-  static List<Cause> causes(ResourceType type, ObjectNode object, ObjectNode old) {
-    HealthValidation validation = new HealthValidation();
-    JsonNode health = object.path("status").path(type.healthField());
-    JsonNode oldHealth = old.path("status").path(type.healthField());
-    String path = "status." + type.healthField();
-    switch (type.healthField()) {
+  static List<Cause> causes(
+      ResourceType type, ObjectNode object, ObjectNode old, KubernetesVersion version) {
+    HealthValidation validation = new HealthValidation(version);
+    JsonNode health = object.path("status").path(type.healthField(version));
+    JsonNode oldHealth = old.path("status").path(type.healthField(version));
+    String path = "status." + type.healthField(version);
+    switch (type.healthField(version)) {
       case "healthStatus" -> validation.volumeHealth(health, oldHealth, path);
-      case "volumeHealth" ->
+      case "volumeHealth", "volumeStatuses" ->
           validation.pod(health, oldHealth, path, object.path("spec").path("volumes"));
       case "storageHealth" -> validation.csiNode(health, path);
       default -> {}
@@ -61,11 +72,22 @@ final class HealthValidation {
       String at = path + "[" + i + "]";
       if (name(entry).isEmpty()) {
         causes.add(Cause.required(at + ".name"));
-      } else if (find(volumes, HealthValidation::name, name(entry)).isMissingNode()) {
+      } else if (find(volumes, HealthValidation::name, name(entry)).isMissingNode()
+          && !isMountStateOnly(entry)) {
         causes.add(Cause.notFound(at + ".name", name(entry)));
       }
-      volumeHealth(entry, find(oldEntries, HealthValidation::name, name(entry)), at);
+      JsonNode old = find(oldEntries, HealthValidation::name, name(entry));
+      if (version == V1_37) {
+        volumeHealth(entry, old, at);
+      } else {
+        volumeHealth(entry.path("healthStatus"), old.path("healthStatus"), at + ".healthStatus");
+      }
     }
+  }
+
+  /** Such an entry may outlive its volume. */
+  private static boolean isMountStateOnly(JsonNode entry) {
+    return entry.has("hostPhase") && !entry.has("healthStatus");
   }
 
   private void volumeHealth(JsonNode health, JsonNode old, String path) {
@@ -82,7 +104,10 @@ final class HealthValidation {
       JsonNode condition = conditions.get(i);
       JsonNode oldCondition = find(oldConditions, key, key.apply(condition));
       if (oldCondition.isMissingNode()) {
-        volumeStatus(condition, at + "[" + i + "]");
+        requiredStatus(
+            condition,
+            version == V1_37 ? VOLUME_STATUSES : VOLUME_STATUSES_V1_38,
+            at + "[" + i + "]");
         reason(condition, at + "[" + i + "]");
       }
       if (!text(condition, "message").equals(text(oldCondition, "message"))) {
@@ -117,7 +142,11 @@ final class HealthValidation {
   }
 
   private void storageCondition(JsonNode condition, String path) {
-    oneOf(condition, "status", STORAGE_STATUSES, path);
+    if (version == V1_37) {
+      oneOf(condition, "status", STORAGE_STATUSES, path);
+    } else {
+      requiredStatus(condition, STORAGE_STATUSES_V1_38, path);
+    }
     reason(condition, path);
     maxBytes(condition, "message", MAX_MESSAGE_BYTES, path);
     if (condition.has("accessMode")) {
@@ -128,11 +157,11 @@ final class HealthValidation {
     }
   }
 
-  private void volumeStatus(JsonNode condition, String path) {
+  private void requiredStatus(JsonNode condition, List<String> supported, String path) {
     if (text(condition, "status").isEmpty()) {
       causes.add(Cause.required(path + ".status"));
     } else {
-      oneOf(condition, "status", VOLUME_STATUSES, path);
+      oneOf(condition, "status", supported, path);
     }
   }
 

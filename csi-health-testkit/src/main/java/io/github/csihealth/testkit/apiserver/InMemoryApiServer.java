@@ -1,9 +1,12 @@
 package io.github.csihealth.testkit.apiserver;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -35,7 +38,8 @@ import java.util.function.Supplier;
  * <p>It serves all resources of Kubernetes, and custom ones once their CustomResourceDefinition is
  * created, with watches, pages, selectors, the subresources status, scale and eviction, JSON merge
  * patch, JSON patch and a simple server-side apply. It treats health as a kube-apiserver v1.37
- * does: what it refuses, drops and stores, and the feature gate.
+ * does: what it refuses, drops and stores, and the feature gate. For v1.38, use {@link
+ * #start(KubernetesVersion)}.
  *
  * <p>Where it is simpler than a real server:
  *
@@ -67,9 +71,9 @@ public final class InMemoryApiServer implements AutoCloseable {
   private final StoredHealth health;
   private final HttpEndpoint endpoint;
 
-  private InMemoryApiServer(InstantSource clock) throws IOException {
-    writes = new Writes(store, types, clock);
-    health = new StoredHealth(writes);
+  private InMemoryApiServer(InstantSource clock, KubernetesVersion version) throws IOException {
+    writes = new Writes(store, types, clock, version);
+    health = new StoredHealth(writes, clock);
     endpoint = new HttpEndpoint(store, new Api(store, types, writes), faults, requests::add);
   }
 
@@ -84,11 +88,30 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @param clock gives the times of creations and deletions
    */
   public static InMemoryApiServer start(InstantSource clock) {
+    return start(clock, V1_37);
+  }
+
+  /** Starts an empty server with the health API of this Kubernetes version. */
+  public static InMemoryApiServer start(KubernetesVersion version) {
+    return start(InstantSource.system(), version);
+  }
+
+  /**
+   * Starts an empty server with the health API of this Kubernetes version.
+   *
+   * @param clock gives the times of creations, deletions and storage conditions
+   */
+  public static InMemoryApiServer start(InstantSource clock, KubernetesVersion version) {
     try {
-      return new InMemoryApiServer(clock);
+      return new InMemoryApiServer(clock, version);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot listen on loopback", e);
     }
+  }
+
+  /** The Kubernetes version that it plays. */
+  public KubernetesVersion version() {
+    return writes.version();
   }
 
   /** The address, such as {@code http://127.0.0.1:40123}. */
@@ -254,7 +277,8 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * Stores the health of a volume of a pod, as the kubelet does, and returns the pod.
+   * Stores the health of a volume of a pod, as the kubelet does, and returns the pod. On v1.38, no
+   * conditions are stored as {@code Healthy}.
    *
    * @param volume the name of the volume in the pod
    * @see #setHealth
@@ -271,7 +295,8 @@ public final class InMemoryApiServer implements AutoCloseable {
 
   /**
    * Stores the health of a driver's storage on a node, as the kubelet does, and returns the
-   * CSINode.
+   * CSINode. On v1.38, no conditions are stored as {@code StorageHealthy}, and a condition without
+   * a time gets the current one.
    *
    * @see #setHealth
    */

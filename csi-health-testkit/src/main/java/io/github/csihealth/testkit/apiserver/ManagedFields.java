@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableMap;
+import io.github.csihealth.model.KubernetesVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -31,15 +32,20 @@ final class ManagedFields {
   private final ImmutableMap<String, List<String>> keys;
 
   private final WriteTarget target;
+  private final KubernetesVersion version;
 
-  ManagedFields(WriteTarget target) {
+  ManagedFields(WriteTarget target, KubernetesVersion version) {
+    this.version = version;
     this.target = target;
     keys =
-        switch (target.type().healthField()) {
+        switch (target.type().healthField(version)) {
           case "healthStatus" -> ImmutableMap.of("healthConditions", List.of("reason", "status"));
-          case "volumeHealth" ->
+          case "volumeHealth", "volumeStatuses" ->
               ImmutableMap.of(
-                  "volumeHealth", List.of("name"), "healthConditions", List.of("reason", "status"));
+                  target.type().healthField(version),
+                  List.of("name"),
+                  "healthConditions",
+                  List.of("reason", "status"));
           case "storageHealth" -> ImmutableMap.of("storageHealth", List.of("name"));
           default -> ImmutableMap.of();
         };
@@ -89,7 +95,7 @@ final class ManagedFields {
    */
   void update(ObjectNode old, ObjectNode changed) {
     SortedMap<String, JsonNode> entries = entries(old);
-    String field = target.type().healthField();
+    String field = target.type().healthField(version);
     JsonNode health = changed.path("status").path(field);
     if (target.isStatus() && !health.equals(old.path("status").path(field))) {
       ObjectNode written = Json.object();

@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.apiserver;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.KubernetesVersion;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -25,7 +26,7 @@ final class ObjectForm {
    *
    * @throws MalformedException if it is not an object of the type
    */
-  static ObjectNode of(ResourceType type, JsonNode given) {
+  static ObjectNode of(ResourceType type, JsonNode given, KubernetesVersion version) {
     ObjectNode object = Json.object().put("kind", type.kind()).put("apiVersion", type.apiVersion());
     requireObject(given, "an object of the kind " + type.kind());
     given
@@ -48,7 +49,7 @@ final class ObjectForm {
       object.withObject("/status");
     }
     metadata(object);
-    HealthForm.normalize(type, object);
+    HealthForm.normalize(type, object, version);
     return object;
   }
 
@@ -58,8 +59,8 @@ final class ObjectForm {
    * @throws MalformedException if it is not an object of the type, or has a time in another form
    *     than a real server reads
    */
-  static ObjectNode ofClient(ResourceType type, JsonNode given) {
-    ObjectNode object = of(type, given);
+  static ObjectNode ofClient(ResourceType type, JsonNode given, KubernetesVersion version) {
+    ObjectNode object = of(type, given, version);
     for (String path : MICRO_TIMES) {
       JsonNode time = object.at(path);
       if (isEventOrLease(type)

@@ -1,7 +1,10 @@
 package io.github.csihealth.testkit.apiserver;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableSet;
+import io.github.csihealth.model.KubernetesVersion;
 
 /**
  * A resource in one version of its API.
@@ -52,10 +55,10 @@ record ResourceType(
   }
 
   /** The field of the status that holds health; empty if there is none. */
-  String healthField() {
+  String healthField(KubernetesVersion version) {
     return switch (fullName()) {
       case "persistentvolumeclaims" -> "healthStatus";
-      case "pods" -> "volumeHealth";
+      case "pods" -> version == V1_37 ? "volumeHealth" : "volumeStatuses";
       case "csinodes.storage.k8s.io" -> "storageHealth";
       default -> "";
     };

@@ -1,24 +1,32 @@
 package io.github.csihealth.testkit.apiserver;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Stores health where Kubernetes itself does. Of what is healthy it stores nothing. */
+/** Stores health where Kubernetes itself does. Only a kubelet v1.38 stores healthy. */
 final class StoredHealth {
   private final Writes writes;
+  private final InstantSource clock;
+  private final KubernetesVersion version;
 
-  StoredHealth(Writes writes) {
+  StoredHealth(Writes writes, InstantSource clock) {
     this.writes = writes;
+    this.clock = clock;
+    this.version = writes.version();
   }
 
   void ofClaim(ObjectKey claim, Instant since, List<VolumeHealthCondition> conditions) {
@@ -34,21 +42,28 @@ final class StoredHealth {
   }
 
   void ofPod(ObjectKey pod, String volume, Instant since, List<VolumeHealthCondition> conditions) {
-    var health = new VolumeHealthStatus(conditions, since);
+    var health = new VolumeHealthStatus(conditions, since, version != V1_37);
     ObjectNode entry =
         health.state() == HealthState.NOT_REPORTED
             ? Json.object()
-            : withDuplicates(health.toJson(volume), conditions);
-    write(pod, status -> replaceEntry(status, "volumeHealth", volume, entry));
+            : withDuplicates(health.toJson(volume, version), conditions);
+    write(pod, status -> replaceEntry(status, pod.type().healthField(version), volume, entry));
   }
 
-  void ofNode(ObjectKey csiNode, String driver, List<StorageHealthCondition> conditions) {
-    var health = new StorageHealthStatus(conditions);
+  void ofNode(ObjectKey csiNode, String driver, List<StorageHealthCondition> given) {
+    var conditions = given.stream().map(this::withTime).toList();
+    var health = new StorageHealthStatus(conditions, version != V1_37, clock.instant());
     ObjectNode entry =
         health.state() == HealthState.NOT_REPORTED
             ? Json.object()
             : withDuplicates(health.toJson(driver), conditions);
     write(csiNode, status -> replaceEntry(status, "storageHealth", driver, entry));
+  }
+
+  private StorageHealthCondition withTime(StorageHealthCondition condition) {
+    return version == V1_37 || condition.lastTransitionTime() != null
+        ? condition
+        : condition.since(clock.instant());
   }
 
   /** A status omits duplicate conditions, but validation has to see them. */
@@ -68,6 +83,8 @@ final class StoredHealth {
     for (JsonNode other : old) {
       if (!other.path("name").asText().equals(name)) {
         entries.add(other);
+      } else if (other.has("hostPhase")) {
+        entry.set("hostPhase", other.path("hostPhase"));
       }
     }
     if (!entry.isEmpty()) {

@@ -3,6 +3,7 @@ package io.github.csihealth.testkit.apiserver;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.apiserver.Reply.Answer;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -35,12 +36,18 @@ final class Writes {
   private final ObjectStore store;
   private final ResourceTypes types;
   private final InstantSource clock;
+  private final KubernetesVersion version;
   private volatile boolean healthEnabled = true;
 
-  Writes(ObjectStore store, ResourceTypes types, InstantSource clock) {
+  Writes(ObjectStore store, ResourceTypes types, InstantSource clock, KubernetesVersion version) {
     this.store = store;
     this.types = types;
     this.clock = clock;
+    this.version = version;
+  }
+
+  KubernetesVersion version() {
+    return version;
   }
 
   /** Whether the feature gate CSIVolumeHealth is on. */
@@ -54,7 +61,7 @@ final class Writes {
 
   /** Creates an object that a client sent, with a new uid and status. */
   ObjectNode create(ResourceType type, String namespace, JsonNode given) {
-    ObjectNode created = ObjectForm.ofClient(type, given);
+    ObjectNode created = ObjectForm.ofClient(type, given, version);
     ObjectNode metadata = created.withObject("/metadata");
     metadata.remove(List.of("uid", "resourceVersion", "creationTimestamp", DELETION_TIME));
     if (type.hasStatus()) {
@@ -80,7 +87,7 @@ final class Writes {
    */
   ObjectNode createAsGiven(JsonNode given) {
     ResourceType type = types.of(given);
-    ObjectNode created = ObjectForm.of(type, given);
+    ObjectNode created = ObjectForm.of(type, given, version);
     ObjectNode metadata = created.withObject("/metadata");
     if (!type.namespaced()) {
       metadata.remove("namespace");
@@ -138,12 +145,12 @@ final class Writes {
 
   /** Carries out a PUT. */
   ObjectNode replace(WriteTarget target, JsonNode given) {
-    ObjectNode replacement = ObjectForm.ofClient(target.type(), given);
+    ObjectNode replacement = ObjectForm.ofClient(target.type(), given, version);
     return change(
         target,
         old -> {
           require(target.key(), old, replacement.path("metadata"), "uid");
-          new ManagedFields(target).update(old, replacement);
+          new ManagedFields(target, version).update(old, replacement);
           return replacement;
         });
   }
@@ -158,14 +165,14 @@ final class Writes {
         target,
         old -> {
           ObjectNode patched = patched(target.key(), patch.apply(old));
-          new ManagedFields(target).update(old, patched);
+          new ManagedFields(target, version).update(old, patched);
           return patched;
         });
   }
 
-  private static ObjectNode patched(ObjectKey key, JsonNode patched) {
+  private ObjectNode patched(ObjectKey key, JsonNode patched) {
     try {
-      return ObjectForm.ofClient(key.type(), patched);
+      return ObjectForm.ofClient(key.type(), patched, version);
     } catch (MalformedException e) {
       String why = String.valueOf(e.getMessage());
       throw ApiException.invalid(key, List.of(new Cause("FieldValueInvalid", "patch", why)));
@@ -175,9 +182,11 @@ final class Writes {
   /** Carries out a server-side apply, which creates an object that is missing. */
   Answer apply(WriteTarget target, JsonNode given) {
     ObjectKey key = target.key();
-    ObjectNode configuration = ObjectForm.of(key.type(), given);
+    ObjectNode configuration = ObjectForm.of(key.type(), given, version);
     UnaryOperator<ObjectNode> apply =
-        old -> ObjectForm.of(key.type(), new ManagedFields(target).apply(old, configuration));
+        old ->
+            ObjectForm.of(
+                key.type(), new ManagedFields(target, version).apply(old, configuration), version);
     return store.exclusively(
         () -> {
           if (!target.isStatus() && store.get(key).isEmpty()) {
@@ -204,7 +213,9 @@ final class Writes {
           setNamespace(changed.withObject("/metadata"), key.namespace());
           requireVersion(key, changed, old);
           restoreTheRest(target, changed, old);
-          dropDisabledHealth(key.type(), changed, old);
+          if (target.isStatus() && changed.path(STATUS) instanceof ObjectNode status) {
+            new DroppedFields(status, old.path(STATUS)).drop(key.type(), version, healthEnabled);
+          }
           requireValid(target, changed, old);
           if (changed.path("metadata").has(DELETION_TIME) && !hasFinalizers(changed)) {
             return store.remove(key, changed);
@@ -287,14 +298,6 @@ final class Writes {
     }
   }
 
-  /** With the feature gate off, an object keeps the health that it holds, but gets no new one. */
-  private void dropDisabledHealth(ResourceType type, ObjectNode changed, ObjectNode old) {
-    boolean mayHoldHealth = healthEnabled || old.path(STATUS).has(type.healthField());
-    if (!mayHoldHealth && changed.path(STATUS) instanceof ObjectNode status) {
-      status.remove(type.healthField());
-    }
-  }
-
   private static void restore(ObjectNode changed, JsonNode old, String... fields) {
     for (String field : fields) {
       if (old.has(field)) {
@@ -305,7 +308,7 @@ final class Writes {
     }
   }
 
-  private static void requireValid(WriteTarget target, ObjectNode changed, ObjectNode old) {
+  private void requireValid(WriteTarget target, ObjectNode changed, ObjectNode old) {
     List<Cause> causes = new ArrayList<>();
     String uid = Json.metadata(changed, "uid");
     if (!uid.equals(Json.metadata(old, "uid"))) {
@@ -313,7 +316,7 @@ final class Writes {
     }
     causes.addAll(ObjectValidation.updated(target.type(), changed, old));
     if (target.isStatus()) {
-      causes.addAll(HealthValidation.causes(target.type(), changed, old));
+      causes.addAll(HealthValidation.causes(target.type(), changed, old, version));
     }
     if (!causes.isEmpty()) {
       throw ApiException.invalid(target.key(), causes);

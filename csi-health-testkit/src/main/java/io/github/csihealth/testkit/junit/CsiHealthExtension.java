@@ -1,5 +1,8 @@
 package io.github.csihealth.testkit.junit;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
@@ -29,6 +32,13 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * <p>{@code @BeforeEach} and {@code @AfterEach} methods get the same objects as their test. What a
  * {@code @BeforeAll} method or a constructor asks for is shared by all tests of the class. The
  * clock shows {@value #START} until the test moves it, and the API server and the kubelet go by it.
+ *
+ * <p>They play Kubernetes v1.37. For another version, register the extension in a field instead:
+ *
+ * <pre>{@code
+ * @RegisterExtension
+ * static final CsiHealthExtension CSI = new CsiHealthExtension(KubernetesVersion.V1_38);
+ * }</pre>
  */
 public final class CsiHealthExtension implements ParameterResolver {
 
@@ -41,6 +51,18 @@ public final class CsiHealthExtension implements ParameterResolver {
   private static final Set<Class<?>> TYPES =
       Set.of(FakeDriver.class, InMemoryApiServer.class, FakeKubelet.class, ManualClock.class);
 
+  private final KubernetesVersion version;
+
+  /** Plays Kubernetes v1.37. */
+  public CsiHealthExtension() {
+    this(V1_37);
+  }
+
+  /** Plays this Kubernetes version. */
+  public CsiHealthExtension(KubernetesVersion version) {
+    this.version = version;
+  }
+
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     return TYPES.contains(parameter.getParameter().getType());
@@ -51,17 +73,17 @@ public final class CsiHealthExtension implements ParameterResolver {
     return get(parameter.getParameter().getType(), context.getStore(NAMESPACE));
   }
 
-  private static Object get(Class<?> type, Store store) {
+  private Object get(Class<?> type, Store store) {
     return store.getOrComputeIfAbsent(type, key -> create(type, store), Resource.class).value();
   }
 
-  private static Resource create(Class<?> type, Store store) {
+  private Resource create(Class<?> type, Store store) {
     if (type == FakeDriver.class) {
       FakeDriver driver = FakeDriver.start();
       return new Resource(driver, driver::close);
     }
     if (type == InMemoryApiServer.class) {
-      var server = InMemoryApiServer.start((ManualClock) get(ManualClock.class, store));
+      var server = InMemoryApiServer.start((ManualClock) get(ManualClock.class, store), version);
       return new Resource(server, server::close);
     }
     if (type == FakeKubelet.class) {

@@ -1,41 +1,108 @@
 package io.github.csihealth.testkit.kubelet;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.testkit.kubelet.FakeKubelet.Problem;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
 
 /** The CSINode, where a kubelet stores the health of the storage as its node sees it. */
-record CsiNodeStatus(String node, ApiCalls api) {
+final class CsiNodeStatus {
 
   private static final String CSI_NODES = "/apis/storage.k8s.io/v1/csinodes";
 
+  /** The StorageHealthy condition, which the model represents as a flag. */
+  private static final StorageHealthCondition HEALTHY =
+      ApiCalls.value(
+          ApiCalls.tree(StorageHealthStatus.reportedHealthy(null)).at("/healthConditions/0"),
+          StorageHealthCondition.class);
+
+  private final String node;
+  private final ApiCalls api;
+  private final InstantSource clock;
+  private boolean isDeregistered;
+
+  CsiNodeStatus(String node, ApiCalls api, InstantSource clock) {
+    this.node = node;
+    this.api = api;
+    this.clock = clock;
+  }
+
   /** Asks about the storage of the driver, and writes what has changed. */
   void poll(String driver, NodeCalls calls, Collection<Problem> problems) throws RefusedException {
-    var conditions = calls.storageHealth(text -> problems.add(new Problem("", text)));
+    var conditions =
+        calls.storageHealth(api.version(), text -> problems.add(new Problem("", text)));
     if (conditions.isEmpty()) {
       return;
     }
     JsonNode json = getOrCreate(driver);
     var stored = health(json, driver);
     var reported = sorted(conditions.get());
+    if (api.version() != V1_37) {
+      reported = withTimes(reported.isEmpty() ? List.of(HEALTHY) : reported, stored);
+    }
     if (!identities(stored).equals(identities(reported))) {
       var after = health(write(json, driver, reported), driver);
       if (!after.equals(reported)) {
         problems.add(
             new Problem("", "the API server drops it: open its feature gate CSIVolumeHealth"));
       }
-    } else if (!stored.equals(reported)) {
+    } else if (!conditions.get().isEmpty() && !stored.equals(reported)) {
       problems.add(new Problem("", "new messages are stored only with a new status or reason"));
     }
+  }
+
+  void deregister(String driver) throws RefusedException {
+    JsonNode json = getOrCreate(driver);
+    ObjectNode patch = patchOf(json);
+    for (String field : List.of("drivers", "driverRegistrations")) {
+      if (json.path("spec").has(field)) {
+        patch.withObject("/spec").set(field, without(json.path("spec").path(field), driver));
+      }
+    }
+    json = api.patch(CSI_NODES + "/" + node, patch);
+    isDeregistered = true;
+    if (api.version() != V1_37) {
+      write(json, driver, List.of());
+    }
+  }
+
+  /** Undoes {@link #deregister}, if that was called. */
+  void registerAgain(String driver) throws RefusedException {
+    if (isDeregistered) {
+      JsonNode json = getOrCreate(driver);
+      ArrayNode drivers = without(json.at("/spec/drivers"), driver);
+      drivers.addObject().put("name", driver).put("nodeID", node);
+      ObjectNode patch = patchOf(json);
+      patch.putObject("spec").set("drivers", drivers);
+      api.patch(CSI_NODES + "/" + node, patch);
+      isDeregistered = false;
+    }
+  }
+
+  /** A condition that is already stored keeps its time. */
+  private List<StorageHealthCondition> withTimes(
+      List<StorageHealthCondition> reported, List<StorageHealthCondition> stored) {
+    Instant now = clock.instant();
+    var timed = new ArrayList<StorageHealthCondition>();
+    for (StorageHealthCondition condition : reported) {
+      var old = stored.stream().filter(other -> other.compareTo(condition) == 0).findFirst();
+      timed.add(condition.since(old.isPresent() ? old.get().lastTransitionTime() : now));
+    }
+    return timed;
   }
 
   /** Reads each condition, since a CSINode can hold duplicates that {@link CsiNode} omits. */
@@ -60,9 +127,7 @@ record CsiNodeStatus(String node, ApiCalls api) {
   }
 
   private static Set<StorageHealthCondition> identities(List<StorageHealthCondition> health) {
-    return health.stream()
-        .map(condition -> condition.with(condition.reason(), "").since(null))
-        .collect(Collectors.toSet());
+    return new TreeSet<>(health);
   }
 
   /** A kubelet creates the object when the first driver registers. */
@@ -89,18 +154,28 @@ record CsiNodeStatus(String node, ApiCalls api) {
   /** Puts the health of this driver after that of the others. */
   private JsonNode write(JsonNode csiNode, String driver, List<StorageHealthCondition> health)
       throws RefusedException {
-    ObjectNode patch = JsonNodeFactory.instance.objectNode();
-    var version = csiNode.path("metadata").path("resourceVersion");
-    patch.putObject("metadata").set("resourceVersion", version);
-    var list = patch.putObject("status").putArray("storageHealth");
-    for (JsonNode other : csiNode.path("status").path("storageHealth")) {
-      if (!other.path("name").asText().equals(driver)) {
-        list.add(other);
-      }
-    }
+    ObjectNode patch = patchOf(csiNode);
+    ArrayNode list = without(csiNode.at("/status/storageHealth"), driver);
+    patch.putObject("status").set("storageHealth", list);
     if (!health.isEmpty()) {
       list.addObject().put("name", driver).set("healthConditions", ApiCalls.tree(health));
     }
     return api.patch("%s/%s/status".formatted(CSI_NODES, node), patch);
+  }
+
+  private static ObjectNode patchOf(JsonNode csiNode) {
+    ObjectNode patch = JsonNodeFactory.instance.objectNode();
+    patch.putObject("metadata").set("resourceVersion", csiNode.at("/metadata/resourceVersion"));
+    return patch;
+  }
+
+  private static ArrayNode without(JsonNode entries, String driver) {
+    ArrayNode others = JsonNodeFactory.instance.arrayNode();
+    for (JsonNode entry : entries) {
+      if (!entry.path("name").asText().equals(driver)) {
+        others.add(entry);
+      }
+    }
+    return others;
   }
 }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Stores in pods and in a CSINode what a CSI driver says about health, by the rules of a kubelet
- * v1.37.2. It runs no containers and mounts no volumes.
+ * Stores in pods and in a CSINode what a CSI driver says about health, by the rules of a kubelet of
+ * the version of its API server, v1.37 or v1.38. It runs no containers and mounts no volumes.
  *
  * <pre>{@code
  * server.boundClaim("shop", "data", driver.name(), "vol-1");
@@ -54,15 +54,18 @@ public final class FakeKubelet {
     var api = new ApiCalls(server);
     this.calls = new NodeCalls(driver, timeout);
     this.pods = new Pods(node, api, clock);
-    this.csiNode = new CsiNodeStatus(node, api);
+    this.csiNode = new CsiNodeStatus(node, api, clock);
   }
 
   /** The kubelet of a node in a test without a cluster. */
   public static FakeKubelet of(String node, Channel driver, InMemoryApiServer server) {
-    return of(node, driver, new HttpApiServer(server.url()));
+    return of(node, driver, new HttpApiServer(server.url(), server.version()));
   }
 
-  /** The kubelet of a node, which reaches its API server by any client. */
+  /**
+   * The kubelet of a node, which reaches its API server by any client. It reads {@code /version}
+   * once, and plays v1.37 if that is forbidden or not found.
+   */
   public static FakeKubelet of(String node, Channel driver, ApiServer server) {
     return new FakeKubelet(node, driver, server, CSI_TIMEOUT, InstantSource.system());
   }
@@ -102,12 +105,33 @@ public final class FakeKubelet {
         problems.add(new Problem("", "the driver does not tell its name, so nobody asks it"));
         return List.copyOf(problems);
       }
+      csiNode.registerAgain(driverName.get());
       pods.poll(driverName.get(), calls, problems);
       csiNode.poll(driverName.get(), calls, problems);
     } catch (RefusedException e) {
       problems.add(new Problem("", e.getMessage()));
     }
     return List.copyOf(problems);
+  }
+
+  /**
+   * Deregisters the driver, as when its pod leaves the node. The CSINode no longer lists it; its
+   * storage health stays on v1.37 and is removed on v1.38. The next {@link #poll} that reaches the
+   * driver registers it again.
+   *
+   * @throws IllegalStateException if no poll has registered a driver, or the API server rejects the
+   *     change
+   */
+  public synchronized void deregisterDriver() {
+    String name =
+        driverName.orElseThrow(
+            () -> new IllegalStateException("no driver is registered: call poll() first"));
+    try {
+      csiNode.deregister(name);
+    } catch (RefusedException e) {
+      throw new IllegalStateException(e.getMessage(), e);
+    }
+    driverName = Optional.empty();
   }
 
   /**

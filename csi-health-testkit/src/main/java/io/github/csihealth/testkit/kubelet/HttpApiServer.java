@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.kubelet;
 
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.reconcile.ApiAnswer;
 import java.io.IOException;
 import java.net.URI;
@@ -9,7 +10,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 
 /** An API server that asks for no credentials. */
-record HttpApiServer(String url) implements FakeKubelet.ApiServer {
+record HttpApiServer(String url, KubernetesVersion version) implements FakeKubelet.ApiServer {
 
   /** One for all kubelets, since each client has threads. */
   private static final HttpClient HTTP = HttpClient.newHttpClient();

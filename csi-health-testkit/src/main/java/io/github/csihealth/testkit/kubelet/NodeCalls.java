@@ -5,20 +5,18 @@ import io.github.csihealth.csi.v1.GetPluginInfoRequest;
 import io.github.csihealth.csi.v1.IdentityGrpc;
 import io.github.csihealth.csi.v1.NodeGetCapabilitiesRequest;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
-import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.csi.v1.VolumeHealth;
-import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -28,8 +26,6 @@ import java.util.function.Consumer;
  * {@link HealthMapping}. An empty result changes nothing that is stored.
  */
 record NodeCalls(Channel driver, Duration timeout) {
-
-  private static final int MAX_STORAGE_CONDITIONS = 16;
 
   /** Its name; empty if it does not tell. */
   Optional<String> driverName() {
@@ -45,7 +41,8 @@ record NodeCalls(Channel driver, Duration timeout) {
   }
 
   /** What the kubelet concludes about a volume. */
-  Optional<List<VolumeHealthCondition>> volumeHealth(String volumeId, Consumer<String> problems) {
+  Optional<List<VolumeHealthCondition>> volumeHealth(
+      String volumeId, KubernetesVersion version, Consumer<String> problems) {
     VolumeHealth health;
     try {
       if (!offers(NodeServiceCapability.RPC.Type.GET_VOLUME_HEALTH)) {
@@ -69,21 +66,13 @@ record NodeCalls(Channel driver, Duration timeout) {
       problems.accept(failure("NodeGetVolumeHealth", e));
       return Optional.empty();
     }
-    var conditions = new ArrayList<VolumeHealthCondition>();
-    for (VolumeHealthEntry entry : health.getHealthStatusesList()) {
-      condition(entry)
-          .ifPresentOrElse(
-              conditions::add,
-              () -> problems.accept(unknown(entry.getStatusValue(), entry.getReason())));
-    }
-    if (conditions.isEmpty() && health.getHealthStatusesCount() > 0) {
-      problems.accept("nothing else is reported, so the volume counts as healthy");
-    }
-    return Optional.of(conditions);
+    return Optional.of(
+        new KubeletMapping(version, problems).volume(health.getHealthStatusesList()));
   }
 
   /** What the kubelet concludes about the storage. */
-  Optional<List<StorageHealthCondition>> storageHealth(Consumer<String> problems) {
+  Optional<List<StorageHealthCondition>> storageHealth(
+      KubernetesVersion version, Consumer<String> problems) {
     List<StorageBackendHealth> entries;
     try {
       if (!offers(NodeServiceCapability.RPC.Type.GET_STORAGE_HEALTH)) {
@@ -97,58 +86,7 @@ record NodeCalls(Channel driver, Duration timeout) {
       problems.accept(failure("NodeGetStorageHealth", e));
       return Optional.empty();
     }
-    if (entries.size() > MAX_STORAGE_CONDITIONS) {
-      problems.accept(
-          "an answer with %d storage conditions is dropped: send %d at most"
-              .formatted(entries.size(), MAX_STORAGE_CONDITIONS));
-      return Optional.empty();
-    }
-    var conditions = new ArrayList<StorageHealthCondition>();
-    for (StorageBackendHealth entry : entries) {
-      if (condition(entry.toBuilder().clearVolumeCapability().build()).isEmpty()) {
-        problems.accept(unknown(entry.getStatusValue(), entry.getReason()));
-        continue;
-      }
-      Optional<StorageHealthCondition> condition = condition(entry);
-      if (condition.isEmpty()) {
-        problems.accept(
-            "the whole answer is dropped for the volume_capability of %s: set access_type and a"
-                    .formatted(entry.getReason())
-                + " known access_mode, or leave it out");
-        return Optional.empty();
-      }
-      conditions.add(condition.get());
-    }
-    if (conditions.isEmpty() && !entries.isEmpty()) {
-      problems.accept("nothing else is reported, so the storage counts as healthy");
-    }
-    return Optional.of(conditions);
-  }
-
-  /** With texts as they are, and empty if the kubelet does not know the status. */
-  private static Optional<VolumeHealthCondition> condition(VolumeHealthEntry entry) {
-    var withValidReason = VolumeHealth.newBuilder();
-    withValidReason
-        .addHealthStatusesBuilder()
-        .setStatusValue(entry.getStatusValue())
-        .setReason("A");
-    return HealthMapping.toReport(withValidReason.build()).conditions().stream()
-        .map(condition -> condition.with(entry.getReason(), entry.getMessage()))
-        .findFirst();
-  }
-
-  /** The same; also empty if the kubelet cannot use the capability. */
-  private static Optional<StorageHealthCondition> condition(StorageBackendHealth entry) {
-    var withValidReason = entry.toBuilder().setReason("A").clearMessage();
-    var response = NodeGetStorageHealthResponse.newBuilder().addBackendHealth(withValidReason);
-    return HealthMapping.toReport(response.build()).conditions().stream()
-        .map(condition -> condition.with(entry.getReason(), entry.getMessage()))
-        .findFirst();
-  }
-
-  private static String unknown(int status, String reason) {
-    return "%s is dropped, since Kubernetes does not know the status %d: use one that csi.proto names"
-        .formatted(reason, status);
+    return new KubeletMapping(version, problems).storage(entries);
   }
 
   private static String failure(String call, StatusRuntimeException e) {

@@ -1,6 +1,9 @@
 package io.github.csihealth.testkit.kubelet;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import java.time.Instant;
@@ -19,13 +22,15 @@ record PodVolumeHealth(VolumeHealthStatus status, List<VolumeHealthCondition> co
     return new PodVolumeHealth(status, status.conditions());
   }
 
-  static PodVolumeHealth reported(List<VolumeHealthCondition> conditions, Instant now) {
+  static PodVolumeHealth reported(
+      List<VolumeHealthCondition> conditions, Instant now, KubernetesVersion version) {
     return new PodVolumeHealth(
-        new VolumeHealthStatus(conditions, now), conditions.stream().sorted().toList());
+        new VolumeHealthStatus(conditions, now, version != V1_37),
+        conditions.stream().sorted().toList());
   }
 
-  ObjectNode toJson(String volume) {
-    var entry = (ObjectNode) ApiCalls.read(status.toJson(volume));
+  ObjectNode toJson(String volume, KubernetesVersion version) {
+    var entry = (ObjectNode) ApiCalls.read(status.toJson(volume, version));
     if (!conditions.isEmpty()) {
       entry.findParent("healthConditions").set("healthConditions", ApiCalls.tree(conditions));
     }

@@ -1,9 +1,12 @@
 package io.github.csihealth.testkit.kubelet;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -60,7 +63,7 @@ final class Pods {
         poll(pod, volume, state, driver, calls, problems);
       }
       if (!state.health.equals(stored(pod))) {
-        write(pod, state, problems);
+        write(pod, json, state, problems);
       }
     }
     pods.keySet().retainAll(uids);
@@ -83,9 +86,10 @@ final class Pods {
       return;
     }
     Consumer<String> problem = text -> problems.add(new Problem(mounted.volumeHandle(), text));
+    KubernetesVersion version = api.version();
     calls
-        .volumeHealth(mounted.volumeHandle(), problem)
-        .ifPresent(conditions -> remember(state.health, name, conditions, problem));
+        .volumeHealth(mounted.volumeHandle(), version, problem)
+        .ifPresent(conditions -> remember(state.health, name, conditions, version, problem));
   }
 
   /** The volume of a claim; empty if it is not bound, or the pod has none there. */
@@ -124,10 +128,12 @@ final class Pods {
       Map<String, PodVolumeHealth> health,
       String volume,
       List<VolumeHealthCondition> conditions,
+      KubernetesVersion version,
       Consumer<String> problem) {
     PodVolumeHealth last = healthOf(volume, health);
-    var next = PodVolumeHealth.reported(conditions, clock.instant());
-    if (!identities(last).equals(identities(next))) {
+    var next = PodVolumeHealth.reported(conditions, clock.instant(), version);
+    if (last.status().state() != next.status().state()
+        || !identities(last).equals(identities(next))) {
       health.put(volume, next);
     } else if (!last.conditions().equals(next.conditions())) {
       problem.accept("new messages are stored only with a new status or reason");
@@ -140,11 +146,11 @@ final class Pods {
         .collect(Collectors.toSet());
   }
 
-  private void write(Pod pod, State state, Collection<Problem> problems) {
+  private void write(Pod pod, JsonNode json, State state, Collection<Problem> problems)
+      throws RefusedException {
     ObjectNode patch = JsonNodeFactory.instance.objectNode();
     patch.putObject("metadata").put("uid", pod.uid());
-    var list = patch.putObject("status").putArray("volumeHealth");
-    state.health.forEach((volume, health) -> list.add(health.toJson(volume)));
+    patch.set("status", status(json.path("status"), state, api.version()));
     String path = "/api/v1/namespaces/%s/pods/%s/status".formatted(pod.namespace(), pod.name());
     Map<String, PodVolumeHealth> stored = stored(pod);
     String why = "the API server drops it: open its feature gate CSIVolumeHealth";
@@ -166,6 +172,24 @@ final class Pods {
         problems.add(new Problem(volume.getValue().volumeHandle(), why));
       }
     }
+  }
+
+  private static ObjectNode status(JsonNode stored, State state, KubernetesVersion version) {
+    ObjectNode status = JsonNodeFactory.instance.objectNode();
+    var entries = new LinkedHashMap<String, ObjectNode>();
+    state.health.forEach((volume, health) -> entries.put(volume, health.toJson(volume, version)));
+    String field = version == V1_37 ? "volumeHealth" : "volumeStatuses";
+    // A merge patch replaces the list, which on v1.38 holds more than health.
+    for (JsonNode entry : stored.path(field)) {
+      if (entry.has("hostPhase")) {
+        entries
+            .computeIfAbsent(
+                entry.path("name").asText(), name -> status.objectNode().put("name", name))
+            .set("hostPhase", entry.path("hostPhase"));
+      }
+    }
+    status.putArray(field).addAll(entries.values());
+    return status;
   }
 
   private static PodVolumeHealth healthOf(String volume, Map<String, PodVolumeHealth> health) {

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.apiserver.RandomWrites.Write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 @EnabledIfEnvironmentVariable(
     named = KubeApiServer.ASSETS,
     matches = ".+",
-    disabledReason = "it must name a folder with kube-apiserver v1.37 and etcd")
+    disabledReason = "it must name a folder with kube-apiserver and etcd")
 class DifferentialRealTest {
   /** Of each type; many in the nightly build. */
   private static final int OBJECTS = Integer.getInteger("jqwik.tries.default", 100) / 10;
@@ -56,7 +58,7 @@ class DifferentialRealTest {
   @BeforeAll
   static void start() throws Exception {
     kube = new KubeApiServer();
-    inMemory = InMemoryApiServer.start();
+    inMemory = InMemoryApiServer.start(KubeApiServer.version());
     simple = new Rest(inMemory);
   }
 
@@ -79,10 +81,13 @@ class DifferentialRealTest {
     inMemory.setVolumeHealthEnabled(true);
     annotated.comparePatches(real);
     compareDiscovery(real);
+    assertThat(simple.get("/version").json().path("minor"))
+        .isEqualTo(real.get("/version").json().path("minor"));
     compareEvents(real);
     compareObjects(real);
     List<Twin> twins = new ArrayList<>();
     for (ResourceType type : TYPES) {
+      Twin.create(real, type, OBJECTS + 1).compareVersionDifferences(real);
       IntStream.range(0, OBJECTS).forEach(seed -> twins.add(Twin.create(real, type, seed)));
     }
     twins.parallelStream().forEach(twin -> twin.compare(real, WRITES));
@@ -186,7 +191,8 @@ class DifferentialRealTest {
           server.patch(path + "/status", Rest.MERGE, "{\"status\": {\"phase\": \"Bound\"}}");
         }
       }
-      return new Twin(type, path, new RandomWrites(seed, type), new ArrayList<>());
+      return new Twin(
+          type, path, new RandomWrites(seed, type, inMemory.version()), new ArrayList<>());
     }
 
     void comparePatches(Rest real) {
@@ -215,12 +221,34 @@ class DifferentialRealTest {
 
     void compare(Rest real, int count) {
       for (int i = 0; i < count; i++) {
-        Write write = writes.next();
-        history.add(write.toString());
-        assertThat(outcome(simple, write))
-            .as(() -> path + " after\n" + String.join("\n", history))
-            .isEqualTo(outcome(real, write));
+        compare(real, writes.next());
       }
+    }
+
+    /** Writes each status that only some versions accept, in the shape of each version. */
+    void compareVersionDifferences(Rest real) {
+      for (KubernetesVersion shape : KubernetesVersion.values()) {
+        for (String status : RandomWrites.ODD_STATUSES) {
+          String field = type.healthField(shape);
+          String conditions =
+              "'healthConditions': [{'status': '%s', 'reason': 'A'}]".formatted(status);
+          String health =
+              switch (field) {
+                case "healthStatus" -> "{" + conditions + "}";
+                case "volumeStatuses" -> "[{'name': 'data', 'healthStatus': {" + conditions + "}}]";
+                default -> "[{'name': 'data', " + conditions + "}]";
+              };
+          String patch = "{'status': {'%s': %s}}".formatted(field, health).replace('\'', '"');
+          compare(real, new Write("PATCH", Rest.MERGE, Rest.json(patch)));
+        }
+      }
+    }
+
+    private void compare(Rest real, Write write) {
+      history.add(write.toString());
+      assertThat(outcome(simple, write))
+          .as(() -> path + " after\n" + String.join("\n", history))
+          .isEqualTo(outcome(real, write));
     }
 
     /** The code of the answer, the causes of a refusal, and what is then stored. */
@@ -241,7 +269,12 @@ class DifferentialRealTest {
               isReplacement ? "application/json" : write.contentType(),
               (isReplacement ? MergePatch.apply(before, body) : body).toString());
       JsonNode after = server.get(path).json();
-      String health = after.path("status").path(type.healthField()).toString();
+      String health =
+          Stream.of(KubernetesVersion.values())
+              .map(type::healthField)
+              .distinct()
+              .map(field -> after.path("status").path(field).toString())
+              .reduce("", String::concat);
       boolean isChanged =
           !after.at("/metadata/resourceVersion").equals(before.at("/metadata/resourceVersion"));
       return new Outcome(

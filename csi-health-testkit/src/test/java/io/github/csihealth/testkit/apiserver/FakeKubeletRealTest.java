@@ -1,10 +1,14 @@
 package io.github.csihealth.testkit.apiserver;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
+import io.github.csihealth.model.CsiNode;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -15,9 +19,11 @@ import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.kubelet.FakeKubelet;
 import io.github.csihealth.testkit.kubelet.OddAnswers;
 import io.github.csihealth.testkit.kubelet.OddAnswers.Case;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,13 +32,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 @EnabledIfEnvironmentVariable(
     named = KubeApiServer.ASSETS,
     matches = ".+",
-    disabledReason = "it must name a folder with kube-apiserver v1.37 and etcd")
+    disabledReason = "it must name a folder with kube-apiserver and etcd")
 class FakeKubeletRealTest {
 
   private static final String SHOP = "/api/v1/namespaces/shop";
 
   private static KubeApiServer kube;
   private static Rest real;
+  private static KubernetesVersion version;
   private static FakeDriver driver;
 
   private FakeKubelet kubelet;
@@ -41,6 +48,7 @@ class FakeKubeletRealTest {
   static void start() throws Exception {
     kube = new KubeApiServer();
     real = kube.start(true);
+    version = KubeApiServer.version();
     driver = FakeDriver.start();
     real.post("/api/v1/namespaces", "{\"metadata\": {\"name\": \"shop\"}}");
     // The same claim, volume and pod as in memory, but with the uid that the real server chooses.
@@ -99,7 +107,7 @@ class FakeKubeletRealTest {
   }
 
   @ParameterizedTest
-  @MethodSource("io.github.csihealth.testkit.kubelet.OddAnswers#ofVolumes")
+  @MethodSource("volumeCases")
   void ofAVolume(Case<NodeGetVolumeHealthResponse, VolumeHealthCondition> odd) {
     OddAnswers.play(
         odd,
@@ -114,7 +122,7 @@ class FakeKubeletRealTest {
   }
 
   @ParameterizedTest
-  @MethodSource("io.github.csihealth.testkit.kubelet.OddAnswers#ofStorage")
+  @MethodSource("storageCases")
   void ofTheStorage(Case<NodeGetStorageHealthResponse, StorageHealthCondition> odd) {
     OddAnswers.play(
         odd,
@@ -123,6 +131,31 @@ class FakeKubeletRealTest {
         kubelet::poll,
         () ->
             OddAnswers.storedIn(
-                real.get("/apis/storage.k8s.io/v1/csinodes/node-a").text(), driver.name()));
+                real.get("/apis/storage.k8s.io/v1/csinodes/node-a").text(),
+                driver.name(),
+                version));
+  }
+
+  static Stream<?> volumeCases() {
+    return OddAnswers.ofVolumes(version);
+  }
+
+  static Stream<?> storageCases() {
+    return OddAnswers.ofStorage(version);
+  }
+
+  @Test
+  void aDeregisteredDriverKeepsItsHealthOnlyOnV137() {
+    String path = "/apis/storage.k8s.io/v1/csinodes/node-a";
+    driver.setStorageHealth(
+        StorageBackendHealth.newBuilder().setStatusValue(1).setReason("Busy").build());
+    assertThat(kubelet.poll()).isEmpty();
+    kubelet.deregisterDriver();
+    driver.setStorageHealth();
+    CsiNode node = CsiNode.parse(real.get(path).text());
+    assertThat(node.drivers()).isEmpty();
+    assertThat(node.storageHealth()).hasSize(version == V1_37 ? 1 : 0);
+    assertThat(kubelet.poll()).isEmpty();
+    assertThat(CsiNode.parse(real.get(path).text()).drivers()).containsExactly(driver.name());
   }
 }

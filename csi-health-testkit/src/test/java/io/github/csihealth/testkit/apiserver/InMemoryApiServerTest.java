@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.apiserver;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.testkit.apiserver.Rest.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -218,7 +219,7 @@ class InMemoryApiServerTest {
   void requestIsRememberedBeforeItsEffectCanBeSeen() throws Exception {
     var store = new ObjectStore();
     var types = new ResourceTypes(store);
-    var api = new Api(store, types, new Writes(store, types, InstantSource.system()));
+    var api = new Api(store, types, new Writes(store, types, InstantSource.system(), V1_37));
     var isHidden = new AtomicBoolean();
     var endpoint =
         new HttpEndpoint(

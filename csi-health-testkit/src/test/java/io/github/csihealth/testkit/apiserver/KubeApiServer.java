@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.apiserver;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.model.KubernetesVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -104,6 +105,18 @@ public final class KubeApiServer implements AutoCloseable {
             .start();
     processes.add(process);
     return process;
+  }
+
+  /** The version of the API server that {@link #start} runs. */
+  public static KubernetesVersion version() {
+    var command =
+        new ProcessBuilder(
+            Path.of(System.getenv(ASSETS), "kube-apiserver").toString(), "--version");
+    try (var output = command.start().inputReader()) {
+      return KubernetesVersion.valueOf("V1_" + output.readLine().split("\\.")[1]);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   public String url() {

@@ -1,9 +1,12 @@
 package io.github.csihealth.testkit.apiserver;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.KubernetesVersion;
 import java.util.List;
 import java.util.Random;
 
@@ -13,6 +16,8 @@ final class RandomWrites {
       List.of("Degraded", "Inaccessible", "DataLoss");
   private static final List<String> STORAGE_STATUSES =
       List.of("StorageDegraded", "StorageUnreachable");
+  static final List<String> ODD_STATUSES =
+      List.of("", "Unknown", "Healthy", "StorageHealthy", "StorageHealthUnknown", "StorageUnknown");
   private static final List<String> REASONS = List.of("A", "B", "A:b,c_D", "Z9");
   private static final List<String> BAD_REASONS =
       List.of("", "disk slow", "9a", "A,", "é", "R".repeat(256), "R".repeat(257));
@@ -26,10 +31,12 @@ final class RandomWrites {
 
   private final Random random;
   private final ResourceType type;
+  private final KubernetesVersion version;
 
-  RandomWrites(long seed, ResourceType type) {
+  RandomWrites(long seed, ResourceType type, KubernetesVersion version) {
     this.random = new Random(seed);
     this.type = type;
+    this.version = version;
   }
 
   /**
@@ -52,13 +59,13 @@ final class RandomWrites {
     if (oneIn(3)) {
       metadata.put("resourceVersion", oneIn(5) ? "1" : "VERSION");
     }
-    patch.putObject("status").set(type.healthField(), oneIn(8) ? nothing() : health());
+    patch.putObject("status").set(type.healthField(version), oneIn(8) ? nothing() : health());
     return new Write(oneIn(4) ? "PUT" : "PATCH", Rest.MERGE, patch);
   }
 
   private ArrayNode operations() {
     ArrayNode operations = JsonNodeFactory.instance.arrayNode();
-    String path = "/status/" + type.healthField();
+    String path = "/status/" + type.healthField(version);
     if (oneIn(3)) {
       operations
           .addObject()
@@ -83,7 +90,7 @@ final class RandomWrites {
     for (int count = random.nextInt(3); count > 0; count--) {
       ObjectNode entry = entries.addObject();
       if (type.equals(ResourceTypes.POD)) {
-        volumeHealth(entry.put("name", one(List.of("data", "data", "logs", "logs", "other", ""))));
+        podVolume(entry.put("name", one(List.of("data", "data", "logs", "logs", "other", ""))));
       } else {
         entry.put(
             "name", one(List.of("d.example.com", "e.example.com", "D.example.com", "d_e", "")));
@@ -91,6 +98,19 @@ final class RandomWrites {
       }
     }
     return entries;
+  }
+
+  private void podVolume(ObjectNode entry) {
+    if (version == V1_37) {
+      volumeHealth(entry);
+      return;
+    }
+    if (!oneIn(8)) {
+      entry.set("healthStatus", oneIn(30) ? strange() : volumeHealth(Json.object()));
+    }
+    if (oneIn(6)) {
+      entry.put("hostPhase", "Mounted");
+    }
   }
 
   private ObjectNode volumeHealth(ObjectNode health) {
@@ -113,7 +133,7 @@ final class RandomWrites {
     }
     for (int count = random.nextInt(4); count > 0; count--) {
       ObjectNode condition = conditions.addObject();
-      condition.put("status", oneIn(20) ? one(List.of("", "Unknown")) : one(statuses));
+      condition.put("status", oneIn(10) ? one(ODD_STATUSES) : one(statuses));
       condition.put("reason", one(oneIn(15) ? BAD_REASONS : REASONS));
       if (oneIn(2)) {
         condition.put("message", one(oneIn(10) ? LONG_MESSAGES : MESSAGES));

@@ -3,12 +3,14 @@ package io.github.csihealth.testkit.kubelet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.util.List;
+import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -21,29 +23,34 @@ import net.jqwik.api.lifecycle.AfterContainer;
 class NothingIsLostSilentlyTest {
 
   private static final FakeDriver DRIVER = FakeDriver.start();
-  private static final InMemoryApiServer SERVER = InMemoryApiServer.start();
+  private static final List<InMemoryApiServer> SERVERS =
+      Stream.of(KubernetesVersion.values()).map(InMemoryApiServer::start).toList();
 
   static {
-    SERVER.boundClaim("shop", "data", DRIVER.name(), "vol-1");
+    SERVERS.forEach(server -> server.boundClaim("shop", "data", DRIVER.name(), "vol-1"));
   }
 
   @AfterContainer
   static void stop() {
     DRIVER.close();
-    SERVER.close();
+    SERVERS.forEach(InMemoryApiServer::close);
   }
 
   @Property(tries = 100) // Each asks over a socket.
   void whatHasNoReasonIsStored(@ForAll("histories") List<List<VolumeHealthEntry>> history) {
-    SERVER.clearRequests();
-    SERVER.delete("pods", "shop", "web");
-    SERVER.runPod("shop", "web", "node-a", "data");
-    var kubelet = FakeKubelet.of("node-a", DRIVER.channel(), SERVER);
+    SERVERS.forEach(server -> play(history, server));
+  }
+
+  private static void play(List<List<VolumeHealthEntry>> history, InMemoryApiServer server) {
+    server.clearRequests();
+    server.delete("pods", "shop", "web");
+    server.runPod("shop", "web", "node-a", "data");
+    var kubelet = FakeKubelet.of("node-a", DRIVER.channel(), server);
     for (List<VolumeHealthEntry> said : history) {
       DRIVER.setHealth("vol-1", said);
       if (kubelet.poll().isEmpty()) {
         assertThat(
-                SERVER
+                server
                     .pod("shop", "web")
                     .volumeHealth()
                     .getOrDefault("data", VolumeHealthStatus.ABSENT)

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.kubelet;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
@@ -15,8 +16,11 @@ import io.github.csihealth.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.model.AccessMode;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.MethodDescriptor;
@@ -29,8 +33,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a driver may answer to a kubelet v1.37.2, and which conditions are stored then. The fake
- * kubelet and a real one have to do the same.
+ * What a driver may answer to a kubelet, and which conditions are stored then. The fake kubelet and
+ * a real one have to do the same.
  */
 public final class OddAnswers {
 
@@ -54,13 +58,23 @@ public final class OddAnswers {
 
   private OddAnswers() {}
 
-  /** The adverse conditions of a driver in a CSINode, with the duplicates that the model omits. */
-  public static List<StorageHealthCondition> storedIn(String csiNode, String driver) {
+  /**
+   * The adverse conditions of a driver in a CSINode, with the duplicates that the model omits.
+   * Checks that they have times exactly on v1.38, and returns them without.
+   */
+  public static List<StorageHealthCondition> storedIn(
+      String csiNode, String driver, KubernetesVersion version) {
     var conditions = new ArrayList<StorageHealthCondition>();
     for (JsonNode entry : ApiCalls.read(csiNode).at("/status/storageHealth")) {
       for (JsonNode condition : entry.path("healthConditions")) {
         if (entry.path("name").asText().equals(driver)) {
-          conditions.add(JSON.convertValue(condition, StorageHealthCondition.class));
+          var stored = JSON.convertValue(condition, StorageHealthCondition.class);
+          assertThat(stored.lastTransitionTime() != null)
+              .as("%s has a time", stored)
+              .isEqualTo(version != V1_37);
+          if (!stored.statusText().equals("StorageHealthy")) {
+            conditions.add(stored.since(null));
+          }
         }
       }
     }
@@ -87,7 +101,12 @@ public final class OddAnswers {
    * @param answer null if the call fails
    * @param stored all conditions that are stored afterwards
    */
-  public record Step<A, C>(@Nullable A answer, List<C> stored) {}
+  public record Step<A, C>(@Nullable A answer, List<C> stored) {
+
+    private Step<A, C> distinct() {
+      return new Step<>(answer, stored.stream().distinct().toList());
+    }
+  }
 
   /** Makes a driver answer like this from now on. */
   public static <A> void tell(FakeDriver driver, MethodDescriptor<?, A> method, Step<A, ?> step) {
@@ -120,7 +139,19 @@ public final class OddAnswers {
   }
 
   /** Answers to NodeGetVolumeHealth, and what the pod has. */
+  public static Stream<Case<NodeGetVolumeHealthResponse, VolumeHealthCondition>> ofVolumes(
+      KubernetesVersion version) {
+    return Stream.concat(
+        ofVolumesOnBoth(), version == V1_37 ? ofVolumesOnV137() : ofVolumesOnV138());
+  }
+
+  /** Those of v1.37. */
   public static Stream<Case<NodeGetVolumeHealthResponse, VolumeHealthCondition>> ofVolumes() {
+    return ofVolumes(V1_37);
+  }
+
+  private static Stream<Case<NodeGetVolumeHealthResponse, VolumeHealthCondition>>
+      ofVolumesOnBoth() {
     var slow = volume(List.of(STORED_SLOW), SLOW);
     var lost = volume(List.of(STORED_LOST), LOST);
     var healthy = volume(List.of());
@@ -136,13 +167,6 @@ public final class OddAnswers {
                 new Step<>(answer(FakeDriver.health("another", SLOW)), List.of(STORED_SLOW)),
                 new Step<>(answer(FakeDriver.health("another")), List.of()))),
         new Case<>(
-            "unknown statuses are dropped",
-            List.of(
-                volume(List.of(STORED_SLOW), SLOW, FakeDriver.entry(UNKNOWN, "New", "")),
-                volume(List.of(), FakeDriver.entry(UNKNOWN, "New", "")),
-                slow,
-                volume(List.of(), FakeDriver.entry(0, "Unset", "")))),
-        new Case<>(
             "a new message is written with the next change of a status or reason",
             List.of(
                 slow,
@@ -151,10 +175,6 @@ public final class OddAnswers {
                     List.of(STORED_LOST, new VolumeHealthCondition(DEGRADED, "Slow", "4 s")),
                     FakeDriver.entry(1, "Slow", "4 s"),
                     LOST))),
-        frozenBy("an invalid reason", FakeDriver.entry(1, "path-lost", "")),
-        frozenBy("an empty reason", FakeDriver.entry(1, "", "")),
-        frozenBy("a reason of 257 bytes", FakeDriver.entry(1, "R".repeat(257), "")),
-        frozenBy("17 conditions", reasons(17).toArray(VolumeHealthEntry[]::new)),
         new Case<>(
             "16 conditions are stored",
             List.of(
@@ -163,6 +183,30 @@ public final class OddAnswers {
                         .map(entry -> new VolumeHealthCondition(DEGRADED, entry.getReason(), ""))
                         .toList(),
                     reasons(16).toArray(VolumeHealthEntry[]::new)))),
+        new Case<>(
+            "a key that is stored may come twice",
+            List.of(
+                slow,
+                volume(List.of(STORED_SLOW), SLOW, FakeDriver.entry(1, "Slow", "3 s")),
+                lost)));
+  }
+
+  private static Stream<Case<NodeGetVolumeHealthResponse, VolumeHealthCondition>>
+      ofVolumesOnV137() {
+    var slow = volume(List.of(STORED_SLOW), SLOW);
+    var lost = volume(List.of(STORED_LOST), LOST);
+    return Stream.of(
+        new Case<>(
+            "unknown statuses are dropped",
+            List.of(
+                volume(List.of(STORED_SLOW), SLOW, FakeDriver.entry(UNKNOWN, "New", "")),
+                volume(List.of(), FakeDriver.entry(UNKNOWN, "New", "")),
+                slow,
+                volume(List.of(), FakeDriver.entry(0, "Unset", "")))),
+        frozenBy("an invalid reason", FakeDriver.entry(1, "path-lost", "")),
+        frozenBy("an empty reason", FakeDriver.entry(1, "", "")),
+        frozenBy("a reason of 257 bytes", FakeDriver.entry(1, "R".repeat(257), "")),
+        frozenBy("17 conditions", reasons(17).toArray(VolumeHealthEntry[]::new)),
         new Case<>(
             "a message of 1,025 bytes freezes the pod, and a shorter one does not free it",
             List.of(
@@ -176,13 +220,46 @@ public final class OddAnswers {
                 volume(List.of(), SLOW, FakeDriver.entry(1, "Slow", "3 s")),
                 volume(List.of(), SLOW),
                 lost,
-                slow)),
+                slow)));
+  }
+
+  private static Stream<Case<NodeGetVolumeHealthResponse, VolumeHealthCondition>>
+      ofVolumesOnV138() {
+    var unknown = new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "New", "");
+    var invalid = List.of(STORED_SLOW.with("InvalidDriverReason", ""));
+    var healthy = volume(List.of());
+    return Stream.of(
         new Case<>(
-            "a key that is stored may come twice",
+            "unrecognized statuses become Unknown",
             List.of(
-                slow,
-                volume(List.of(STORED_SLOW), SLOW, FakeDriver.entry(1, "Slow", "3 s")),
-                lost)));
+                volume(List.of(STORED_SLOW, unknown), SLOW, FakeDriver.entry(UNKNOWN, "New", "")),
+                volume(List.of(unknown), FakeDriver.entry(0, "New", "")),
+                healthy)),
+        new Case<>(
+            "invalid reasons are replaced, and then count as duplicates",
+            List.of(
+                volume(
+                    invalid,
+                    FakeDriver.entry(1, "path-lost", ""),
+                    FakeDriver.entry(1, "", "second")),
+                healthy,
+                volume(invalid, FakeDriver.entry(1, "R".repeat(257), "")))),
+        new Case<>(
+            "a long message is truncated between characters",
+            List.of(
+                volume(
+                    List.of(STORED_SLOW.with("Slow", "m".repeat(1023))),
+                    FakeDriver.entry(1, "Slow", "m".repeat(1023) + "é")))),
+        new Case<>(
+            "the first condition of a key stays",
+            List.of(volume(List.of(STORED_SLOW), SLOW, FakeDriver.entry(1, "Slow", "1 s")))),
+        new Case<>(
+            "the first 16 distinct conditions stay, not the worst",
+            List.of(
+                volume(
+                    reasons(16).map(entry -> STORED_SLOW.with(entry.getReason(), "")).toList(),
+                    Stream.concat(Stream.concat(reasons(2), reasons(16)), Stream.of(LOST))
+                        .toArray(VolumeHealthEntry[]::new)))));
   }
 
   /** Also the health that was stored before stays, and the volume seems not to recover. */
@@ -211,31 +288,28 @@ public final class OddAnswers {
   }
 
   /** Answers to NodeGetStorageHealth, and what the CSINode has for the driver. */
+  public static Stream<Case<NodeGetStorageHealthResponse, StorageHealthCondition>> ofStorage(
+      KubernetesVersion version) {
+    return Stream.concat(
+        ofStorageOnBoth(), version == V1_37 ? ofStorageOnV137() : ofStorageOnV138());
+  }
+
+  /** Those of v1.37, for a test that reads them with {@code CsiNode}, which omits duplicates. */
   public static Stream<Case<NodeGetStorageHealthResponse, StorageHealthCondition>> ofStorage() {
+    return ofStorage(V1_37)
+        .map(odd -> new Case<>(odd.rule, odd.steps.stream().map(Step::distinct).toList()));
+  }
+
+  private static Stream<Case<NodeGetStorageHealthResponse, StorageHealthCondition>>
+      ofStorageOnBoth() {
     var busy = storage(List.of(STORED_BUSY), BUSY);
     return Stream.of(
-        new Case<>(
-            "valid conditions are stored without a time, and go",
-            List.of(busy, storage(List.of()))),
+        new Case<>("valid conditions are stored, and go", List.of(busy, storage(List.of()))),
         new Case<>("a failed call changes nothing", List.of(busy, new Step<>(null, busy.stored))),
-        new Case<>(
-            "unknown statuses are dropped",
-            List.of(
-                storage(List.of(STORED_BUSY), BUSY, backend(UNKNOWN, "New").build()),
-                storage(List.of(), backend(UNKNOWN, "New").build()))),
         new Case<>(
             "a new message alone is not written",
             List.of(
                 busy, storage(List.of(STORED_BUSY), BUSY.toBuilder().setMessage("very").build()))),
-        new Case<>(
-            "an answer with more than 16 conditions is dropped, even if some are unknown",
-            List.of(
-                busy,
-                storage(
-                    List.of(STORED_BUSY),
-                    IntStream.range(0, 17)
-                        .mapToObj(i -> backend(i == 0 ? UNKNOWN : 2, "Reason" + i).build())
-                        .toArray(StorageBackendHealth[]::new)))),
         new Case<>(
             "each condition has its access mode and volume mode",
             List.of(
@@ -273,7 +347,27 @@ public final class OddAnswers {
                         .setVolumeCapability(
                             block(Mode.SINGLE_NODE_WRITER).getVolumeCapability().toBuilder()
                                 .clearAccessType())
-                        .build()))),
+                        .build()))));
+  }
+
+  private static Stream<Case<NodeGetStorageHealthResponse, StorageHealthCondition>>
+      ofStorageOnV137() {
+    var busy = storage(List.of(STORED_BUSY), BUSY);
+    return Stream.of(
+        new Case<>(
+            "unknown statuses are dropped",
+            List.of(
+                storage(List.of(STORED_BUSY), BUSY, backend(UNKNOWN, "New").build()),
+                storage(List.of(), backend(UNKNOWN, "New").build()))),
+        new Case<>(
+            "an answer with more than 16 conditions is dropped, even if some are unknown",
+            List.of(
+                busy,
+                storage(
+                    List.of(STORED_BUSY),
+                    IntStream.range(0, 17)
+                        .mapToObj(i -> backend(i == 0 ? UNKNOWN : 2, "Reason" + i).build())
+                        .toArray(StorageBackendHealth[]::new)))),
         new Case<>(
             "what the API server refuses is forgotten",
             List.of(
@@ -284,6 +378,41 @@ public final class OddAnswers {
                 storage(
                     List.of(new StorageHealthCondition(STORAGE_DEGRADED, "Full", "")),
                     backend(1, "Full").build()))));
+  }
+
+  private static Stream<Case<NodeGetStorageHealthResponse, StorageHealthCondition>>
+      ofStorageOnV138() {
+    var busy = storage(List.of(STORED_BUSY), BUSY);
+    var unknown = new StorageHealthCondition(StorageHealthStatusType.UNKNOWN, "New", "");
+    return Stream.of(
+        new Case<>(
+            "unrecognized statuses become StorageHealthUnknown",
+            List.of(
+                storage(List.of(STORED_BUSY, unknown), BUSY, backend(UNKNOWN, "New").build()),
+                storage(List.of(unknown), backend(0, "New").build()),
+                storage(List.of()))),
+        new Case<>(
+            "an invalid capability drops the response even with an unrecognized status",
+            List.of(
+                busy,
+                storage(
+                    List.of(STORED_BUSY),
+                    block(Mode.UNKNOWN).toBuilder().setStatusValue(UNKNOWN).build()))),
+        new Case<>(
+            "an invalid reason is replaced, and a long message truncated",
+            List.of(
+                storage(
+                    List.of(STORED_BUSY.with("InvalidDriverReason", "m".repeat(1024))),
+                    backend(1, "path-lost").setMessage("m".repeat(1025)).build()))),
+        new Case<>(
+            "the first 16 conditions stay, and the rest is not read",
+            List.of(
+                storage(
+                    reasons(16).map(entry -> STORED_BUSY.with(entry.getReason(), "")).toList(),
+                    Stream.concat(
+                            reasons(16).map(entry -> backend(1, entry.getReason()).build()),
+                            Stream.of(block(Mode.UNKNOWN)))
+                        .toArray(StorageBackendHealth[]::new)))));
   }
 
   private static Step<NodeGetStorageHealthResponse, StorageHealthCondition> storage(

@@ -1,7 +1,10 @@
 package io.github.csihealth.testkit.kubelet;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -10,16 +13,24 @@ import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.junit.CsiHealthExtension;
 import io.github.csihealth.testkit.kubelet.OddAnswers.Case;
-import org.junit.jupiter.api.extension.ExtendWith;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The fake kubelet stores what a real one stores. */
-@ExtendWith(CsiHealthExtension.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OddAnswersTest {
 
+  @RegisterExtension final CsiHealthExtension extension = new CsiHealthExtension(version());
+
+  KubernetesVersion version() {
+    return V1_37;
+  }
+
   @ParameterizedTest
-  @MethodSource("io.github.csihealth.testkit.kubelet.OddAnswers#ofVolumes")
+  @MethodSource("volumeCases")
   void ofAVolume(
       Case<NodeGetVolumeHealthResponse, VolumeHealthCondition> odd,
       FakeDriver driver,
@@ -41,7 +52,7 @@ class OddAnswersTest {
   }
 
   @ParameterizedTest
-  @MethodSource("io.github.csihealth.testkit.kubelet.OddAnswers#ofStorage")
+  @MethodSource("storageCases")
   void ofTheStorage(
       Case<NodeGetStorageHealthResponse, StorageHealthCondition> odd,
       FakeDriver driver,
@@ -54,6 +65,16 @@ class OddAnswersTest {
         kubelet::poll,
         () ->
             OddAnswers.storedIn(
-                server.get("csinodes", "", kubelet.node()).orElseThrow(), driver.name()));
+                server.get("csinodes", "", kubelet.node()).orElseThrow(),
+                driver.name(),
+                version()));
+  }
+
+  Stream<?> volumeCases() {
+    return OddAnswers.ofVolumes(version());
+  }
+
+  Stream<?> storageCases() {
+    return OddAnswers.ofStorage(version());
   }
 }

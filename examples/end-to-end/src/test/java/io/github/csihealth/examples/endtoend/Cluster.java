@@ -13,8 +13,11 @@ import io.github.csihealth.examples.monitor.MonitorProcess;
 import io.github.csihealth.examples.monitor.Shell;
 import io.github.csihealth.examples.monitor.cluster.Binder;
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.CsiNode;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
@@ -44,6 +47,7 @@ final class Cluster implements AutoCloseable {
   private final KubeApiServer server = new KubeApiServer();
   private final KubernetesClient client;
   private final KubernetesClient clientOfNode;
+  final KubernetesVersion version = KubeApiServer.version();
   final Node node;
   final FolderDriver driver;
   private final Shell shell;
@@ -103,14 +107,25 @@ final class Cluster implements AutoCloseable {
   }
 
   List<VolumeHealthCondition> podHealth(String name) {
+    return podStatus(name).conditions();
+  }
+
+  VolumeHealthStatus podStatus(String name) {
     return Pod.parse(client.raw(PODS + name))
         .volumeHealth()
-        .getOrDefault("data", VolumeHealthStatus.ABSENT)
-        .conditions();
+        .getOrDefault("data", VolumeHealthStatus.ABSENT);
+  }
+
+  CsiNode csiNode() {
+    return CsiNode.parse(client.raw(CSI_NODE));
+  }
+
+  StorageHealthStatus storageStatus(String driverName) {
+    return csiNode().storageHealth().getOrDefault(driverName, StorageHealthStatus.ABSENT);
   }
 
   List<StorageHealthCondition> storageHealth(String driverName) {
-    return OddAnswers.storedIn(client.raw(CSI_NODE), driverName);
+    return OddAnswers.storedIn(client.raw(CSI_NODE), driverName, version);
   }
 
   /** The versions of all that stores the health of a pod's volume. They change with each write. */

@@ -1,15 +1,18 @@
 package io.github.csihealth.examples.endtoend;
 
 import static io.github.csihealth.examples.monitor.Eventually.eventually;
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.testkit.apiserver.KubeApiServer.NODE;
 
 import com.google.common.collect.ImmutableMultiset;
 import io.github.csihealth.csi.v1.NodeGetInfoResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.NodePublishVolumeRequest;
 import io.github.csihealth.csi.v1.NodePublishVolumeResponse;
+import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.driver.CsiMethods;
@@ -24,8 +27,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -56,15 +61,19 @@ class OddAnswersTestPlan {
     cluster = new Cluster(folder);
     registration = new Registration(folder, cluster.node.kubeletFolder(), NAME);
     driver =
-        FakeDriver.start(registration.endpoint())
-            .named(NAME)
+        start(registration, NAME)
             .healthy(OddAnswers.VOLUME)
-            .answer(
-                NodeGrpc.getNodeGetInfoMethod(),
-                request -> NodeGetInfoResponse.newBuilder().setNodeId(NODE).build())
             .answer(NodeGrpc.getNodePublishVolumeMethod(), OddAnswersTestPlan::publish);
     cluster.createPod(OddAnswers.VOLUME, NAME, NODE);
     untilKubeletAsks(CsiMethods.NODE_GET_VOLUME_HEALTH);
+  }
+
+  private static FakeDriver start(Registration registration, String name) {
+    return FakeDriver.start(registration.endpoint())
+        .named(name)
+        .answer(
+            NodeGrpc.getNodeGetInfoMethod(),
+            request -> NodeGetInfoResponse.newBuilder().setNodeId(NODE).build());
   }
 
   private static NodePublishVolumeResponse publish(NodePublishVolumeRequest request) {
@@ -77,7 +86,7 @@ class OddAnswersTestPlan {
   }
 
   @ParameterizedTest
-  @MethodSource("io.github.csihealth.testkit.kubelet.OddAnswers#ofVolumes")
+  @MethodSource("volumeCases")
   void ofAVolume(Case<NodeGetVolumeHealthResponse, VolumeHealthCondition> odd) {
     compare(
         odd,
@@ -87,13 +96,43 @@ class OddAnswersTestPlan {
   }
 
   @ParameterizedTest
-  @MethodSource("io.github.csihealth.testkit.kubelet.OddAnswers#ofStorage")
+  @MethodSource("storageCases")
   void ofTheStorage(Case<NodeGetStorageHealthResponse, StorageHealthCondition> odd) {
     compare(
         odd,
         CsiMethods.NODE_GET_STORAGE_HEALTH,
         NodeGetStorageHealthResponse.getDefaultInstance(),
         () -> cluster.storageHealth(NAME));
+  }
+
+  @Test
+  void healthyIsStoredFromV138On() {
+    driver.recover(CsiMethods.NODE_GET_VOLUME_HEALTH).recover(CsiMethods.NODE_GET_STORAGE_HEALTH);
+    untilKubeletAsks(CsiMethods.NODE_GET_VOLUME_HEALTH);
+    var expected =
+        cluster.version == V1_37 ? HealthState.NOT_REPORTED : HealthState.REPORTED_HEALTHY;
+    eventually(
+        "the pod has " + expected, () -> cluster.podStatus(OddAnswers.VOLUME).state() == expected);
+    eventually(
+        "the CSINode has " + expected, () -> cluster.storageStatus(NAME).state() == expected);
+  }
+
+  @Test
+  void aDeregisteredDriverKeepsItsHealthOnlyOnV137() throws Exception {
+    String name = "gone.example.com";
+    try (var registrar = new Registration(folder, cluster.node.kubeletFolder(), name);
+        var leaving = start(registrar, name)) {
+      leaving.setStorageHealth(
+          StorageBackendHealth.newBuilder().setStatusValue(1).setReason("Busy").build());
+      eventually("its health is stored", () -> !cluster.storageHealth(name).isEmpty());
+      registrar.deregister();
+      eventually("it is deregistered", () -> !cluster.csiNode().drivers().contains(name));
+      untilKubeletAsks(CsiMethods.NODE_GET_STORAGE_HEALTH);
+      boolean stays = cluster.version == V1_37;
+      eventually(
+          "its health stays: " + stays,
+          () -> cluster.csiNode().storageHealth().containsKey(name) == stays);
+    }
   }
 
   private <A, C> void compare(
@@ -121,5 +160,13 @@ class OddAnswersTestPlan {
   private void untilKubeletAsks(MethodDescriptor<?, ?> method) {
     int calls = driver.calls(method);
     eventually("the kubelet asks", () -> driver.calls(method) >= calls + 2);
+  }
+
+  Stream<?> volumeCases() {
+    return OddAnswers.ofVolumes(cluster.version);
+  }
+
+  Stream<?> storageCases() {
+    return OddAnswers.ofStorage(cluster.version);
   }
 }

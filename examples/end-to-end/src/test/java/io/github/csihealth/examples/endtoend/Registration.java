@@ -30,6 +30,11 @@ final class Registration implements AutoCloseable {
     return UnixEndpoint.parse("unix://" + socket);
   }
 
+  /** Lets the registrar remove its socket, so that the kubelet deregisters the driver. */
+  void deregister() throws InterruptedException {
+    registrar.stop();
+  }
+
   @Override
   public void close() {
     registrar.kill();

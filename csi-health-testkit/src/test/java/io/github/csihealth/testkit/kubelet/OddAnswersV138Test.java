@@ -1,0 +1,13 @@
+package io.github.csihealth.testkit.kubelet;
+
+import static io.github.csihealth.model.KubernetesVersion.V1_38;
+
+import io.github.csihealth.model.KubernetesVersion;
+
+class OddAnswersV138Test extends OddAnswersTest {
+
+  @Override
+  KubernetesVersion version() {
+    return V1_38;
+  }
+}
