@@ -41,7 +41,7 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
       }
       var reported =
           new VolumeHealthCondition(status(entry), entry.getReason(), entry.getMessage());
-      if (!acceptsStatus(reported, entry.getStatusValue())) {
+      if (!acceptsStatus(reported, reported.statusText(), entry.getStatusValue())) {
         continue;
       }
       var condition = repaired(reported);
@@ -78,7 +78,9 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
               .map(StorageHealthCondition::status)
               .orElse(StorageHealthStatusType.UNKNOWN);
       if (!acceptsStatus(
-          new StorageHealthCondition(status, entry.getReason(), ""), entry.getStatusValue())) {
+          new StorageHealthCondition(status, entry.getReason(), ""),
+          status.value(),
+          entry.getStatusValue())) {
         continue;
       }
       var modes = known(entry.toBuilder().setStatus(StorageHealthErrorType.STORAGE_DEGRADED));
@@ -114,7 +116,7 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
     return isFull;
   }
 
-  private boolean acceptsStatus(HealthCondition<?> condition, int status) {
+  private boolean acceptsStatus(HealthCondition<?> condition, String storedAs, int status) {
     if (condition.isKnown()) {
       return true;
     }
@@ -122,7 +124,7 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
         "%s %s, since Kubernetes does not know the status %d: use one that csi.proto names"
             .formatted(
                 condition.reason(),
-                version == V1_37 ? "is dropped" : "becomes " + condition.statusText(),
+                version == V1_37 ? "is dropped" : "becomes " + storedAs,
                 status));
     return version != V1_37;
   }
