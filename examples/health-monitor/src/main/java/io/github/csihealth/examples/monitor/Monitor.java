@@ -1,6 +1,5 @@
 package io.github.csihealth.examples.monitor;
 
-import java.util.stream.Stream;
 import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.toMap;
 
@@ -24,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +51,7 @@ final class Monitor implements AutoCloseable {
    * @param workers how many claims are reconciled, and how many calls to the driver are made, at
    *     the same time
    * @param reportsHealthy whether Healthy and Unknown are stored too
-*/
+   */
   record Settings(
       Duration listInterval,
       Duration getInterval,
@@ -60,10 +60,30 @@ final class Monitor implements AutoCloseable {
       boolean secretsOfVolumes,
       Optional<SecretName> secretOfLists,
       int workers,
-      WriteRate writeRate, boolean reportsHealthy) {
+      WriteRate writeRate,
+      boolean reportsHealthy) {
 
-Settings(Duration listInterval, Duration getInterval, String claimSelector, boolean annotates, boolean secretsOfVolumes, Optional<SecretName> secretOfLists, int workers, WriteRate writeRate) {
-this(listInterval, getInterval, claimSelector, annotates, secretsOfVolumes, secretOfLists, workers, writeRate, false); } }
+    Settings(
+        Duration listInterval,
+        Duration getInterval,
+        String claimSelector,
+        boolean annotates,
+        boolean secretsOfVolumes,
+        Optional<SecretName> secretOfLists,
+        int workers,
+        WriteRate writeRate) {
+      this(
+          listInterval,
+          getInterval,
+          claimSelector,
+          annotates,
+          secretsOfVolumes,
+          secretOfLists,
+          workers,
+          writeRate,
+          false);
+    }
+  }
 
   /** Is told what happens. What it throws is logged, and stops nothing. */
   interface Observer {
@@ -96,8 +116,8 @@ this(listInterval, getInterval, claimSelector, annotates, secretsOfVolumes, secr
   private final ClaimHealthWriter writer;
   private final WorkQueue queue;
 
-/** PVCs that only lack Healthy or Unknown. They wait until the other queue is idle. */
-private final WorkQueue lowPriority;
+  /** PVCs that only lack Healthy or Unknown. They wait until the other queue is idle. */
+  private final WorkQueue lowPriority;
 
   private final BoundClaims claims;
   private final KnownHealth known = new KnownHealth();
@@ -127,9 +147,12 @@ private final WorkQueue lowPriority;
     this.settings = settings;
     this.patches = new Patches(client, settings.writeRate(), mayWrite);
     this.observer = observer;
-    var plain = ClaimHealthWriter.forDriver(driver.name()); var inStatus = settings.reportsHealthy() ? plain.withExplicitHealth() : plain;
+    var plain = ClaimHealthWriter.forDriver(driver.name());
+    var inStatus = settings.reportsHealthy() ? plain.withExplicitHealth() : plain;
     writer = settings.annotates() ? inStatus.withAnnotations() : inStatus;
-    queue = new WorkQueue(settings.workers(), this::reconcile); lowPriority = new WorkQueue(1, this::reconcileWhenIdle); claims =
+    queue = new WorkQueue(settings.workers(), this::reconcile);
+    lowPriority = new WorkQueue(1, this::reconcileWhenIdle);
+    claims =
         new BoundClaims(
             client,
             driver.name(),
@@ -207,7 +230,12 @@ private final WorkQueue lowPriority;
                 .map(BoundClaim::volumeHandle)
                 .sorted(comparing(reports::containsKey))
                 .toList(),
-            Stream.concat(bound.stream().filter(this::isUnhealthy), bound.stream().filter(claim -> writer.awaitsHealthyReport(claim.claim(), Instant.now()))).map(BoundClaim::volumeHandle).toList());
+            Stream.concat(
+                    bound.stream().filter(this::isUnhealthy),
+                    bound.stream()
+                        .filter(claim -> writer.awaitsHealthyReport(claim.claim(), Instant.now())))
+                .map(BoundClaim::volumeHandle)
+                .toList());
     reports.keySet().retainAll(certain.keySet());
     if (poller.problem().isEmpty() || !certain.isEmpty()) {
       observe(observer::polled);
@@ -264,16 +292,23 @@ private final WorkQueue lowPriority;
   /** Brings a claim up to date. Returns when to look at it again, if that is necessary. */
   private Optional<Duration> reconcile(String key) {
     Optional<BoundClaim> bound = claims.get(key);
-bound.ifPresent(this::tell);
-return bound.flatMap(claim -> write(claim, false)); }
+    bound.ifPresent(this::tell);
+    return bound.flatMap(claim -> write(claim, false));
+  }
 
-private Optional<Duration> reconcileWhenIdle(String key) {
-return queue.awaitIdle() ? claims.get(key).flatMap(claim -> write(claim, true)) : Optional.empty(); }
+  private Optional<Duration> reconcileWhenIdle(String key) {
+    return queue.awaitIdle()
+        ? claims.get(key).flatMap(claim -> write(claim, true))
+        : Optional.empty();
+  }
 
-private Optional<Duration> write(BoundClaim claim, boolean isIdle) {
-Plan plan = writer.plan(claim.claim(), claim.volume(), reports, Instant.now());
-if (!isIdle && plan.write().filter(ClaimWrite::isLowPriority).isPresent()) {
-plan.write().get().postpone(); lowPriority.add(claim.key()); return Optional.empty(); }
+  private Optional<Duration> write(BoundClaim claim, boolean isIdle) {
+    Plan plan = writer.plan(claim.claim(), claim.volume(), reports, Instant.now());
+    if (!isIdle && plan.write().filter(ClaimWrite::isLowPriority).isPresent()) {
+      plan.write().get().postpone();
+      lowPriority.add(claim.key());
+      return Optional.empty();
+    }
     if (plan.write().isPresent()) {
       plan = send(claim.claim(), plan, plan.write().get());
     }
@@ -334,6 +369,7 @@ plan.write().get().postpone(); lowPriority.add(claim.key()); return Optional.emp
   @Override
   public void close() {
     claims.close();
-    queue.close(); lowPriority.close();
+    queue.close();
+    lowPriority.close();
   }
 }

@@ -103,8 +103,15 @@ final class RunCommand implements Callable<Integer> {
               + DEFAULT)
   Boolean annotateClaims;
 
-@Option(names = "--report-healthy", arity = "0..1", defaultValue = "false", fallbackValue = "true", description = "Also store Healthy and Unknown in the status of PVCs, at the lowest priority. Needs Kubernetes v1.38, and one write per PVC." + DEFAULT)
-private Boolean reportHealthy;
+  @Option(
+      names = "--report-healthy",
+      arity = "0..1",
+      defaultValue = "false",
+      fallbackValue = "true",
+      description =
+          "Also store Healthy and Unknown in the status of PVCs, at the lowest priority. Needs Kubernetes v1.38, and one write per PVC."
+              + DEFAULT)
+  private Boolean reportHealthy;
 
   @Option(
       names = "--wait-for-health",
@@ -309,7 +316,8 @@ private Boolean reportHealthy;
         useVolumeSecrets,
         Optional.ofNullable(listVolumesSecret),
         workerThreads,
-        WriteRate.ofGoClient(kubeApiQps, kubeApiBurst), reportHealthy);
+        WriteRate.ofGoClient(kubeApiQps, kubeApiBurst),
+        reportHealthy);
   }
 
   /** Prints why the program ends, in the form of the log. */

@@ -61,7 +61,8 @@ final class WorkQueue implements AutoCloseable {
   }
 
   private synchronized void done(String key, Optional<Duration> again) {
-    running.remove(key); notifyAll();
+    running.remove(key);
+    notifyAll();
     Future<?> before = later.remove(key);
     if (before != null) {
       before.cancel(false);
@@ -75,16 +76,28 @@ final class WorkQueue implements AutoCloseable {
     }
   }
 
-  /** Waits until no key is due or being worked on. Returns false if the queue was closed instead. */
-synchronized boolean awaitIdle() {
-try { while (!workers.isShutdown() && !(waiting.isEmpty() && running.isEmpty())) { wait(); } return !workers.isShutdown(); }
-catch (InterruptedException e) { Thread.currentThread().interrupt(); return false; }
-}
+  /**
+   * Waits until no key is due or being worked on. Returns false if the queue was closed instead.
+   */
+  synchronized boolean awaitIdle() {
+    try {
+      while (!workers.isShutdown() && !(waiting.isEmpty() && running.isEmpty())) {
+        wait();
+      }
+      return !workers.isShutdown();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
 
-/** Waits for the work that has begun, and drops the rest. */
+  /** Waits for the work that has begun, and drops the rest. */
   @Override
   public void close() {
-    synchronized (this) { workers.shutdown(); notifyAll(); }
+    synchronized (this) {
+      workers.shutdown();
+      notifyAll();
+    }
     workers.getQueue().clear();
     MoreExecutors.shutdownAndAwaitTermination(workers, TIME_TO_END);
   }

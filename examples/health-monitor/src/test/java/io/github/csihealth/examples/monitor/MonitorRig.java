@@ -11,6 +11,7 @@ import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
@@ -32,7 +33,7 @@ final class MonitorRig {
   static final VolumeHealthEntry SLOW = FakeDriver.entry(DEGRADED, "DiskSlow", "");
 
   final FakeDriver fake = FakeDriver.start();
-  final InMemoryApiServer server = InMemoryApiServer.start();
+  final InMemoryApiServer server;
   final Metrics metrics = new Metrics(Map::of);
   private final KubernetesClient client;
   private final UnixChannel socket;
@@ -44,12 +45,20 @@ final class MonitorRig {
   /** Whether the monitor may store health in annotations. */
   boolean annotates;
 
+  boolean reportsHealthy;
+  WriteRate writeRate = new WriteRate(1000, 1000);
+
   /** Between two polls. */
   Duration interval = Duration.ofMillis(10);
 
   Optional<SecretName> secretOfLists = Optional.empty();
 
   MonitorRig() throws ExitException, InterruptedException {
+    this(KubernetesVersion.V1_37);
+  }
+
+  MonitorRig(KubernetesVersion version) throws ExitException, InterruptedException {
+    server = InMemoryApiServer.start(version);
     client = Cluster.client(Config.fromKubeconfig(server.kubeconfig()));
     socket = UnixChannel.dial(fake.endpoint());
     driver = new Driver(socket, Duration.ofSeconds(30));
@@ -97,7 +106,8 @@ final class MonitorRig {
             true,
             secretOfLists,
             WORKERS,
-            new WriteRate(1000, 1000));
+            writeRate,
+            reportsHealthy);
     monitor =
         new Monitor(
             client,
