@@ -3,7 +3,6 @@ package io.github.csihealth.examples.scaler;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 
 import com.google.common.base.Splitter;
-import com.google.common.collect.ListMultimap;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -20,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Decides what to do about one StatefulSet. It does no I/O. */
-record ScalePlanner(StatefulSet set, ListMultimap<String, SetClaims.Entry> allClaims) {
+record ScalePlanner(StatefulSet set, SetClaims.Index allClaims) {
 
   /** On a stopped StatefulSet: the replicas that it had. */
   static final String REPLICAS = "scaler.example.com/replicas";
@@ -100,7 +99,7 @@ record ScalePlanner(StatefulSet set, ListMultimap<String, SetClaims.Entry> allCl
         .filter(volume -> volume.getEphemeral() != null)
         .map(volume -> "volume " + volume.getName() + " is ephemeral")
         .findFirst()
-        .or(() -> claims.ownedByPod().map(name -> name + " is owned by a pod"))
+        .or(() -> allClaims.ownedByPodOf(set).map(name -> name + " is owned by a pod"))
         .or(
             () ->
                 claims
@@ -133,18 +132,33 @@ record ScalePlanner(StatefulSet set, ListMultimap<String, SetClaims.Entry> allCl
           stopped(replicas, generation(), annotation(UNBOUND)));
     }
     var claims = SetClaims.of(set, replicas, allClaims);
-    if (!claims.isComplete()
-        || claims.terminating().isPresent()
-        || !Splitter.on(',').splitToList(annotation(UNBOUND)).containsAll(claims.unbound())) {
+    Optional<String> loss = whyDataIsMissing(claims);
+    if (loss.isPresent()) {
       return block(
           "NotScalingUp",
-          "A PVC is missing, Terminating or no longer Bound, so a replica would start on an empty volume. Restore the PVC, or scale to %s yourself"
-              .formatted(replicas));
+          "%s, so a replica would start on an empty volume. Restore the PVC, or scale to %s yourself"
+              .formatted(loss.get(), replicas));
     }
     return claims.areAccessible()
         ? update(
             "ScaledUp", "All PVCs are accessible: scale from 0 to " + replicas, replicas, Map.of())
         : Optional.empty();
+  }
+
+  private Optional<String> whyDataIsMissing(SetClaims claims) {
+    if (claims.missing() > 0) {
+      return Optional.of("The StatefulSet is missing " + claims.missing() + " of its PVCs");
+    }
+    List<String> neverBound = Splitter.on(',').splitToList(annotation(UNBOUND));
+    return claims
+        .terminating()
+        .map(name -> "PVC " + name + " is Terminating")
+        .or(
+            () ->
+                claims.unbound().stream()
+                    .filter(name -> !neverBound.contains(name))
+                    .map(name -> "PVC " + name + " is no longer Bound")
+                    .findFirst());
   }
 
   private static Map<String, String> stopped(int replicas, long generation, String unbound) {

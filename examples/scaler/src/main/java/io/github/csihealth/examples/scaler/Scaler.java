@@ -1,6 +1,5 @@
 package io.github.csihealth.examples.scaler;
 
-import com.google.common.collect.Multimaps;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -98,11 +97,10 @@ final class Scaler {
     Instant now = clock.instant();
     observe(listed.stream().map(SetClaims.Entry::claim).toList(), now);
 
-    var byPrefix = Multimaps.index(listed, SetClaims::prefix);
+    var index = new SetClaims.Index(listed);
     for (StatefulSet set : sets) {
       attempt(
-          "scale " + set.getMetadata().getName(),
-          () -> scale(new ScalePlanner(set, byPrefix), now));
+          "scale " + set.getMetadata().getName(), () -> scale(new ScalePlanner(set, index), now));
     }
     atZero.retainAll(
         sets.stream().map(set -> set.getMetadata().getUid()).collect(Collectors.toSet()));

@@ -4,25 +4,42 @@ import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.github.csihealth.model.Claim;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * The PVCs of a StatefulSet's replicas. Those left over from an earlier scale-down do not count.
  *
- * @param isComplete whether none is missing
+ * @param missing how many do not exist
  */
-record SetClaims(List<Entry> entries, boolean isComplete) {
+record SetClaims(List<Entry> entries, long missing) {
 
   /** A PVC with the metadata that the health model omits. */
   record Entry(Claim claim, ObjectMeta metadata) {}
 
-  static SetClaims of(StatefulSet set, int replicas, ListMultimap<String, Entry> byPrefix) {
+  /** All PVCs of the cluster. */
+  record Index(ListMultimap<String, Entry> byPrefix, ListMultimap<String, Entry> byPodOwnerSet) {
+
+    Index(List<Entry> all) {
+      this(Multimaps.index(all, SetClaims::prefix), Multimaps.index(all, SetClaims::podOwnerSet));
+    }
+
+    /** A PVC that is deleted with a pod of the set, which may run an older template. */
+    Optional<String> ownedByPodOf(StatefulSet set) {
+      return byPodOwnerSet
+          .get(set.getMetadata().getNamespace() + "/" + set.getMetadata().getName())
+          .stream()
+          .map(entry -> entry.claim.name())
+          .findFirst();
+    }
+  }
+
+  static SetClaims of(StatefulSet set, int replicas, Index index) {
     var ordinals = set.getSpec().getOrdinals();
     long first = ordinals == null || ordinals.getStart() == null ? 0 : ordinals.getStart();
     var templates = set.getSpec().getVolumeClaimTemplates();
@@ -35,16 +52,25 @@ record SetClaims(List<Entry> entries, boolean isComplete) {
                             set.getMetadata().getNamespace(),
                             template.getMetadata().getName(),
                             set.getMetadata().getName()))
-            .flatMap(prefix -> byPrefix.get(prefix).stream())
+            .flatMap(prefix -> index.byPrefix.get(prefix).stream())
             .filter(entry -> ordinal(entry) >= first && ordinal(entry) < first + replicas)
             .toList();
-    return new SetClaims(entries, entries.size() == (long) replicas * templates.size());
+    return new SetClaims(entries, (long) replicas * templates.size() - entries.size());
   }
 
   /** The namespace and name of a PVC without its ordinal, such as {@code shop/data-db-}. */
-  static String prefix(Entry entry) {
+  private static String prefix(Entry entry) {
     String name = entry.claim.name();
     return entry.claim.namespace() + "/" + name.substring(0, name.lastIndexOf('-') + 1);
+  }
+
+  /** The StatefulSet of a pod that owns the PVC, such as {@code shop/db}; empty if no pod does. */
+  private static String podOwnerSet(Entry entry) {
+    return entry.metadata.getOwnerReferences().stream()
+        .filter(owner -> owner.getKind().equals("Pod"))
+        .map(owner -> entry.claim.namespace() + "/" + owner.getName().replaceFirst("-\\d+$", ""))
+        .findFirst()
+        .orElse("");
   }
 
   private static long ordinal(Entry entry) {
@@ -68,17 +94,9 @@ record SetClaims(List<Entry> entries, boolean isComplete) {
   }
 
   Optional<String> terminating() {
-    return find(metadata -> metadata.getDeletionTimestamp() != null);
-  }
-
-  Optional<String> ownedByPod() {
-    return find(
-        metadata ->
-            metadata.getOwnerReferences().stream()
-                .anyMatch(owner -> owner.getKind().equals("Pod")));
-  }
-
-  private Optional<String> find(Predicate<ObjectMeta> test) {
-    return entries.stream().map(Entry::metadata).filter(test).map(ObjectMeta::getName).findFirst();
+    return entries.stream()
+        .filter(entry -> entry.metadata.getDeletionTimestamp() != null)
+        .map(entry -> entry.claim.name())
+        .findFirst();
   }
 }

@@ -1,8 +1,5 @@
 package io.github.csihealth.examples.scaler;
 
-import io.github.csihealth.model.HealthPatch;
-import io.github.csihealth.model.KubernetesVersion;
-import io.github.csihealth.model.Claim;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
@@ -12,6 +9,9 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.RollableScalableResource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthPatch;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -103,6 +103,10 @@ record Database(KubernetesClient client, String namespace) {
         .subresource("status")
         .patch(
             PatchContext.of(PatchType.JSON_MERGE),
-            HealthPatch.ofClaim(Claim.parse(client.getKubernetesSerialization().asJson(claim(claim).get())), new VolumeHealthStatus(conditions, since), KubernetesVersion.V1_37).body());
+            HealthPatch.ofClaim(
+                    Claim.parse(client.getKubernetesSerialization().asJson(claim(claim).get())),
+                    new VolumeHealthStatus(conditions, since),
+                    KubernetesVersion.V1_37)
+                .body());
   }
 }

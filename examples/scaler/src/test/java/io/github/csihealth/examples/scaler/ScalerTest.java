@@ -131,22 +131,25 @@ class ScalerTest {
   }
 
   @Test
-  void aPvcThatAPodOwnsWouldBeDeletedToo() {
-    database
-        .claim("data-db-0")
-        .edit(
-            claim ->
-                claim
-                    .edit()
-                    .editMetadata()
-                    .addNewOwnerReference()
-                    .withApiVersion("v1")
-                    .withKind("Pod")
-                    .withName("db-0")
-                    .withUid("u")
-                    .endOwnerReference()
-                    .endMetadata()
-                    .build());
+  void anEphemeralPvcOfAnOlderRevisionWouldBeDeletedToo() {
+    client
+        .resource(
+            database
+                .claim("data-db-0")
+                .get()
+                .edit()
+                .withNewMetadata()
+                .withNamespace(database.namespace())
+                .withName("db-0-cache")
+                .addNewOwnerReference()
+                .withApiVersion("v1")
+                .withKind("Pod")
+                .withName("db-0")
+                .withUid("u")
+                .endOwnerReference()
+                .endMetadata()
+                .build())
+        .create();
     fail();
     expect(2, "NotScalingDown");
   }
