@@ -30,11 +30,11 @@ record Preflight(KubernetesClient client, Claims claims, Events events) {
     try {
       return checkAll(claim);
     } catch (KubernetesClientException e) {
-      if (e.getCode() != 403 || e.getStatus() == null) {
+      if (e.getStatus() == null) {
         throw e;
       }
-      return block(
-          claim, "A safety check is not permitted; see rbac.yaml: " + e.getStatus().getMessage());
+      String hint = e.getCode() == 403 ? "; see rbac.yaml" : "";
+      return block(claim, "A safety check failed: " + e.getStatus().getMessage() + hint);
     }
   }
 
@@ -42,6 +42,12 @@ record Preflight(KubernetesClient client, Claims claims, Events events) {
     var workload = new Workload(client, claim);
     if (!report(claim, workload.disruption(claims).check())) {
       return false;
+    }
+    Optional<String> incomplete = workload.incompleteStatefulSet();
+    if (incomplete.isPresent()) {
+      return block(
+          claim,
+          "StatefulSet " + incomplete.get() + " has no pod for this PVC or for another replica");
     }
     Optional<String> blocking = new Replacements(client).blocking(claim, workload);
     if (blocking.isPresent()) {

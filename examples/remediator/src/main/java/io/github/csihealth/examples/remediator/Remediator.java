@@ -165,7 +165,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
             .get();
     boolean isBound = claim != null && claim.getMetadata().getUid().equals(bound.getUid());
     if (Replacements.isAwaitingReady(volume)) {
-      if (!isDryRun && (claim == null || new Workload(client, claim).hasReadyPod())) {
+      if (!isDryRun && (claim == null || new Workload(client, claim).hasReadyPod(name(claim)))) {
         replacements.end(volume);
       }
       return false;

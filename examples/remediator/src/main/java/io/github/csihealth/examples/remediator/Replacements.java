@@ -58,7 +58,10 @@ record Replacements(KubernetesClient client) {
       if (isInProgress(other) && (isNeighbor || since.compareTo(recently) > 0)) {
         return Optional.of("PV " + name + " is being replaced");
       }
-      if (isAwaitingReady(other) && isNeighbor && !workload.isSameReplica(bound.getName())) {
+      if (isAwaitingReady(other)
+          && isNeighbor
+          && !workload.isSameReplica(bound.getName())
+          && !workload.hasReadyPod(bound.getName())) {
         return Optional.of(
             "PVC %s was replaced and has no Ready pod yet. To proceed anyway, remove the annotation %s from PV %s"
                 .formatted(bound.getName(), AWAITING_READY, name));

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
@@ -14,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The pods around a PVC, read from the API server rather than a cache. */
@@ -40,8 +42,30 @@ final class Workload {
         .toList();
   }
 
-  boolean hasReadyPod() {
-    return users.stream().anyMatch(Workload::isReady);
+  boolean hasReadyPod(String claimName) {
+    return pods.stream().anyMatch(pod -> isReady(pod) && claims(pod).anyMatch(claimName::equals));
+  }
+
+  /**
+   * The StatefulSet of the PVC, if this replica or another has no pod whose readiness could be
+   * checked.
+   */
+  Optional<String> incompleteStatefulSet() {
+    long running = 1 + pods.stream().filter(this::isOtherReplica).count();
+    return client.apps().statefulSets().inNamespace(namespace).list().getItems().stream()
+        .filter(this::createdClaim)
+        .filter(
+            set ->
+                users.isEmpty()
+                    || running < Objects.requireNonNullElse(set.getSpec().getReplicas(), 1))
+        .map(set -> set.getMetadata().getName())
+        .findFirst();
+  }
+
+  private boolean createdClaim(StatefulSet set) {
+    return set.getSpec().getVolumeClaimTemplates().stream()
+        .map(template -> template.getMetadata().getName() + "-" + set.getMetadata().getName())
+        .anyMatch(prefix -> claim.matches(Pattern.quote(prefix) + "-\\d+"));
   }
 
   /** Whether this PVC belongs to the same replica. */

@@ -272,10 +272,29 @@ class RemediatorTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"429, would reject", "403, rbac.yaml"})
+  @CsvSource({"429, would reject", "403, rbac.yaml", "500, safety check failed"})
   void anEvictionIsTriedBeforeAnythingChanges(int code, String message) throws Exception {
     server.failNext(Integer.MAX_VALUE, EVICTION, Fault.status(code, "Rejected"));
     expectBlocked(message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aStatefulSetWithoutAllItsPodsIsLeftAlone(boolean isStopped) throws Exception {
+    server.create(
+        """
+        {"kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "db"},
+         "spec": {"replicas": %d, "volumeClaimTemplates": [{"metadata": {"name": "data"}}]}}
+        """
+            .formatted(isStopped ? 0 : 3));
+    database.start("db-0", CONSENT);
+    if (isStopped) {
+      server.delete("pods", "shop", "db-0");
+    }
+    database.failDisk("db-0", HOUR);
+    startRemediator(false);
+    awaitLooks(3);
+    assertThat(database.events()).containsExactly("NotReplacingVolume");
   }
 
   private void expectBlocked(String message) throws InterruptedException {
