@@ -154,6 +154,9 @@ public final class ClaimHealthWriter {
         memory.mustAsk(claim, mayLackHealth, now)
             ? ask(claim, memory, now)
             : plan(claim, memory, report, now);
+    if (plan.reason() == Reason.BUSY) {
+      explicit.yieldTo(plan, now);
+    }
     if (isExplicit
         && (plan.reason() == Reason.UP_TO_DATE || plan.reason() == Reason.UNKNOWN_STATUS)) {
       plan = planExplicit(plan, memory.newest(claim), memory, report, now);

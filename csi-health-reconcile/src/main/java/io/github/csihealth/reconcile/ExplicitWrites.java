@@ -22,6 +22,7 @@ final class ExplicitWrites {
   private static final int MAX_REJECTIONS = 10;
 
   private final FeatureGate support = new FeatureGate(AFTER_REJECTION);
+  private Instant othersWaitUntil = Instant.MIN;
   private int rejections;
   private boolean hasLogged;
 
@@ -29,8 +30,16 @@ final class ExplicitWrites {
     return support.isClosedAt(now);
   }
 
+  /** Another write is held up briefly, such as by the trial of the feature gate, and goes first. */
+  void yieldTo(Plan busy, Instant now) {
+    othersWaitUntil = now.plus(busy.lookAgain().orElse(Duration.ZERO).multipliedBy(2));
+  }
+
   /** How long the write must wait. If the time is zero, the caller must plan it. */
   Duration delay(ClaimMemory memory, Instant now) {
+    if (now.isBefore(othersWaitUntil)) {
+      return Duration.between(now, othersWaitUntil);
+    }
     Duration own = memory.explicitDelay(now);
     return own.isZero() ? support.delay(now) : own;
   }

@@ -129,4 +129,13 @@ class ExplicitHealthTest {
                 .toJson("d"))
         .contains("\"StorageHealthUnknown\"");
   }
+
+  @Test
+  void failuresThatWaitForTheFirstWriteStillGoFirst() {
+    Plan first = other.plan(writer, SLOW, at(0));
+    assertThat(new Cluster("u3").plan(writer, SLOW, at(0)).reason()).isEqualTo(Plan.Reason.BUSY);
+    other.send(first);
+    assertThat(settle(HEALTHY, 0)).isEmpty();
+    assertThat(settle(HEALTHY, 1)).containsExactly(true);
+  }
 }
