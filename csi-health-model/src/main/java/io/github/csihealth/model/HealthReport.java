@@ -19,9 +19,10 @@ public abstract sealed class HealthReport<C extends HealthCondition<C>> implemen
   private static final int MAX_PROBLEMS = 20;
   private static final int MAX_PROBLEM_LENGTH = 500;
 
-  private final ImmutableList<C> conditions;
-  private final ImmutableList<String> problems;
-  private final ImmutableList<C> unknown;
+  // Immutable, but declared as List: Jackson before 2.18 and Gson reject fields of Guava types.
+  private final List<C> conditions;
+  private final List<String> problems;
+  private final List<C> unknown;
 
   HealthReport(List<C> reported) {
     var problems = new ArrayList<String>();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The JSON that users' mappers write, and that schema generators see. It needs only the annotations
  * that Jackson 2 and 3 share. Times are strings, because a default Jackson 2 mapper rejects an
- * Instant. An empty list of conditions is written, so that a merge patch clears the stored one.
+ * Instant. Empty lists are written, so that a merge patch clears the stored ones.
  */
 final class JsonShapes {
 
@@ -69,17 +69,17 @@ final class JsonShapes {
 
   record VolumeReport(
       @JsonProperty(CONDITIONS) List<VolumeCondition> healthConditions,
-      @JsonProperty("problems") @JsonInclude(NON_EMPTY) List<String> problems) {}
+      @JsonProperty("problems") @JsonInclude(ALWAYS) List<String> problems) {}
 
   record StorageReport(
       @JsonProperty(CONDITIONS) List<StorageCondition> healthConditions,
-      @JsonProperty("problems") @JsonInclude(NON_EMPTY) List<String> problems) {}
+      @JsonProperty("problems") @JsonInclude(ALWAYS) List<String> problems) {}
 
   record PodStorage(
       @JsonProperty("podUid") String podUid,
       @JsonProperty("findings") @JsonInclude(ALWAYS) List<Finding> findings,
       @JsonProperty("reportedHealthy") boolean reportedHealthy,
-      @JsonProperty("healthySince") @JsonInclude(NON_EMPTY) @Nullable String healthySince) {}
+      @JsonProperty("healthySince") @JsonInclude(ALWAYS) String healthySince) {}
 
   /** The fields of a storage condition include those of a volume condition. */
   record Finding(

@@ -214,6 +214,6 @@ public record PodStorageHealth(
         podUid,
         findings.stream().map(Finding::shape).toList(),
         isReportedHealthy,
-        JsonShapes.text(healthySince));
+        Objects.toString(healthySince, ""));
   }
 }

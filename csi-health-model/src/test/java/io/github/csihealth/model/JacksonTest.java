@@ -103,8 +103,19 @@ class JacksonTest {
 
   @ParameterizedTest
   @MethodSource("values")
-  void reflectionCanCallEveryPublicMethod(Object value) {
+  void reflectionSeesOnlyPublicAndStandardTypes(Object value) {
+    assertThat(value.getClass().getSuperclass().getDeclaredFields())
+        .noneMatch(field -> field.getType().getName().startsWith("com.google"));
     assertThat(value.getClass().getMethods())
         .allMatch(method -> Modifier.isPublic(method.getDeclaringClass().getModifiers()));
+  }
+
+  @Test
+  void aRecoveryOverwritesWhatAMergePatchWouldKeep() throws Exception {
+    assertThat(TWO.writeValueAsString(VolumeHealthReport.HEALTHY)).contains("\"problems\":[]");
+    var recovered = new PodStorageHealth("p", List.of(), false, null);
+    String json = TWO.writeValueAsString(recovered);
+    assertThat(json).contains("\"findings\":[]", "\"healthySince\":\"\"");
+    expectRead(json, recovered);
   }
 }
