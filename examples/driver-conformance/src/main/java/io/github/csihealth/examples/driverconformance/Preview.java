@@ -1,8 +1,11 @@
 package io.github.csihealth.examples.driverconformance;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
 import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.model.AccessMode;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -28,7 +31,7 @@ final class Preview implements AutoCloseable {
   private static final String NAMESPACE = "preview";
   private static final String NODE = "node";
 
-  private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final InMemoryApiServer server;
   private final Map<String, String> claimsByVolume = new LinkedHashMap<>();
   private final FirstCalls.Driver driver;
   private final FakeKubelet kubelet;
@@ -40,8 +43,10 @@ final class Preview implements AutoCloseable {
       UnixChannel channel,
       Duration limit,
       Map<String, String> secrets,
-      List<String> volumeIds) {
+      List<String> volumeIds,
+      KubernetesVersion version) {
     this.driver = driver;
+    server = InMemoryApiServer.start(version);
     kubelet = FakeKubelet.of(NODE, channel.channel(), server).withTimeout(limit);
     poller =
         HealthPoller.on(channel.channel(), limit)
@@ -69,7 +74,11 @@ final class Preview implements AutoCloseable {
                   .pod(NAMESPACE, claim)
                   .volumeHealth()
                   .getOrDefault(claim, VolumeHealthStatus.ABSENT);
-          add(lines, "pod", inPod.conditions(), about(volumeId, problems));
+          add(
+              lines,
+              "pod",
+              inPod.isReportedHealthy() ? List.of("Healthy") : inPod.conditions(),
+              about(volumeId, problems));
           List<String> reasons = writeClaim(volumeId, claim);
           add(lines, "claim", server.claim(NAMESPACE, claim).health().conditions(), reasons);
         });
@@ -78,7 +87,14 @@ final class Preview implements AutoCloseable {
         driver.calls().contains("NodeGetStorageHealth")
             ? about("", problems)
             : List.of("the kubelet does not ask: let NodeGetCapabilities offer GET_STORAGE_HEALTH");
-    add(lines, "CSINode", inCsiNode().conditions().stream().map(Preview::text).toList(), reasons);
+    StorageHealthStatus storage = inCsiNode();
+    add(
+        lines,
+        "CSINode",
+        storage.isReportedHealthy()
+            ? List.of("StorageHealthy")
+            : storage.conditions().stream().map(Preview::text).toList(),
+        reasons);
     return lines;
   }
 
@@ -143,12 +159,11 @@ final class Preview implements AutoCloseable {
         server.patchStatus("persistentvolumeclaims", NAMESPACE, claim, patch.body()));
   }
 
-  private static void add(
-      List<String> lines, String place, List<?> conditions, List<String> reasons) {
+  private void add(List<String> lines, String place, List<?> conditions, List<String> reasons) {
     var texts = new ArrayList<String>();
     conditions.forEach(condition -> texts.add(condition.toString()));
     if (conditions.isEmpty()) {
-      texts.add("nothing: it looks healthy");
+      texts.add(server.version() == V1_37 ? "nothing: it looks healthy" : "nothing: not reported");
     }
     reasons.forEach(reason -> texts.add("! " + reason));
     for (int i = 0; i < texts.size(); i++) {

@@ -1,7 +1,11 @@
 package io.github.csihealth.examples.driverconformance;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static io.github.csihealth.model.KubernetesVersion.V1_38;
+
 import io.github.csihealth.csi.RedactedText;
 import io.github.csihealth.csi.unix.UnixChannel;
+import io.github.csihealth.model.KubernetesVersion;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -44,6 +48,13 @@ final class PreviewCommand implements Callable<Integer> {
       description = "Ask again after this time, and show each change, until Ctrl-C.")
   private @Nullable Integer watch;
 
+  @Option(
+      names = "--kubernetes-version",
+      paramLabel = "<version>",
+      converter = VersionConverter.class,
+      description = "The Kubernetes version to play: 1.37 (default) or 1.38.")
+  private KubernetesVersion version = V1_37;
+
   @ParentCommand private DriverConformanceCommand options;
   @Spec private CommandSpec spec;
 
@@ -67,7 +78,8 @@ final class PreviewCommand implements Callable<Integer> {
         return 3;
       }
       UnaryOperator<String> redacted = RedactedText.without(secrets.values());
-      try (var preview = new Preview(driver, channel, options.limit(), secrets, volumeIds)) {
+      try (var preview =
+          new Preview(driver, channel, options.limit(), secrets, volumeIds, version)) {
         List<String> shown = List.of();
         while (true) {
           List<String> lines = preview.lines();
@@ -90,6 +102,19 @@ final class PreviewCommand implements Callable<Integer> {
       return 3;
     } catch (IllegalArgumentException e) {
       throw new CommandLine.ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
+  }
+
+  static final class VersionConverter implements CommandLine.ITypeConverter<KubernetesVersion> {
+    @Override
+    public KubernetesVersion convert(String text) {
+      return switch (text) {
+        case "1.37", "v1.37" -> V1_37;
+        case "1.38", "v1.38" -> V1_38;
+        default ->
+            throw new CommandLine.TypeConversionException(
+                "expected 1.37 or 1.38, but was '" + text + "'");
+      };
     }
   }
 }

@@ -135,4 +135,26 @@ class PreviewCommandTest {
     assertThat(console.run("preview", endpoint, "--inject=true")).isEqualTo(2);
     assertThat(console.err.toString()).contains("--inject");
   }
+
+  @Test
+  void v138StoresHealthyAndUnknown() {
+    driver.healthy("vol-1").setHealth("vol-3", FakeDriver.entry(9, "Unplugged", ""));
+    assertThat(console.run("preview", endpoint, "--kubernetes-version=1.38", "vol-1", "vol-3"))
+        .isZero();
+    assertThat(console.out.toString())
+        .contains(
+            "pod      Healthy",
+            "pod      Unknown/Unplugged",
+            "! Unplugged becomes Unknown",
+            "claim    nothing: not reported",
+            "CSINode  StorageHealthy")
+        .doesNotContain("looks healthy", "counts as healthy");
+  }
+
+  @Test
+  void anUnsupportedVersionIsRejected() {
+    assertThat(console.run("preview", endpoint, "--kubernetes-version=1.36")).isEqualTo(2);
+    assertThat(console.err.toString())
+        .contains("--kubernetes-version", "expected 1.37 or 1.38, but was '1.36'");
+  }
 }
