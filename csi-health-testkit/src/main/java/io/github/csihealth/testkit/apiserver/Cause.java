@@ -20,6 +20,11 @@ record Cause(String reason, String field, String message) {
         "FieldValueInvalid", field, "Invalid value: " + Json.quote(value) + ": " + rule);
   }
 
+  /** As v1.38 words it, without the value. */
+  static Cause immutable(String field) {
+    return new Cause("FieldValueInvalid", field, "Invalid value: null: field is immutable");
+  }
+
   static Cause notFound(String field, String value) {
     return new Cause("FieldValueNotFound", field, "Not found: " + Json.quote(value));
   }

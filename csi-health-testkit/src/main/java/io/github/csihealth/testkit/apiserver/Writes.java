@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.apiserver;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -312,7 +314,10 @@ final class Writes {
     List<Cause> causes = new ArrayList<>();
     String uid = Json.metadata(changed, "uid");
     if (!uid.equals(Json.metadata(old, "uid"))) {
-      causes.add(Cause.invalid("metadata.uid", uid, "field is immutable"));
+      causes.add(
+          version == V1_37
+              ? Cause.invalid("metadata.uid", uid, "field is immutable")
+              : Cause.immutable("metadata.uid"));
     }
     causes.addAll(ObjectValidation.updated(target.type(), changed, old));
     if (target.isStatus()) {

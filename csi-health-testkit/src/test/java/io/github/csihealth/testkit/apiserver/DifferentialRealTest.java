@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.apiserver;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -70,11 +71,12 @@ class DifferentialRealTest {
 
   @Test
   void writesOfHealthHaveTheSameOutcome() throws Exception {
-    Rest oldest = kube.startOldest();
+    // Only v1.37 words its errors as the oldest server does.
+    Rest withoutHealth = inMemory.version() == V1_37 ? kube.startOldest() : kube.start(false);
     inMemory.setVolumeHealthEnabled(false);
-    oldest.post("/api/v1/namespaces", "{\"metadata\": {\"name\": \"shop\"}}");
-    Twin annotated = Twin.create(oldest, ResourceTypes.CLAIM, OBJECTS);
-    annotated.comparePatches(oldest);
+    withoutHealth.post("/api/v1/namespaces", "{\"metadata\": {\"name\": \"shop\"}}");
+    Twin annotated = Twin.create(withoutHealth, ResourceTypes.CLAIM, OBJECTS);
+    annotated.comparePatches(withoutHealth);
 
     kube.kill();
     Rest real = kube.start(true);
