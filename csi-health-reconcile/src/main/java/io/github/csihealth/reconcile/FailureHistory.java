@@ -75,7 +75,9 @@ final class FailureHistory {
         periods.put(status, new Period(before.start, isAfterGap ? lastObserved : now, true));
       }
     }
-    if (isAfterGap && periods.values().stream().anyMatch(period -> period.isOngoing(now))) {
+    boolean isRelisted = !lastObserved.equals(Instant.MIN);
+    if (isAfterGap
+        && (isRelisted || periods.values().stream().anyMatch(period -> period.isOngoing(now)))) {
       unwatchedUntil = now;
     }
     lastObserved = now;
@@ -86,7 +88,7 @@ final class FailureHistory {
     return last;
   }
 
-  /** When a list last ended a gap in the observations and showed a failure. */
+  /** When a list last ended a gap in the observations, or began them with a failure. */
   Instant unwatchedUntil() {
     return unwatchedUntil;
   }

@@ -46,8 +46,11 @@ record OutageRule(Duration settleTime) {
     int recovered = 0;
     boolean hasRelatedFailure = false;
     Instant lastChange = lastDeletion;
+    Instant lastGap = volume.unwatchedUntil();
     for (FailureHistory peer : peers) {
       total++;
+      // After a relist, an informer may deliver only the PVCs that changed.
+      lastGap = Comparators.max(lastGap, peer.unwatchedUntil());
       Period period = peer.latest(symptoms).orElse(null);
       if (period == null) {
         continue;
@@ -71,11 +74,8 @@ record OutageRule(Duration settleTime) {
       return Optional.of(OUTAGE);
     }
     // A recovery leaves no trace on a PVC, so any peer may have recovered just before a list.
-    return total > 1 && volume.unwatchedUntil().isAfter(lastChange)
-        ? settling(
-            "An outage may have ended while the PVCs were not watched",
-            volume.unwatchedUntil(),
-            now)
+    return total > 1 && lastGap.isAfter(lastChange)
+        ? settling("An outage may have ended while the PVCs were not watched", lastGap, now)
         : settling("Other volumes of the driver failed or recovered recently", lastChange, now);
   }
 

@@ -58,6 +58,7 @@ class ActionGuardHistoryTest {
     private final Map<String, Claim> cache = new TreeMap<>();
     private final Set<String> dead = new HashSet<>();
     private ActionGuard guard = new ActionGuard();
+    private final Set<String> undelivered = new HashSet<>();
     private int now;
     private int uids;
     private int downUntil = -1;
@@ -135,6 +136,7 @@ class ActionGuardHistoryTest {
           downUntil = now + 1 + random.nextInt(60);
           if (random.nextBoolean()) { // A restart; otherwise only the watch breaks.
             guard = new ActionGuard();
+            undelivered.addAll(claims.keySet());
           }
         }
         tick();
@@ -165,9 +167,12 @@ class ActionGuardHistoryTest {
       cache.values().forEach(gone -> guard.forget(gone, at(now)));
       cache.clear();
       cache.putAll(claims);
+      // Like an informer, deliver only what changed.
       for (Claim claim : claims.values()) {
-        guard.observe(volumeOf(claim));
-        guard.observeListed(claim, at(now));
+        if (undelivered.remove(claim.uid())) {
+          guard.observe(volumeOf(claim));
+          guard.observeListed(claim, at(now));
+        }
       }
     }
 
@@ -185,6 +190,8 @@ class ActionGuardHistoryTest {
         cache.put(claim.uid(), claim);
         guard.observe(volumeOf(claim));
         guard.observe(claim, at(now));
+      } else {
+        undelivered.add(claim.uid());
       }
     }
   }

@@ -190,4 +190,13 @@ class ActionGuardTest {
     watch(vsphere("a0", 60, "inaccessible", 0), 60);
     expect(watch(failed("a0", 90), 90), 90, Reason.TOO_EARLY);
   }
+
+  @Test
+  void aRelistThatDeliversOnlyTheRecoveredPvcsMustSettleToo() {
+    Claim claim = watch(failed("a0", 0), 0);
+    watch(failed("a1", 0), 0);
+    guard.observeListed(healthy("a1"), at(60));
+    expect(claim, 69, Reason.SETTLING);
+    expect(claim, 70, Reason.SAFE);
+  }
 }
