@@ -75,7 +75,8 @@ final class DemoCommand implements Callable<Integer> {
             false,
             Optional.empty(),
             2,
-            new WriteRate(100, 10));
+            new WriteRate(100, 10),
+            false);
     try (var fakeDriver = isToday ? FakeDriver.start().playVolumeConditions() : FakeDriver.start();
         var fakeServer = InMemoryApiServer.start();
         var client = Cluster.client(Config.fromKubeconfig(fakeServer.kubeconfig()));

@@ -61,29 +61,7 @@ final class Monitor implements AutoCloseable {
       Optional<SecretName> secretOfLists,
       int workers,
       WriteRate writeRate,
-      boolean reportsHealthy) {
-
-    Settings(
-        Duration listInterval,
-        Duration getInterval,
-        String claimSelector,
-        boolean annotates,
-        boolean secretsOfVolumes,
-        Optional<SecretName> secretOfLists,
-        int workers,
-        WriteRate writeRate) {
-      this(
-          listInterval,
-          getInterval,
-          claimSelector,
-          annotates,
-          secretsOfVolumes,
-          secretOfLists,
-          workers,
-          writeRate,
-          false);
-    }
-  }
+      boolean reportsHealthy) {}
 
   /** Is told what happens. What it throws is logged, and stops nothing. */
   interface Observer {

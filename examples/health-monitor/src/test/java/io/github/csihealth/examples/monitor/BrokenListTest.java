@@ -94,7 +94,7 @@ class BrokenListTest {
     Duration never = Duration.ofHours(1);
     var settings =
         new Monitor.Settings(
-            never, never, "", false, false, Optional.empty(), 1, new WriteRate(1, 1));
+            never, never, "", false, false, Optional.empty(), 1, new WriteRate(1, 1), false);
     try (var client = Cluster.client(config);
         var fake = FakeDriver.start();
         var socket = UnixChannel.dial(fake.endpoint());
