@@ -25,7 +25,7 @@ public sealed interface Health<C extends HealthCondition<C>>
    * use {@link #state} to require an explicit report.
    */
   default boolean isHealthy() {
-    return state() == HealthState.REPORTED_HEALTHY || state() == HealthState.NOT_REPORTED;
+    return conditions().isEmpty() && state() != HealthState.UNKNOWN;
   }
 
   /** The most severe condition, if there is one. */
