@@ -11,7 +11,8 @@ import java.util.Set;
  * @param driver the name of the CSI driver; empty if the volume is not a CSI volume
  * @param volumeHandle the driver's id of the volume
  * @param claimUid the uid of the claim that the volume is reserved for; empty if none
- * @param isBound whether the volume's phase is Bound and it is not being deleted
+ * @param isBound whether the volume's phase is Bound. A Terminating PV stays Bound, and in use,
+ *     until its PVC is deleted
  * @param problems what could not be read, with its path
  */
 public record PersistentVolume(
@@ -74,7 +75,7 @@ public record PersistentVolume(
         csi.text("driver"),
         csi.text("volumeHandle"),
         spec.object("claimRef").text("uid"),
-        volume.object("status").text("phase").equals("Bound") && !metadata.has("deletionTimestamp"),
+        volume.object("status").text("phase").equals("Bound"),
         spec.constants("accessModes", AccessMode.values(), AccessMode::value),
         mode == null ? VolumeMode.FILESYSTEM : mode,
         volume.problems());

@@ -138,7 +138,7 @@ class ReadingTest {
     assertThat(
             volume("u1", "Bound", "\"deletionTimestamp\": \"2026-01-01T00:00:00Z\",")
                 .isBoundTo(claim))
-        .isFalse();
+        .isTrue();
   }
 
   private static Claim claim(String uid, String volume, String phase) {
