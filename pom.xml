@@ -51,6 +51,8 @@
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dsun.net.httpserver.nodelay=true</argLine>
     <!-- How often each property is tried. -->
     <csihealth.tries>100</csihealth.tries>
+    <!-- Histories in the simulation of the controller. .ci/run sets 1,000. -->
+    <csihealth.histories>100</csihealth.histories>
     <skipTests>false</skipTests>
     <!-- Set to "package" in those modules that have the libraries of all others. -->
     <duplicate-classes.phase>none</duplicate-classes.phase>
@@ -276,6 +278,7 @@
       <id>nightly</id>
       <properties>
         <csihealth.tries>10000</csihealth.tries>
+        <csihealth.histories>100000</csihealth.histories>
         <csihealth.allRules>true</csihealth.allRules>
       </properties>
     </profile>
@@ -641,6 +644,7 @@
             <jqwik.database>${project.build.directory}/jqwik-database</jqwik.database>
             <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
             <jqwik.tries.default>${csihealth.tries}</jqwik.tries.default>
+            <csihealth.histories>${csihealth.histories}</csihealth.histories>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -55,6 +56,7 @@ public final class HealthPoller {
   private final Turns turns = new Turns();
   private final ProvenHealth health = new ProvenHealth();
   private boolean lists;
+  private Predicate<String> confirmed = volume -> false;
   private Optional<String> problem = Optional.empty();
 
   private HealthPoller(Channel channel, Options options) {
@@ -142,6 +144,7 @@ public final class HealthPoller {
    */
   public Map<String, VolumeHealthReport> poll(
       Collection<String> volumes, Collection<String> unhealthy) {
+    confirmed = volume -> false;
     try {
       return ask(volumes, unhealthy);
     } finally {
@@ -220,7 +223,7 @@ public final class HealthPoller {
             .toList();
     if (!gets) {
       missing.forEach(volume -> problems.add("no report", "the driver lists none", volume));
-      return health.completed(list, Map.of(), List.of());
+      return confirm(health.completed(list, Map.of(), List.of()));
     }
     // Some drivers list all volumes, but tell the health only if they are asked for one.
     lists = !generation.listsAll || missing.size() <= list.size();
@@ -229,12 +232,22 @@ public final class HealthPoller {
         health.completed(
             list, answers.reports(), generation.listsAll ? List.of() : answers.unimplemented());
     told(Maps.filterKeys(reports, answers.unimplemented()::contains));
+    Set<String> polledSingly = Set.copyOf(missing);
+    confirmed =
+        volume ->
+            reports.containsKey(volume) || (!generation.listsAll && !polledSingly.contains(volume));
     return reports;
   }
 
   private Map<String, VolumeHealthReport> pollEach(
       Generation generation, Collection<String> volumes) {
-    return health.completed(ImmutableMap.of(), get(generation, volumes).reports(), List.of());
+    return confirm(
+        health.completed(ImmutableMap.of(), get(generation, volumes).reports(), List.of()));
+  }
+
+  private Map<String, VolumeHealthReport> confirm(Map<String, VolumeHealthReport> reports) {
+    confirmed = reports::containsKey;
+    return reports;
   }
 
   private GetCalls.Result get(Generation generation, Collection<String> volumes) {
@@ -254,6 +267,15 @@ public final class HealthPoller {
     } catch (RuntimeException e) {
       problems.add("onReport", e, volume);
     }
+  }
+
+  /**
+   * Whether the last poll checked this volume successfully. After a failed list, {@link #poll}
+   * repeats earlier reports, which are not confirmed. A healthy volume that a complete list omits
+   * has no report, but is.
+   */
+  public boolean isConfirmed(String volumeHandle) {
+    return confirmed.test(volumeHandle);
   }
 
   /** Why the last poll was not complete; empty if it was. */

@@ -15,15 +15,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
- * What the API server answered to a patch.
+ * What the API server answered to a request.
  *
  * @param status the HTTP status code
  * @param headers the HTTP headers; only Retry-After is used
  */
 public record ApiAnswer(int status, Map<String, List<String>> headers, String body) {
 
+  private static final int NO_RESPONSE = 0;
   private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
   private static final int MAX_PROBLEM_LENGTH = 500;
   private static final JsonMapper JSON = new JsonMapper();
@@ -33,9 +35,25 @@ public record ApiAnswer(int status, Map<String, List<String>> headers, String bo
     Objects.requireNonNull(body, "body");
   }
 
+  /** Stands for a response that never came. */
+  static ApiAnswer none(Object cause) {
+    return new ApiAnswer(NO_RESPONSE, Map.of(), String.valueOf(cause));
+  }
+
+  boolean isSuccess() {
+    return status / 100 == 2;
+  }
+
+  /**
+   * Whether the request was not applied, and a retry is unlikely to help until something changes.
+   */
+  boolean isRejection() {
+    return Set.of(400, 403, 404, 405, 413, 415, 422).contains(status);
+  }
+
   /** The claim after the patch; empty if this is something else. */
   Optional<Claim> claim(String uid) {
-    if (status / 100 != 2) {
+    if (!isSuccess()) {
       return Optional.empty();
     }
     try {
@@ -78,12 +96,23 @@ public record ApiAnswer(int status, Map<String, List<String>> headers, String bo
   }
 
   String problem(ClaimWrite write) {
+    return problem("patch on " + write.resource())
+        + switch (status) {
+          case 200 -> "; this is not the claim";
+          case 404 -> "; this is not about the claim, so check the address";
+          default -> "";
+        };
+  }
+
+  /** Describes the failure of a request that needs this permission. */
+  String problem(String permission) {
+    if (status == NO_RESPONSE) {
+      return "no answer from the API server: " + body;
+    }
     String hint =
         switch (status) {
-          case 200 -> "; this is not the claim";
           case 401 -> "; check the credentials";
-          case 403 -> "; allow patch on " + write.resource();
-          case 404 -> "; this is not about the claim, so check the address";
+          case 403 -> "; allow " + permission;
           default -> "";
         };
     String message = Ascii.truncate(json().path("message").asText(body), MAX_PROBLEM_LENGTH, "...");
@@ -101,7 +130,12 @@ public record ApiAnswer(int status, Map<String, List<String>> headers, String bo
         .findFirst();
   }
 
-  private JsonNode json() {
+  JsonNode json() {
+    return parse(body);
+  }
+
+  /** A missing node if the text is not JSON. */
+  static JsonNode parse(String body) {
     try {
       return JSON.readTree(body);
     } catch (JsonProcessingException e) {

@@ -23,13 +23,16 @@ import java.util.Optional;
  * it works with any Kubernetes client:
  *
  * <pre>{@code
- * Plan plan = writer.plan(claimJson, volumeJson, reports, now).send(patch -> answerTo(patch));
+ * Plan plan = writer.plan(claimJson, volumeJson, reports, now).sendInline(patch -> answerTo(patch));
  * return plan.lookAgain();
  * }</pre>
  *
  * <p>The writer checks that claim and volume are bound to each other, and writes only what changes.
  * It paces changes of messages, waits after failures, and finds out by one write in five minutes
  * whether the API server's feature gate is open.
+ *
+ * <p>{@link ClaimHealthController} adds the queue, Events and metrics. Use the writer alone if your
+ * framework schedules the work.
  *
  * <p>It is safe for use by many threads. While one of them writes a claim, the others are told to
  * look again.
@@ -63,7 +66,7 @@ public final class ClaimHealthWriter {
   /** Whether somebody was told that the caller's client drops the health. */
   private boolean clientDropsHealth;
 
-  private ClaimHealthWriter(String driver, boolean annotates, boolean isExplicit) {
+  ClaimHealthWriter(String driver, boolean annotates, boolean isExplicit) {
     this.isExplicit = isExplicit;
     this.driver = driver;
     this.annotates = annotates;
@@ -133,18 +136,28 @@ public final class ClaimHealthWriter {
       PersistentVolume volume,
       Map<String, VolumeHealthReport> reports,
       Instant now) {
+    Optional<Reason> mismatch = mismatch(claim, volume);
+    VolumeHealthReport report = mismatch.isPresent() ? null : reports.get(volume.volumeHandle());
+    return report == null
+        ? Plan.done(mismatch.orElse(Reason.NO_REPORT))
+        : plan(claim, mayLackHealth, new TimedReport(report, now, false), now);
+  }
+
+  /** Why the health of this PV is not ours to put on this PVC; empty if it is. */
+  Optional<Reason> mismatch(Claim claim, PersistentVolume volume) {
     if (!volume.isBoundTo(claim)) {
-      return Plan.done(Reason.NOT_BOUND);
+      return Optional.of(Reason.NOT_BOUND);
     }
-    if (!volume.driver().equals(driver)) {
-      return Plan.done(Reason.OTHER_DRIVER);
-    }
-    VolumeHealthReport report = reports.get(volume.volumeHandle());
-    return report == null ? Plan.done(Reason.NO_REPORT) : plan(claim, mayLackHealth, report, now);
+    return volume.driver().equals(driver) ? Optional.empty() : Optional.of(Reason.OTHER_DRIVER);
+  }
+
+  /** Plans for a PVC without a {@link #mismatch}. */
+  Plan plan(Claim claim, TimedReport report, Instant now) {
+    return plan(claim, false, report, now);
   }
 
   private synchronized Plan plan(
-      Claim claim, boolean mayLackHealth, VolumeHealthReport report, Instant now) {
+      Claim claim, boolean mayLackHealth, TimedReport report, Instant now) {
     forgetOld(now);
     ClaimMemory memory = memories.getOrDefault(claim.uid(), new ClaimMemory());
     if (memory.isBusy(now)) {
@@ -173,18 +186,18 @@ public final class ClaimHealthWriter {
   private Plan ask(Claim claim, ClaimMemory memory, Instant now) {
     VolumeHealthStatus none = VolumeHealthStatus.ABSENT;
     var question = new ClaimWrite(this, claim, none, none, HealthPlace.NONE, none, now);
-    return memory.pause(HealthChange.NONE, none, now).orElseGet(() -> Plan.write(question));
+    return memory.pause(claim, HealthChange.NONE, none, now).orElseGet(() -> Plan.write(question));
   }
 
-  private Plan plan(Claim claim, ClaimMemory memory, VolumeHealthReport report, Instant now) {
+  private Plan plan(Claim claim, ClaimMemory memory, TimedReport report, Instant now) {
     Claim newest = memory.newest(claim);
     VolumeHealthStatus stored = stored(newest);
-    VolumeHealthStatus next = HealthReconciler.reconcile(stored, report, now);
+    VolumeHealthStatus next = report.applyTo(stored, KubernetesVersion.V1_37);
     HealthChange change = HealthChange.between(stored, next);
     if (next.equals(stored) && !annotates) {
       return upToDate(claim, memory, report, now);
     }
-    Optional<Plan> pause = memory.pause(change, next, now);
+    Optional<Plan> pause = memory.pause(newest, change, next, now);
     if (pause.isPresent()) {
       return pause.get();
     }
@@ -204,10 +217,9 @@ public final class ClaimHealthWriter {
 
   /** Adds Healthy or Unknown to a PVC that needs no other write. */
   private Plan planExplicit(
-      Plan settled, Claim claim, ClaimMemory memory, VolumeHealthReport report, Instant now) {
+      Plan settled, Claim claim, ClaimMemory memory, TimedReport report, Instant now) {
     VolumeHealthStatus stored = stored(claim);
-    VolumeHealthStatus next =
-        HealthReconciler.reconcile(stored, report, now, KubernetesVersion.V1_38);
+    VolumeHealthStatus next = report.applyTo(stored, KubernetesVersion.V1_38);
     var write = new ClaimWrite(this, claim, stored, next, HealthPlace.STATUS, next, now);
     if (!write.isLowPriority() || write.change() == HealthChange.MESSAGES) {
       return settled;
@@ -219,11 +231,11 @@ public final class ClaimHealthWriter {
             Comparators.min(delay, settled.lookAgain().orElse(delay)), settled.reason());
   }
 
-  private Plan upToDate(Claim claim, ClaimMemory memory, VolumeHealthReport report, Instant now) {
+  private Plan upToDate(Claim claim, ClaimMemory memory, TimedReport report, Instant now) {
     if (memory.lacksHealth(claim)) {
       return clientDropsHealth(Plan.done(Reason.CLIENT_DROPS_HEALTH));
     }
-    Reason reason = report.isUnknown() ? Reason.UNKNOWN_STATUS : Reason.UP_TO_DATE;
+    Reason reason = report.report().isUnknown() ? Reason.UNKNOWN_STATUS : Reason.UP_TO_DATE;
     return stored(memory.newest(claim)).equals(stored(claim))
         ? Plan.done(reason)
         : Plan.lookAgain(memory.answerCounts(now), reason);
@@ -237,11 +249,42 @@ public final class ClaimHealthWriter {
   }
 
   /** The health that a writer has stored, in whatever place. */
-  private VolumeHealthStatus stored(Claim claim) {
+  VolumeHealthStatus stored(Claim claim) {
+    return annotates ? storedAnywhere(claim) : claim.healthIn(HealthPlace.STATUS);
+  }
+
+  static VolumeHealthStatus storedAnywhere(Claim claim) {
     VolumeHealthStatus inStatus = claim.healthIn(HealthPlace.STATUS);
-    return inStatus.equals(VolumeHealthStatus.ABSENT) && annotates
+    return inStatus.equals(VolumeHealthStatus.ABSENT)
         ? claim.healthIn(HealthPlace.ANNOTATION)
         : inStatus;
+  }
+
+  boolean annotates() {
+    return annotates;
+  }
+
+  synchronized boolean isGateDisabled() {
+    return gate.isClosed();
+  }
+
+  /** False if a disabled feature gate is known to leave no place for the health of this PVC. */
+  boolean canStore(Claim claim) {
+    return annotates || !isGateDisabled() || !stored(claim).equals(VolumeHealthStatus.ABSENT);
+  }
+
+  /** The caller's copy of a PVC, or the response to a write if that is newer. */
+  synchronized Claim newest(Claim claim, Instant now) {
+    ClaimMemory memory = memories.get(claim.uid());
+    if (memory == null) {
+      return claim;
+    }
+    memory.observed(claim, false, now);
+    return memory.newest(claim);
+  }
+
+  synchronized void forget(String uid) {
+    memories.remove(uid);
   }
 
   private void forgetOld(Instant now) {
@@ -312,18 +355,6 @@ public final class ClaimHealthWriter {
     return annotates && answer.annotations().containsKey(HealthAnnotation.HEALTH)
         ? Plan.lookAgain(Duration.ZERO, Reason.STORED) // It may have to go, or to wait.
         : Plan.done(Reason.STORED);
-  }
-
-  synchronized Plan failed(ClaimWrite write, Throwable cause) {
-    String problem = "no answer from the API server: " + cause;
-    if (write.isLowPriority()) {
-      return explicit.failed(write, memory(write), Optional.empty()).because(problem);
-    }
-    if (write.isFirst()) {
-      gate.failed();
-    }
-    Duration delay = memory(write).failed(write, Reason.UNAVAILABLE, Optional.empty());
-    return Plan.lookAgain(delay, Reason.UNAVAILABLE).because(problem);
   }
 
   synchronized void postponed(ClaimWrite write) {

@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile;
 
-import com.google.common.collect.Comparators;
+import static io.github.csihealth.reconcile.ResourceVersions.isOlder;
+
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -14,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class ClaimMemory {
 
   /** Between writes that only change messages. */
-  private static final Duration BETWEEN_MESSAGES = Duration.ofMinutes(5);
+  static final Duration BETWEEN_MESSAGES = Duration.ofMinutes(5);
 
   /** Before content that the API server refused is sent again. */
-  private static final Duration AFTER_REFUSAL = Duration.ofHours(1);
+  static final Duration AFTER_REFUSAL = Duration.ofHours(1);
 
   /**
    * How long our copy can be newer than the caller's. After that the API server is asked: either
@@ -27,9 +28,6 @@ final class ClaimMemory {
 
   /** How long an answer is kept for a caller who does not get its health otherwise. */
   private static final Duration MAX_IDLE = Duration.ofDays(1);
-
-  private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
-  private static final int MAX_DOUBLINGS = 8;
 
   /** Sent or not, as far as the caller has told. */
   private @Nullable ClaimWrite unanswered;
@@ -43,6 +41,9 @@ final class ClaimMemory {
   private Reason whyNotStored = Reason.BUSY;
   private @Nullable VolumeHealthStatus refused;
   private int failures;
+
+  /** The last write, if it was rejected. A policy may accept it once the PVC has changed. */
+  private @Nullable ClaimWrite rejected;
 
   /** The newest state that is known: the caller's, or that of the last answer. */
   Claim newest(Claim claim) {
@@ -68,9 +69,14 @@ final class ClaimMemory {
    * @param mayLackHealth whether the copy has no health, but says that somebody has written some
    */
   boolean mustAsk(Claim claim, boolean mayLackHealth, Instant now) {
-    boolean isBehind = isBehind(claim);
-    answerKept = isBehind || mayLackHealth || lacksHealth(claim) ? now.plus(MAX_IDLE) : Instant.MIN;
-    return isBehind ? !now.isBefore(answerEnds) : mayLackHealth && !isSameVersion(claim);
+    observed(claim, mayLackHealth, now);
+    return isBehind(claim) ? !now.isBefore(answerEnds) : mayLackHealth && !isSameVersion(claim);
+  }
+
+  /** Keeps the last answer only while the caller's copy lacks something of it. */
+  void observed(Claim claim, boolean mayLackHealth, Instant now) {
+    answerKept =
+        isBehind(claim) || mayLackHealth || lacksHealth(claim) ? now.plus(MAX_IDLE) : Instant.MIN;
   }
 
   private boolean isSameVersion(Claim claim) {
@@ -84,20 +90,16 @@ final class ClaimMemory {
     return Duration.between(now, answerEnds);
   }
 
-  /** Resource versions are whole numbers without a limit. */
-  private static boolean isOlder(String version, String other) {
-    return version.length() == other.length()
-        ? version.compareTo(other) < 0
-        : version.length() < other.length();
-  }
-
   /** Whether a write is under way. One that was never answered is given up after a time. */
   boolean isBusy(Instant now) {
     return unanswered != null && now.isBefore(unanswered.planned().plus(ClaimWrite.ANSWER_LIMIT));
   }
 
   /** The plan to wait, if this change has to. */
-  Optional<Plan> pause(HealthChange change, VolumeHealthStatus next, Instant now) {
+  Optional<Plan> pause(Claim claim, HealthChange change, VolumeHealthStatus next, Instant now) {
+    if (rejected != null && isOlder(rejected.claim().resourceVersion(), claim.resourceVersion())) {
+      nextTry = rejected.planned().plus(Backoff.after(0));
+    }
     boolean isBlocked = refused == null || HealthChange.between(refused, next) == HealthChange.NONE;
     if (isBlocked && now.isBefore(nextTry)) {
       return Optional.of(Plan.lookAgain(Duration.between(now, nextTry), whyNotStored));
@@ -130,12 +132,14 @@ final class ClaimMemory {
     nextTry = Instant.MIN;
     refused = null;
     failures = 0;
+    rejected = null;
   }
 
   /** Returns when to try again. */
   Duration refused(ClaimWrite write) {
     answered(write);
     refused = write.health();
+    rejected = write;
     whyNotStored = Reason.REFUSED;
     nextTry = write.planned().plus(AFTER_REFUSAL);
     return AFTER_REFUSAL;
@@ -144,8 +148,8 @@ final class ClaimMemory {
   /** Returns when to try again: later after each failure, and not before the server wants it. */
   Duration failed(ClaimWrite write, Reason why, Optional<Duration> retryAfter) {
     answered(write);
-    Duration delay = FIRST_RETRY.multipliedBy(1L << Math.min(failures++, MAX_DOUBLINGS));
-    delay = Comparators.max(delay, retryAfter.orElse(delay));
+    Duration delay = Backoff.after(failures++, retryAfter);
+    rejected = why == Reason.FORBIDDEN && retryAfter.isEmpty() ? write : null;
     refused = null;
     whyNotStored = why;
     nextTry = write.planned().plus(delay);

@@ -117,7 +117,7 @@ public final class ClaimWrite {
    * @return what to do next about the claim
    */
   public Plan failed(Throwable cause) {
-    return writer.failed(this, cause);
+    return writer.completed(this, ApiAnswer.none(cause));
   }
 
   /**
@@ -205,6 +205,7 @@ public final class ClaimWrite {
     return (place == HealthPlace.ANNOTATION && isRemoval())
         ? claim.annotations().containsKey(HealthAnnotation.HEALTH) // That of another claim, too.
         : HealthChange.between(claim.healthIn(place), content) != HealthChange.NONE
-            || claim.healthIn(place).state() != content.state();
+            || claim.healthIn(place).state() != content.state()
+            || (!isRemoval() && !claim.healthIn(place).equals(content));
   }
 }

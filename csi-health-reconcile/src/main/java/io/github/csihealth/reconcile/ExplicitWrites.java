@@ -70,7 +70,7 @@ final class ExplicitWrites {
     };
   }
 
-  Plan failed(ClaimWrite write, ClaimMemory memory, Optional<Duration> retryAfter) {
+  private Plan failed(ClaimWrite write, ClaimMemory memory, Optional<Duration> retryAfter) {
     Duration delay = Comparators.max(AFTER_FAILURE, retryAfter.orElse(AFTER_FAILURE));
     release(write, memory, delay);
     return Plan.lookAgain(delay, Reason.UNAVAILABLE);

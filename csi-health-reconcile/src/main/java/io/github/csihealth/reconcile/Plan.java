@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 /**
  * What to do next about a claim, and why.
  *
- * @param write a patch to send now, if there is one; {@link #send} does it
+ * @param write a patch to send now, if there is one; {@link #sendInline} does it
  * @param lookAgain after this time, plan again with the newest objects; it replaces what an earlier
  *     plan said for the claim. Empty: plan again when the claim, its volume or its report changes
  * @param problem for the log: what went wrong, and what to do about it. It is told once, while the
@@ -113,6 +113,22 @@ public record Plan(
 
   Plan because(String problem) {
     return new Plan(write, lookAgain, Optional.of(problem), reason);
+  }
+
+  /**
+   * Sends the patch, if there is one, on the calling thread, and tells the writer how it went. An
+   * exception counts as a failed write. Give your client a timeout below 30 seconds.
+   *
+   * @return what to do next about the PVC; this plan itself if there is nothing to send
+   */
+  public Plan sendInline(PatchSender sender) {
+    return write
+        .map(
+            patch -> {
+              ApiAnswer answer = CallingThread.send(() -> sender.send(patch));
+              return patch.completed(answer.status(), answer.headers(), answer.body());
+            })
+        .orElse(this);
   }
 
   /**

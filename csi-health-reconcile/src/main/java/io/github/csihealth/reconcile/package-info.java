@@ -1,6 +1,10 @@
 /**
  * Decides what to store after a health report. Nothing here does I/O or reads a clock.
  *
+ * <p>{@link io.github.csihealth.reconcile.ClaimHealthController} is a whole controller: it decides
+ * which patches and Events to send, and when. {@link io.github.csihealth.reconcile.Freshness} tells
+ * readers whether it still vouches for a PVC.
+ *
  * <p>{@link io.github.csihealth.reconcile.HealthReconciler} is the rule itself: stored health and a
  * report go in, and the health to store comes out.
  *

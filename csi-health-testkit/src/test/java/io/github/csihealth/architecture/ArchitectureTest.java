@@ -2,11 +2,13 @@ package io.github.csihealth.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Which packages may use which others and which libraries. */
@@ -16,6 +18,20 @@ class ArchitectureTest {
   private static final String RECONCILE = "io.github.csihealth.reconcile..";
   private static final String CSI = "io.github.csihealth.csi..";
   private static final String TESTKIT = "io.github.csihealth.testkit..";
+
+  private static final Pattern IMPURE =
+      Pattern.compile(
+          String.join(
+              "|",
+              "java.lang.Thread\\.(?!currentThread|interrupt|isInterrupted)",
+              "java.util.concurrent\\.(?!Callable|ConcurrentHashMap)",
+              "java.lang.(System|Runtime|ProcessBuilder)\\.",
+              "java.io.(File|Print)",
+              "java.nio.channels",
+              "java.time.*\\.(now|system)",
+              "java.*([Rr]andom|Timer|\\.parallel)",
+              ".*\\.(wait|Plan.send)\\(",
+              "com.google.common.(cache|util.concurrent|base.Stopwatch|base.Ticker)"));
 
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
@@ -102,6 +118,21 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("org.junit..", "org.assertj..", "net.jqwik..")
+        .check(CLASSES);
+  }
+
+  @Test
+  void theCoreIsDeterministicAndStartsNoThread() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(MODEL, RECONCILE)
+        .and()
+        .doNotHaveSimpleName("Plan") // Its released send(PatchSender) has a thread.
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.describe(
+                "threads, clocks, randomness or I/O",
+                access -> IMPURE.matcher(access.getTarget().getFullName()).lookingAt()))
         .check(CLASSES);
   }
 }

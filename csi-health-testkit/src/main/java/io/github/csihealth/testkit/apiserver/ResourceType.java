@@ -76,6 +76,7 @@ record ResourceType(
                   "involvedObject.name",
                   "involvedObject.uid",
                   "reason",
+                  "source",
                   "type");
           case "namespaces" -> ImmutableSet.of("status.phase");
           case "secrets" -> ImmutableSet.of("type");

@@ -75,7 +75,9 @@ final class Selector {
           "field selectors of %s support %s, not %s"
               .formatted(type.plural(), type.selectableFields(), field));
     }
-    JsonPointer path = JsonPointer.compile("/" + field.replace('.', '/'));
+    JsonPointer path =
+        JsonPointer.compile(
+            field.equals("source") ? "/source/component" : "/" + field.replace('.', '/'));
     boolean wanted = !equality.group(2).equals("!=");
     return object -> object.at(path).asText().equals(equality.group(3)) == wanted;
   }

@@ -144,7 +144,7 @@ final class Preview implements AutoCloseable {
                     .orElseThrow(),
                 Map.of(volumeId, report),
                 Instant.now())
-            .send(patch -> send(claim, patch));
+            .sendInline(patch -> send(claim, patch));
     if (plan.reason() == Plan.Reason.PACED) {
       reasons.add("new messages alone are stored once in 5 minutes");
     }

@@ -1,0 +1,377 @@
+package io.github.csihealth.reconcile;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A volume health controller without I/O. PVCs, PVs, reports and responses go in, and requests for
+ * the API server come out.
+ *
+ * <pre>{@code
+ * var controller = ClaimHealthController.forDriver("csi.vendor.com");
+ * controller.observe(claim); // from your informers
+ * controller.observe(volume);
+ * controller.report(poller.poll(controller.volumes(), controller.unhealthyVolumes()), Instant.now());
+ * controller.sendDue(client, Instant::now); // and again at nextWakeUp()
+ * }</pre>
+ *
+ * <p>For each PVC it tracks what is reported, stored and announced by an Event, and returns
+ * requests until they agree. It is thread-safe, starts no thread and reads no clock. The same calls
+ * always produce the same requests.
+ */
+public final class ClaimHealthController {
+  private static final Duration MAX_SEND_TIME = Duration.ofSeconds(10);
+
+  private final Timeline time = new Timeline();
+  private final TrackedClaims claims;
+  private final ClaimPatches patches;
+  private final Cleanup cleanup;
+  private final EventHistory history;
+  private final EventRecorder events;
+  private final Optional<HeartbeatPublisher> heartbeat;
+
+  /** They take turns: the one that sent last goes to the end. */
+  private final List<RequestQueue> queues;
+
+  private ClaimHealthController(Builder options) {
+    var log = new ControllerLog(options.log, time);
+    var own = new RequestQueue(time, new RateLimit(Double.POSITIVE_INFINITY, 1), 2);
+    var ofEvents =
+        new RequestQueue(
+            time,
+            new RateLimit(
+                EventRecorder.RATE_FACTOR * options.qps,
+                (long) EventRecorder.RATE_FACTOR * options.burst),
+            options.maxConcurrent);
+    var ofPatches =
+        new RequestQueue(time, new RateLimit(options.qps, options.burst), options.maxConcurrent);
+    queues = new ArrayList<>(List.of(own, ofEvents, ofPatches));
+
+    var writer = new ClaimHealthWriter(options.driver, options.annotations, options.explicitHealth);
+    claims = new TrackedClaims(options.driver, writer, time, log, this::changed);
+    patches = new ClaimPatches(writer, ofPatches, time, log, claims::refresh);
+    cleanup = new Cleanup(writer, ofPatches, time, log);
+    history = new EventHistory(options.eventSource, own, time, log);
+    events = new EventRecorder(options.eventSource, history, ofEvents, time, log);
+    heartbeat =
+        Optional.ofNullable(options.heartbeatNamespace)
+            .map(
+                namespace ->
+                    new HeartbeatPublisher(
+                        namespace,
+                        options.driver,
+                        options.shard,
+                        options.pollInterval,
+                        own,
+                        time,
+                        log));
+  }
+
+  /** A controller with default options for the volumes of this CSI driver. */
+  public static ClaimHealthController forDriver(String name) {
+    return builder(name).build();
+  }
+
+  /** Configures a controller for the volumes of this CSI driver. */
+  public static Builder builder(String driver) {
+    return new Builder(driver);
+  }
+
+  private void changed(TrackedClaim claim) {
+    patches.schedule(claim);
+    cleanup.schedule(claim);
+    claim.announce(events);
+    heartbeat.ifPresent(publisher -> publisher.update(claim));
+  }
+
+  /** Records a PVC that was added or changed. It replaces an earlier one with the same name. */
+  public synchronized void observe(Claim claim) {
+    claims.observe(claim);
+  }
+
+  /** Records a PV that was added or changed. Pass those of other drivers too. */
+  public synchronized void observe(PersistentVolume volume) {
+    claims.observe(volume);
+  }
+
+  /** Records that a PVC was deleted, or no longer matches your selector. Only its UID is used. */
+  public synchronized void forget(Claim claim) {
+    claims.forgetClaim(claim.uid());
+  }
+
+  /** Records that a PV was deleted. Only its name is used. */
+  public synchronized void forget(PersistentVolume volume) {
+    claims.forgetVolume(volume.name());
+  }
+
+  /** The handles of the driver's bound volumes, those without a report first. */
+  public synchronized List<String> volumes() {
+    return handles(claims.monitored().sorted(Comparator.comparing(TrackedClaim::isReported)));
+  }
+
+  /**
+   * The handles that need an explicit report even if a list omits them: those that are reported,
+   * stored or announced as unhealthy or unknown, then those to be marked Healthy.
+   */
+  public synchronized List<String> unhealthyVolumes() {
+    return handles(
+        Stream.concat(
+            claims
+                .monitored()
+                .filter(claim -> claim.isUnhealthy() || events.hasListedWarning(claim.reference())),
+            claims.monitored().filter(patches::awaitsHealthyReport)));
+  }
+
+  private static List<String> handles(Stream<TrackedClaim> claims) {
+    return claims.map(TrackedClaim::handle).distinct().toList();
+  }
+
+  /**
+   * Records the result of a poll.
+   *
+   * @param reports by volume handle. A PVC whose volume is omitted keeps its health and its pending
+   *     writes
+   * @param now becomes the {@code lastTransitionTime}, however late the write is sent
+   */
+  public synchronized void report(Map<String, VolumeHealthReport> reports, Instant now) {
+    time.advance(now);
+    claims.report(reports, now);
+  }
+
+  /** Records one report, such as from a poll that is still running. */
+  public synchronized void report(String volumeHandle, VolumeHealthReport report, Instant now) {
+    time.advance(now);
+    claims.report(volumeHandle, report, now);
+  }
+
+  /**
+   * Records which volumes the last poll checked successfully. The {@linkplain Builder#heartbeat
+   * heartbeat} vouches only for those. Call it after {@link #report(Map, Instant)}, also if the
+   * poll failed.
+   *
+   * @param isConfirmed takes a volume handle: {@code poller::isConfirmed}, or {@code
+   *     reports::containsKey} if your source never repeats old reports
+   */
+  public synchronized void confirm(Predicate<String> isConfirmed, Instant now) {
+    time.advance(now);
+    heartbeat.ifPresent(publisher -> publisher.polled(claims.confirm(isConfirmed)));
+  }
+
+  /**
+   * Whether the first attempt to list earlier Events has ended. Poll after that, or a recovery
+   * during a restart may be announced one poll later.
+   */
+  public synchronized boolean isReadyToPoll() {
+    return !history.isLoading();
+  }
+
+  /**
+   * The next request to send, if one is due. Pass its outcome to {@link #completed} or {@link
+   * #failed}; after 30 seconds without one, it counts as failed. You can send several requests
+   * concurrently.
+   */
+  public synchronized Optional<ControllerRequest> next(Instant now) {
+    time.set(now);
+    queues.forEach(RequestQueue::expire);
+    for (int i = 0; i < queues.size(); i++) {
+      Optional<ControllerRequest> request = queues.get(i).next();
+      if (request.isPresent()) {
+        queues.add(queues.remove(i));
+        return request;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Records a response, whatever its status code. A second outcome of a request is ignored. */
+  public synchronized void completed(ControllerRequest request, ApiAnswer response, Instant now) {
+    Objects.requireNonNull(response, "response");
+    time.advance(now);
+    queues.forEach(queue -> queue.completed(request, response));
+  }
+
+  /** Records that no response came. The API server may have applied the request. */
+  public void failed(ControllerRequest request, Throwable cause, Instant now) {
+    completed(request, ApiAnswer.none(cause), now);
+  }
+
+  /**
+   * When to call {@link #next} again, possibly in the past; empty if nothing is scheduled. Any
+   * input can make it earlier.
+   */
+  public synchronized Optional<Instant> nextWakeUp() {
+    return queues.stream()
+        .flatMap(queue -> queue.nextWakeUp().stream())
+        .min(Comparator.naturalOrder())
+        .map(time::toWall);
+  }
+
+  /**
+   * Sends requests on the calling thread until none is due, the thread is interrupted, or 10
+   * seconds have passed, so that a slow API server does not keep you from polling. An exception
+   * from the sender counts as a failed request. Other threads can pass input meanwhile.
+   *
+   * @param clock such as {@code Instant::now}
+   */
+  public void sendDue(RequestSender sender, Supplier<Instant> clock) {
+    Instant end = clock.get().plus(MAX_SEND_TIME);
+    while (!CallingThread.isInterrupted() && clock.get().isBefore(end)) {
+      ControllerRequest request = next(clock.get()).orElse(null);
+      if (request == null) {
+        return;
+      }
+      completed(request, CallingThread.send(() -> sender.send(request)), clock.get());
+    }
+  }
+
+  /** The current state, for metrics. It visits every PVC. */
+  public synchronized ControllerSnapshot snapshot() {
+    var unhealthy = new LinkedHashMap<String, VolumeHealthStatus>();
+    claims
+        .monitored()
+        .filter(claim -> !claim.health().isHealthy())
+        .forEach(claim -> unhealthy.put(claim.toString(), claim.health()));
+    return new ControllerSnapshot(
+        unhealthy,
+        claims.monitored().count(),
+        claims.monitored().filter(patches::isPending).count(),
+        claims.monitored().filter(patches::isFailing).count(),
+        events.pending(),
+        patches.stored(),
+        patches.dropped(),
+        events.accepted(),
+        claims.unknownReports(),
+        claims.conflicts());
+  }
+
+  /** The options of a controller. An invalid value causes an {@link IllegalArgumentException}. */
+  public static final class Builder {
+    private final String driver;
+    private boolean annotations;
+    private boolean explicitHealth;
+    private double qps = 5;
+    private int burst = 10;
+    private int maxConcurrent = 10;
+    private String eventSource;
+    private @Nullable String heartbeatNamespace;
+    private Duration pollInterval = Duration.ZERO;
+    private String shard = "";
+    private BiConsumer<Level, Supplier<String>> log = (level, message) -> {};
+
+    private Builder(String driver) {
+      checkArgument(
+          !driver.isBlank(), "the driver name is empty; pass the spec.csi.driver of your PVs");
+      this.driver = driver;
+      eventSource = "health-monitor-" + driver;
+    }
+
+    /** See {@link ClaimHealthWriter#withAnnotations}. Disabled by default. */
+    public Builder annotations(boolean enabled) {
+      annotations = enabled;
+      return this;
+    }
+
+    /** See {@link ClaimHealthWriter#withExplicitHealth}. Disabled by default. */
+    public Builder explicitHealth(boolean enabled) {
+      explicitHealth = enabled;
+      return this;
+    }
+
+    /**
+     * Limits PVC patches, by default to 5 per second with a burst of 10. Events have their own
+     * limit, ten times as high.
+     *
+     * @param qps {@link Double#POSITIVE_INFINITY} for no limit
+     */
+    public Builder rateLimit(double qps, int burst) {
+      checkArgument(qps > 0, "qps must be positive, not %s", qps);
+      checkArgument(burst > 0, "burst must be positive, not %s", burst);
+      this.qps = qps;
+      this.burst = burst;
+      return this;
+    }
+
+    /**
+     * Limits the PVC patches that await a response, and separately the Events. The default is 10.
+     */
+    public Builder maxConcurrentRequests(int max) {
+      checkArgument(max > 0, "maxConcurrentRequests must be positive, not %s", max);
+      maxConcurrent = max;
+      return this;
+    }
+
+    /**
+     * Sets the {@code source.component} of Events. The default is {@code health-monitor-<driver>}.
+     */
+    public Builder eventSource(String component) {
+      checkArgument(
+          component.matches("[\\w./-]+"),
+          "the Event source \"%s\" must consist of letters, digits and _./-",
+          component);
+      eventSource = component;
+      return this;
+    }
+
+    /**
+     * Publishes a {@link Heartbeat}. Call {@link ClaimHealthController#confirm} after each poll.
+     *
+     * @param namespace of the Lease. Tenants must not have write access to it
+     * @param pollInterval if no poll ends for twice this time plus a minute, the heartbeat vouches
+     *     for nothing
+     */
+    public Builder heartbeat(String namespace, Duration pollInterval) {
+      checkArgument(
+          namespace.matches("[a-z0-9-]{1,63}"),
+          "\"%s\" is not a valid namespace for the heartbeat",
+          namespace);
+      checkArgument(
+          !pollInterval.isNegative(), "pollInterval must not be negative: %s", pollInterval);
+      heartbeatNamespace = namespace;
+      this.pollInterval = pollInterval;
+      return this;
+    }
+
+    /**
+     * Gives this controller its own heartbeat, if others monitor other PVCs of the same driver.
+     * Pass any stable text, such as your label selector.
+     */
+    public Builder shard(String name) {
+      shard = name;
+      return this;
+    }
+
+    /**
+     * Receives transitions at INFO, problems at WARNING and decisions at DEBUG, for example {@code
+     * System.getLogger("health")::log}. It must not call the controller. By default nothing is
+     * logged.
+     */
+    public Builder log(BiConsumer<Level, Supplier<String>> log) {
+      this.log = log;
+      return this;
+    }
+
+    /** A controller that has observed nothing yet. */
+    public ClaimHealthController build() {
+      return new ClaimHealthController(this);
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package io.github.csihealth.reconcile;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.Comparators;
+import com.google.common.hash.Hashing;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the {@link Heartbeat} Lease up to date. It needs only the verbs of leader election: get,
+ * create and update.
+ */
+final class HeartbeatPublisher implements RequestQueue.Task {
+  private static final Duration RENEWAL = Heartbeat.DURATION.dividedBy(3);
+
+  /** The time between two writes if the heartbeat can vouch for more PVCs. */
+  private static final Duration EXTENSION = Duration.ofSeconds(5);
+
+  /** The same if it must stop vouching for one. */
+  private static final Duration WITHDRAWAL = Duration.ofSeconds(1);
+
+  private static final int[] NO_BITS = {};
+
+  private final String namespace;
+  private final String driver;
+  private final String name;
+  private final Duration maxPollAge;
+  private final RequestQueue queue;
+  private final Timeline time;
+  private final ControllerLog log;
+
+  private final Map<String, int[]> bitsByUid = new HashMap<>();
+  private final int[] claimsPerBit = new int[Heartbeat.FILTER_BITS];
+  private final BitSet exceptions = new BitSet();
+  private String upToVersion = "";
+  private Instant pollExpires = Instant.MIN;
+
+  /** Of the Lease: null if it has to be read, empty if there is none. */
+  private @Nullable String resourceVersion;
+
+  private Instant sentAt = Instant.MIN;
+  private Duration interval = RENEWAL;
+  private Instant retryAt = Instant.MIN;
+  private int failures;
+
+  HeartbeatPublisher(
+      String namespace,
+      String driver,
+      String shard,
+      Duration pollInterval,
+      RequestQueue queue,
+      Timeline time,
+      ControllerLog log) {
+    this.namespace = namespace;
+    this.driver = driver;
+    this.queue = queue;
+    this.time = time;
+    this.log = log;
+    name =
+        "volume-health-"
+            + Ascii.toLowerCase(driver).replaceAll("[^a-z0-9]", "-")
+            + "-"
+            + Hashing.sha256().hashString(driver + "/" + shard, UTF_8).toString().substring(0, 8);
+    maxPollAge = pollInterval.multipliedBy(2).plusMinutes(1);
+    sendWithin(RENEWAL);
+  }
+
+  void polled(Collection<TrackedClaim> claims) {
+    if (time.hasReached(pollExpires)) {
+      sendWithin(WITHDRAWAL);
+    }
+    pollExpires = time.after(maxPollAge);
+    upToVersion = ""; // Versions go back when a cluster is restored from a backup.
+    claims.forEach(this::raiseVersion);
+    claims.forEach(this::update);
+  }
+
+  private boolean raiseVersion(TrackedClaim claim) {
+    String version = claim.observed().resourceVersion();
+    boolean isNewer = claim.isObserved() && ResourceVersions.isOlder(upToVersion, version);
+    if (isNewer) {
+      upToVersion = version;
+    }
+    return isNewer;
+  }
+
+  void update(TrackedClaim claim) {
+    if (raiseVersion(claim) && claim.isMonitored()) {
+      sendWithin(EXTENSION);
+    }
+    int[] bits = exceptionBits(claim);
+    int[] before =
+        bits.length == 0 ? bitsByUid.remove(claim.uid()) : bitsByUid.put(claim.uid(), bits);
+    for (int bit : bits) {
+      if (claimsPerBit[bit]++ == 0) {
+        exceptions.set(bit);
+        sendWithin(WITHDRAWAL);
+      }
+    }
+    for (int bit : Objects.requireNonNullElse(before, NO_BITS)) {
+      if (--claimsPerBit[bit] == 0) {
+        exceptions.clear(bit);
+        sendWithin(EXTENSION);
+      }
+    }
+  }
+
+  private static int[] exceptionBits(TrackedClaim claim) {
+    return switch (claim.binding()) {
+      case MONITORED, BROKEN ->
+          claim.isCurrent() || !claim.observed().isBound()
+              ? NO_BITS
+              : Heartbeat.filterBits(claim.uid(), claim.observed().health().isHealthy()).toArray();
+      case UNOBSERVED ->
+          IntStream.concat(
+                  Heartbeat.filterBits(claim.uid(), true), Heartbeat.filterBits(claim.uid(), false))
+              .toArray();
+      case FOREIGN, GONE -> NO_BITS;
+    };
+  }
+
+  private void sendWithin(Duration limit) {
+    interval = Comparators.min(interval, limit);
+    queue.schedule(this, Priority.ROUTINE, Comparators.max(sentAt.plus(interval), retryAt));
+  }
+
+  @Override
+  public Optional<ControllerRequest> nextRequest() {
+    String leases = "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
+    if (resourceVersion == null) {
+      return Optional.of(new ControllerRequest("GET", leases + "/" + name, "", this::completed));
+    }
+    sentAt = time.now();
+    interval = RENEWAL;
+    String lease =
+        new Heartbeat(
+                namespace,
+                driver,
+                time.wall(),
+                time.hasReached(pollExpires) ? "" : upToVersion,
+                exceptions)
+            .toLease(name, resourceVersion);
+    return Optional.of(
+        resourceVersion.isEmpty()
+            ? new ControllerRequest("POST", leases, lease, this::completed)
+            : new ControllerRequest("PUT", leases + "/" + name, lease, this::completed));
+  }
+
+  private void completed(ApiAnswer response) {
+    boolean wasRead = resourceVersion == null;
+    String version =
+        response.isSuccess() ? response.json().at("/metadata/resourceVersion").asText() : "";
+    if (!version.isEmpty() || (wasRead && response.status() == 404)) {
+      resourceVersion = version;
+      failures = wasRead ? failures : 0;
+      sendWithin(RENEWAL);
+      return;
+    }
+    log.warnThrottled(
+        "heartbeat",
+        "cannot publish the heartbeat Lease %s/%s, so readers cannot tell that health is fresh: %s"
+            .formatted(namespace, name, response.problem("get, create and update on leases")));
+    resourceVersion = null;
+    retryAt = time.afterJittered(Backoff.after(failures++, response.retryAfter()), name);
+    sendWithin(WITHDRAWAL);
+  }
+}

@@ -1,0 +1,96 @@
+package io.github.csihealth.reconcile;
+
+import static io.github.csihealth.reconcile.Conditions.HEALTHY;
+import static io.github.csihealth.reconcile.ControllerRig.LOST;
+import static io.github.csihealth.reconcile.ControllerRig.OFFLINE;
+import static io.github.csihealth.reconcile.ControllerRig.PATCHES;
+import static io.github.csihealth.reconcile.ControllerRig.T0;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
+import org.junit.jupiter.api.Test;
+
+class CleanupTest {
+  private final ControllerRig rig = new ControllerRig("data");
+
+  private void store(VolumeHealthReport report) {
+    rig.report("data", report);
+    rig.run(10);
+  }
+
+  private void leaveAnnotation() {
+    rig.api.gateEnabled = false;
+    rig.options.annotations(true);
+    rig.restart();
+    store(OFFLINE);
+    rig.options.annotations(false);
+    rig.restart();
+  }
+
+  @Test
+  void anAnnotationMovesToTheStatusWithItsTime() {
+    leaveAnnotation();
+    rig.api.gateEnabled = true;
+    store(OFFLINE);
+    assertThat(rig.api.claim("data").annotations()).isEmpty();
+    assertThat(rig.stored("data")).isEqualTo(new VolumeHealthStatus(OFFLINE.conditions(), T0));
+  }
+
+  @Test
+  void theOnlyRecordStaysUntilItIsOutdated() {
+    leaveAnnotation();
+    store(OFFLINE);
+    assertThat(rig.stored("data").conditions()).isEqualTo(OFFLINE.conditions());
+    store(HEALTHY);
+    assertThat(rig.api.claim("data").annotations()).isEmpty();
+  }
+
+  @Test
+  void aForbiddenRemovalIsLoggedAndBlocksNothing() {
+    leaveAnnotation();
+    rig.api.gateEnabled = true;
+    rig.network =
+        request ->
+            request.path().endsWith("/data") ? SimulatedApi.status(403) : rig.api.handle(request);
+    store(HEALTHY);
+    store(LOST);
+    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
+    assertThat(rig.warnings)
+        .anyMatch(
+            line ->
+                line.contains("cannot remove the unmaintained health annotation of PVC shop/data"));
+  }
+
+  @Test
+  void healthGoesOnlyOnceThePvcItselfIsLost() {
+    store(OFFLINE);
+    rig.controller.forget(rig.api.volume("data"));
+    rig.run(10);
+    assertThat(rig.stored("data").conditions()).isNotEmpty();
+    assertThat(rig.warnings).singleElement().asString().contains("its PV is missing");
+    rig.api.patch("data", "{'status': {'phase': 'Lost'}}");
+    rig.run(10);
+    assertThat(rig.stored("data").conditions()).isEmpty();
+    assertThat(rig.events("data")).containsExactly("Abnormal 1");
+  }
+
+  @Test
+  void aDeselectedPvcKeepsItsHealthAndIsLogged() {
+    store(OFFLINE);
+    rig.controller.forget(rig.api.claim("data"));
+    rig.run(10);
+    assertThat(rig.sent(PATCHES)).hasSize(1);
+    assertThat(rig.warnings).singleElement().asString().contains("shop/data", "selector");
+  }
+
+  @Test
+  void anOrdinaryDeletionIsSilent() {
+    store(OFFLINE);
+    rig.controller.forget(rig.api.claim("data"));
+    rig.run(1);
+    rig.controller.forget(rig.api.volume("data"));
+    assertThat(rig.controller.nextWakeUp()).isEmpty();
+    assertThat(rig.warnings).isEmpty();
+  }
+}

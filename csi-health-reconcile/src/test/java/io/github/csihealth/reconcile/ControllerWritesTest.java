@@ -1,0 +1,193 @@
+package io.github.csihealth.reconcile;
+
+import static io.github.csihealth.reconcile.Conditions.HEALTHY;
+import static io.github.csihealth.reconcile.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.ControllerRig.EVENTS;
+import static io.github.csihealth.reconcile.ControllerRig.LOST;
+import static io.github.csihealth.reconcile.ControllerRig.OFFLINE;
+import static io.github.csihealth.reconcile.ControllerRig.PATCHES;
+import static io.github.csihealth.reconcile.ControllerRig.SLOW;
+import static io.github.csihealth.reconcile.ControllerRig.T0;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ControllerWritesTest {
+  private final ControllerRig rig = new ControllerRig("data");
+
+  private void store(VolumeHealthReport report) {
+    rig.report("data", report);
+    rig.run(10);
+  }
+
+  @Test
+  void aFailedPollKeepsPendingWritesWithTheTimeOfTheirReport() {
+    rig.reportMany(300, SLOW);
+    rig.run(10);
+    assertThat(rig.sent(PATCHES)).hasSize(10 + 5 * 10);
+    assertThat(rig.controller.snapshot().pendingWrites()).isEqualTo(240);
+    rig.controller.report(Map.of(), rig.now);
+    rig.run(60);
+    assertThat(rig.controller.snapshot().writesTotal()).isEqualTo(300);
+    assertThat(rig.stored("many-299")).isEqualTo(new VolumeHealthStatus(SLOW.conditions(), T0));
+  }
+
+  @Test
+  void anUnknownReportCancelsNoPendingWrite() {
+    rig.report("data", LOST);
+    store(UNKNOWN);
+    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
+    rig.report("data", HEALTHY);
+    store(UNKNOWN);
+    assertThat(rig.stored("data").conditions()).isEmpty();
+  }
+
+  @Test
+  void aRecoveryThatWasNeverStoredStillMovesTheTime() {
+    for (boolean annotates : List.of(false, true)) {
+      rig.options.annotations(annotates);
+      rig.api.gateEnabled = !annotates;
+      rig.create("data");
+      rig.restart();
+      store(OFFLINE);
+      rig.report("data", HEALTHY);
+      Instant again = rig.now;
+      store(OFFLINE);
+      assertThat(rig.stored("data").lastTransitionTime()).isEqualTo(again);
+    }
+  }
+
+  @Test
+  void dataLossOvertakesDegraded() {
+    rig.reportMany(500, SLOW);
+    rig.run(1);
+    rig.report("data", LOST);
+    rig.run(1);
+    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
+    assertThat(rig.events("data")).containsExactly("Abnormal 1");
+  }
+
+  @Test
+  void nothingStarves() {
+    rig.reportMany(200, LOST);
+    store(SLOW);
+    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+  }
+
+  @Test
+  void aCopyThatNamesTheVolumeGetsNothing() {
+    for (String phase : List.of("Pending", "Bound")) {
+      rig.api.create(phase);
+      rig.api.patch(
+          phase, "{'spec': {'volumeName': 'data'}, 'status': {'phase': '" + phase + "'}}");
+    }
+    store(LOST);
+    assertThat(rig.sent(PATCHES)).hasSize(1);
+    assertThat(rig.api.events).hasSize(1);
+    assertThat(rig.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/data");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {400, 403, 422})
+  void aRejectedWriteIsRetriedWhenThePvcChanges(int code) {
+    store(OFFLINE);
+    rig.fail(PATCHES, SimulatedApi.status(code));
+    store(HEALTHY);
+    rig.run(600);
+    assertThat(rig.controller.snapshot().failingWrites()).isOne();
+    assertThat(rig.controller.snapshot().writesTotal()).isOne();
+    rig.heal();
+    rig.api.patch("data", "{'metadata': {'labels': {'team': 'till'}}}");
+    rig.run(2);
+    assertThat(rig.stored("data").conditions()).isEmpty();
+    assertThat(rig.controller.snapshot().failingWrites()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void removedHealthIsRestoredWithItsTimeAndBackoff(boolean inStatus) {
+    rig.options.annotations(!inStatus);
+    rig.api.gateEnabled = inStatus;
+    rig.restart();
+    store(OFFLINE);
+    for (int i = 0; i < 100; i++) {
+      rig.api.stripHealth("data");
+      rig.run(1);
+    }
+    assertThat(rig.sent(PATCHES)).hasSizeBetween(5, 10);
+    assertThat(rig.warnings).isNotEmpty().allMatch(line -> line.startsWith("conflict"));
+    rig.run(100);
+    assertThat(rig.stored("data")).isEqualTo(new VolumeHealthStatus(OFFLINE.conditions(), T0));
+    assertThat(rig.events("data")).containsExactly("Abnormal 1");
+    store(HEALTHY);
+    assertThat(rig.stored("data").conditions()).as("news does not wait").isEmpty();
+  }
+
+  @Test
+  void anOldReportDoesNotClearWhatAnotherWriterFoundSince() {
+    store(HEALTHY);
+    rig.controller.report(Map.of(), rig.now);
+    rig.api.patch(
+        "data",
+        "{'status': {'healthStatus': %s}}"
+            .formatted(new VolumeHealthStatus(LOST.conditions(), rig.now).toJson()));
+    rig.run(60);
+    assertThat(rig.sent(PATCHES)).isEmpty();
+    assertThat(rig.controller.unhealthyVolumes()).containsExactly("data");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {403, 500})
+  void backoffHasJitter(int code) {
+    rig.options.rateLimit(Double.POSITIVE_INFINITY, 1);
+    rig.restart();
+    rig.fail("/shop/", SimulatedApi.status(code));
+    rig.reportMany(20, SLOW);
+    rig.run(2);
+    for (String path : List.of(PATCHES, EVENTS)) {
+      assertThat(rig.sent(path).stream().map(ControllerRig.Sent::time).distinct())
+          .hasSizeGreaterThan(15);
+    }
+    assertThat(rig.warnings).hasSize(2);
+  }
+
+  @Test
+  void aClockThatIsSetBackDelaysNothing() {
+    rig.reportMany(50, SLOW);
+    rig.run(1);
+    rig.now = rig.now.minus(Duration.ofDays(1));
+    rig.run(10);
+    assertThat(rig.controller.snapshot().writesTotal()).isEqualTo(50);
+  }
+
+  @Test
+  void sendDueUsesTheCallingThreadAndSurvivesExceptions() {
+    rig.options.log(
+        (level, message) -> {
+          throw new IllegalStateException();
+        });
+    rig.restart();
+    rig.report("data", SLOW);
+    var threads = new HashSet<Thread>();
+    rig.controller.sendDue(
+        request -> {
+          threads.add(Thread.currentThread());
+          throw new InterruptedException();
+        },
+        () -> T0);
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(threads).containsExactly(Thread.currentThread());
+    rig.controller.sendDue(rig.api::handle, () -> T0.plusSeconds(2));
+    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(rig.events("data")).containsExactly("Abnormal 1");
+  }
+}

@@ -1,0 +1,143 @@
+package io.github.csihealth.reconcile;
+
+import static io.github.csihealth.reconcile.Conditions.HEALTHY;
+import static io.github.csihealth.reconcile.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.ControllerRig.LEASES;
+import static io.github.csihealth.reconcile.ControllerRig.OFFLINE;
+import static io.github.csihealth.reconcile.ControllerRig.PATCHES;
+import static io.github.csihealth.reconcile.ControllerRig.SLOW;
+import static io.github.csihealth.reconcile.Freshness.FRESH;
+import static io.github.csihealth.reconcile.Freshness.NO_HEARTBEAT;
+import static io.github.csihealth.reconcile.Freshness.STALE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class FreshnessTest {
+  private final ControllerRig rig = new ControllerRig("data", "other");
+
+  @BeforeEach
+  void vouch() {
+    assertThat(rig.freshness("data")).isEqualTo(NO_HEARTBEAT);
+    rig.options.heartbeat("storage", Duration.ofMinutes(5));
+    rig.restart();
+    assertThat(rig.freshness("data")).isEqualTo(STALE);
+    rig.report("data", OFFLINE);
+    rig.controller.confirm(volume -> true, rig.now);
+    rig.run(10);
+    assertThat(rig.freshness("data")).isEqualTo(FRESH);
+  }
+
+  private void assertOnlyDataIsStale() {
+    rig.run(1);
+    assertThat(rig.freshness("data")).isEqualTo(STALE);
+    assertThat(rig.freshness("other")).isEqualTo(FRESH);
+  }
+
+  @Test
+  void aDeadControllerVouchesForAMinute() {
+    rig.now = rig.now.plusSeconds(60);
+    assertThat(rig.freshness("data")).isEqualTo(STALE);
+  }
+
+  @Test
+  void aHungPollEndsIt() {
+    rig.run(600);
+    assertThat(rig.freshness("data")).isEqualTo(FRESH);
+    rig.run(80);
+    assertThat(rig.freshness("data")).isEqualTo(STALE);
+  }
+
+  @Test
+  void aFailedPollIsNotVouchedFor() {
+    rig.controller.confirm("other"::equals, rig.now);
+    assertOnlyDataIsStale();
+  }
+
+  @Test
+  void anUnknownReportIsNotVouchedFor() {
+    rig.report("data", UNKNOWN);
+    assertOnlyDataIsStale();
+  }
+
+  @Test
+  void aRejectedRecoveryIsNotVouchedFor() {
+    rig.fail(PATCHES, SimulatedApi.status(422));
+    rig.report("data", HEALTHY);
+    assertOnlyDataIsStale();
+  }
+
+  @Test
+  void aDeselectedPvcIsNotVouchedFor() {
+    rig.controller.forget(rig.api.claim("data"));
+    assertOnlyDataIsStale();
+  }
+
+  @Test
+  void aChangeThatTheControllerHasNotSeenIsNotVouchedFor() {
+    rig.isWatching = false;
+    rig.api.stripHealth("data");
+    rig.run(60);
+    assertOnlyDataIsStale();
+  }
+
+  @Test
+  void aTenantCannotForgeIt() {
+    rig.now = rig.now.plusSeconds(600);
+    ObjectNode forged = rig.api.lease.deepCopy();
+    forged.withObject("/metadata").put("namespace", "shop");
+    forged.withObject("/spec").put("renewTime", rig.now.toString());
+    assertThat(check(Set.of("shop"), forged)).isEqualTo(FRESH);
+    for (Set<String> trusted : List.of(Set.of("storage"), Set.<String>of())) {
+      assertThat(check(trusted, forged)).isEqualTo(NO_HEARTBEAT);
+      assertThat(check(trusted, forged, rig.api.lease)).isEqualTo(STALE);
+    }
+  }
+
+  private Freshness check(Set<String> trusted, JsonNode... leases) {
+    return Freshness.of(
+        rig.api.claim("data"),
+        rig.api.volume("data"),
+        Heartbeat.parseList("{\"items\": " + List.of(leases) + "}"),
+        trusted,
+        rig.now);
+  }
+
+  @Test
+  void itsCostIsBounded() {
+    rig.reportMany(3000, HEALTHY);
+    rig.run(10);
+    rig.sent.clear();
+    rig.run(60);
+    assertThat(rig.sent).hasSize(3).allMatch(sent -> sent.request().body().length() < 12_000);
+    assertThat(rig.freshness("data")).isEqualTo(FRESH);
+    assertThat(rig.freshness("many-7")).isEqualTo(STALE);
+  }
+
+  @Test
+  void missingRbacIsOnlyAWarning() {
+    rig.fail(LEASES, SimulatedApi.status(403));
+    rig.report("other", SLOW);
+    rig.run(300);
+    assertThat(rig.stored("other").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(rig.warnings)
+        .singleElement()
+        .asString()
+        .contains("get, create and update on leases");
+  }
+
+  @Test
+  void damageIsNeverFreshOrAbsent() {
+    rig.api.lease.withObject("/metadata/annotations").put("csihealth.github.io/claims-except", "?");
+    assertThat(rig.freshness("data")).isEqualTo(STALE);
+    assertThatThrownBy(() -> Heartbeat.parseList("{\"kind\": \"Status\", \"metadata\": {}}"))
+        .hasMessageContaining("not a Status");
+  }
+}
