@@ -1,9 +1,8 @@
 /**
- * The health monitor: a sidecar that writes what a CSI driver reports about its volumes to the
- * claims of a cluster.
+ * The health monitor: a sidecar that writes the volume health a CSI driver reports to PVCs.
  *
- * <p>Start with {@link io.github.csihealth.examples.monitor.Monitor}, which does the work. {@link
- * io.github.csihealth.examples.monitor.RunCommand} sets it up from the flags.
+ * <p>{@code command} parses the flags and wires the parts. {@code controller} does the work, and
+ * {@code status} shows the result. Both use {@code kubernetes}, and all use {@code telemetry}.
  */
 @NullMarked
 package io.github.csihealth.examples.monitor;

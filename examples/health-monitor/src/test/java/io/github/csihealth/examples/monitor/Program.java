@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
+import io.github.csihealth.examples.monitor.command.MainCommand;
+import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.Map;
@@ -17,7 +19,7 @@ public record Program(int code, String out, String err) {
     return run(Map.of(), arguments);
   }
 
-  static synchronized Program run(Map<String, String> environment, String... arguments) {
+  public static synchronized Program run(Map<String, String> environment, String... arguments) {
     // Until another thread has set logging up, it cannot be configured.
     eventually("logs", () -> LoggerFactory.getILoggerFactory() instanceof LoggerContext);
     PrintStream realOut = System.out;
@@ -27,7 +29,7 @@ public record Program(int code, String out, String err) {
     System.setOut(new PrintStream(out, true, UTF_8));
     System.setErr(new PrintStream(err, true, UTF_8));
     try {
-      int code = HealthMonitor.execute(environment, arguments);
+      int code = MainCommand.execute(environment, arguments);
       return new Program(code, out.toString(UTF_8), err.toString(UTF_8));
     } finally {
       System.setOut(realOut);
@@ -36,7 +38,7 @@ public record Program(int code, String out, String err) {
   }
 
   /** It failed with this code, and its last line says all of this. */
-  void failed(ExitException.Code expected, String... parts) {
+  public void failed(ExitException.Code expected, String... parts) {
     assertThat(code).as(err).isEqualTo(expected.number);
     assertThat(out).isEmpty();
     assertThat(err.lines().filter(line -> line.startsWith("error: ")))

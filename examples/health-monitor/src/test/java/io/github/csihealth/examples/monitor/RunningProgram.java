@@ -9,11 +9,11 @@ import java.util.concurrent.CompletableFuture;
 /** The command {@code run} at work in this process, with its pages on a port of its own. */
 public final class RunningProgram {
 
-  final int port = freePort();
+  public final int port = freePort();
   private final CompletableFuture<Program> end = new CompletableFuture<>();
   private final Thread thread;
 
-  RunningProgram(String... flags) {
+  public RunningProgram(String... flags) {
     String[] all = ObjectArrays.concat(flags, "--http-endpoint=127.0.0.1:" + port);
     thread = new Thread(() -> end.complete(Program.run(ObjectArrays.concat("run", all))));
     thread.start();
@@ -29,7 +29,7 @@ public final class RunningProgram {
   }
 
   /** Ends it as a signal does. */
-  Program stop() {
+  public Program stop() {
     thread.interrupt();
     return end.join();
   }

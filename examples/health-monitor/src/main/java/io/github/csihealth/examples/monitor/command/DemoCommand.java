@@ -1,0 +1,219 @@
+package io.github.csihealth.examples.monitor.command;
+
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.INACCESSIBLE;
+import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUMES;
+import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
+import static io.github.csihealth.testkit.driver.FakeDriver.entry;
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toMap;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.fabric8.kubernetes.client.Config;
+import io.github.csihealth.csi.HealthPoller;
+import io.github.csihealth.csi.unix.UnixChannel;
+import io.github.csihealth.csi.v1.ListVolumesResponse;
+import io.github.csihealth.examples.monitor.controller.Driver;
+import io.github.csihealth.examples.monitor.controller.Monitor;
+import io.github.csihealth.examples.monitor.controller.Notifier;
+import io.github.csihealth.examples.monitor.controller.WriteRate;
+import io.github.csihealth.examples.monitor.kubernetes.Cluster;
+import io.github.csihealth.examples.monitor.telemetry.ExitException;
+import io.github.csihealth.examples.monitor.telemetry.Logs;
+import io.github.csihealth.examples.monitor.telemetry.Metrics;
+import io.github.csihealth.examples.monitor.telemetry.Version;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Tells a story of two volumes, with the real monitor between a fake driver and a fake cluster. */
+@Command(
+    name = "demo",
+    mixinStandardHelpOptions = true,
+    versionProvider = Version.class,
+    description = {
+      "Shows what the monitor does when volumes fail and recover. Needs nothing but this program.",
+      "The exit code is 0 only if everything went as it should."
+    })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields.
+final class DemoCommand implements Callable<Integer> {
+
+  private static final Duration BETWEEN_POLLS = Duration.ofMillis(50);
+
+  /** It only limits how long a failing demo takes. Images for other processors are built slowly. */
+  private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+  @Option(
+      names = "--today",
+      description = {
+        "Play on a cluster that does not store health in the status of claims, with a driver from"
+            + " before CSI v1.13."
+      })
+  private boolean isToday;
+
+  @Spec private CommandSpec spec;
+
+  private FakeDriver driver;
+  private InMemoryApiServer server;
+  private boolean isAsExpected = true;
+
+  @Override
+  public Integer call() throws ExecutionException, ExitException {
+    Logs.silence();
+    var settings =
+        new Monitor.Settings(
+            BETWEEN_POLLS,
+            BETWEEN_POLLS,
+            "",
+            isToday,
+            false,
+            Optional.empty(),
+            2,
+            new WriteRate(100, 10),
+            false);
+    try (var fakeDriver = isToday ? FakeDriver.start().playVolumeConditions() : FakeDriver.start();
+        var fakeServer = InMemoryApiServer.start();
+        var client = Cluster.client(Config.fromKubeconfig(fakeServer.kubeconfig()));
+        var socket = UnixChannel.dial(fakeDriver.endpoint());
+        var notifier = new Notifier(client, fakeDriver.name(), new Metrics(Map::of));
+        var monitor =
+            new Monitor(
+                client,
+                new Driver(socket, PATIENCE),
+                HealthPoller.on(socket.channel()),
+                settings,
+                () -> true,
+                notifier)) {
+      driver = fakeDriver;
+      server = fakeServer;
+      server.setVolumeHealthEnabled(!isToday);
+      for (String claim : List.of("orders", "media")) {
+        driver.healthy("vol-" + claim);
+        server.boundClaim("shop", claim, driver.name(), "vol-" + claim);
+      }
+      Thread worker = Thread.currentThread();
+      var story =
+          new Thread(
+              () -> {
+                tellStory();
+                worker.interrupt();
+              });
+      monitor.start();
+      story.start();
+      monitor.run();
+    } catch (InterruptedException e) {
+      // The story is over.
+    }
+    return isAsExpected ? 0 : 1;
+  }
+
+  private void tellStory() {
+    String lost = stored("Inaccessible", "VolumeNotFound: no such volume");
+    String oneDown = stored("Degraded", "ReplicaDown: 1 of 3 replicas is down");
+    String twoDown = stored("Degraded", "ReplicaDown: 2 of 3 replicas are down");
+    print("@|bold Volume health, from a CSI driver to the claims of a cluster|@");
+    if (isToday) {
+      print("The driver says only whether a volume is abnormal. Health is in annotations.");
+    }
+    tell("Two claims are bound to healthy volumes.", "", "");
+
+    driver.setHealth("vol-orders", entry(INACCESSIBLE, "VolumeNotFound", "no such volume"));
+    tell("An admin deletes the volume of orders on the storage backend.", lost, "");
+
+    driver.setHealth("vol-media", entry(DEGRADED, "ReplicaDown", "1 of 3 replicas is down"));
+    tell("A replica of the volume of media fails.", lost, oneDown);
+
+    driver.failNext(list(), Status.UNAVAILABLE);
+    tell("The list of the driver fails: that clears nothing.", lost, oneDown);
+
+    if (isToday) {
+      driver.answerNext(LIST_VOLUMES, ListVolumesResponse.getDefaultInstance());
+    } else {
+      driver.answerNext(LIST_VOLUME_HEALTH, FakeDriver.page(""));
+    }
+    tell("A list is empty by mistake: the monitor asks for each volume.", lost, oneDown);
+
+    driver.setHealth("vol-media", entry(DEGRADED, "ReplicaDown", "2 of 3 replicas are down"));
+    tell("A second replica fails: the same condition with another message.", lost, twoDown);
+
+    driver.healthy("vol-media");
+    tell("The replicas of media are rebuilt.", lost, "");
+
+    driver.forget("vol-orders");
+    tell("The driver forgets the volume of orders: that does not repair it.", lost, "");
+
+    driver.healthy("vol-orders");
+    tell("The volume of orders is restored from a snapshot.", "", "");
+  }
+
+  private MethodDescriptor<?, ?> list() {
+    return isToday ? LIST_VOLUMES : LIST_VOLUME_HEALTH;
+  }
+
+  /** What a claim stores of a condition. */
+  private String stored(String status, String details) {
+    return isToday ? VolumeHealthCondition.abnormal(details).toString() : status + "/" + details;
+  }
+
+  /** Says what happened, and prints what it changes. Both claims should store this health then. */
+  private void tell(String event, String orders, String media) {
+    Map<String, String> before = health();
+    Map<String, String> expected = Map.of("orders", orders, "media", media);
+    print("\n@|bold " + event + "|@");
+    int lists = driver.calls(list());
+    isAsExpected &= await(() -> driver.calls(list()) > lists + 2 && health().equals(expected));
+    health()
+        .forEach(
+            (claim, health) -> {
+              if (!health.equals(before.get(claim))) {
+                print(
+                    "  claim shop/"
+                        + claim
+                        + ": "
+                        + (health.isEmpty() ? "@|green healthy|@" : "@|red " + health + "|@"));
+              }
+            });
+    if (!isAsExpected) {
+      print("  @|bold,red not as expected: " + expected + "|@");
+    }
+  }
+
+  /** What the claims store, by name. */
+  private Map<String, String> health() {
+    return server.list("persistentvolumeclaims").stream()
+        .map(Claim::parse)
+        .collect(
+            toMap(
+                Claim::name,
+                claim ->
+                    claim.health().conditions().stream().map(Object::toString).collect(joining())));
+  }
+
+  private static boolean await(BooleanSupplier isSo) {
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    while (!isSo.getAsBoolean() && System.nanoTime() - end < 0) {
+      Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(5));
+    }
+    return isSo.getAsBoolean();
+  }
+
+  private void print(String markup) {
+    spec.commandLine().getOut().println(Ansi.AUTO.string(markup));
+    spec.commandLine().getOut().flush();
+  }
+}

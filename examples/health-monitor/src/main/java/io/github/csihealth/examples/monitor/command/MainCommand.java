@@ -1,0 +1,85 @@
+package io.github.csihealth.examples.monitor.command;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Strings;
+import io.github.csihealth.csi.unix.UnixEndpoint;
+import io.github.csihealth.examples.monitor.kubernetes.SecretName;
+import io.github.csihealth.examples.monitor.status.StatusCommand;
+import io.github.csihealth.examples.monitor.telemetry.Errors;
+import io.github.csihealth.examples.monitor.telemetry.ExitException;
+import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import io.github.csihealth.examples.monitor.telemetry.Version;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.AutoComplete.GenerateCompletion;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** The program and its commands. */
+@Command(
+    name = "health-monitor",
+    mixinStandardHelpOptions = true,
+    versionProvider = Version.class,
+    subcommands = {
+      RunCommand.class,
+      StatusCommand.class,
+      DemoCommand.class,
+      GenerateCompletion.class
+    },
+    description = "Writes the volume health that a CSI driver reports to the claims of a cluster.")
+public final class MainCommand {
+
+  private MainCommand() {}
+
+  /** Runs a command to its end, and returns the exit code. */
+  public static int execute(Map<String, String> environment, String... args) {
+    var program = new CommandLine(new MainCommand());
+    program.setOverwrittenOptionsAllowed(true); // The last one counts.
+    program.registerConverter(Boolean.class, GoFlags::toBoolean);
+    program.registerConverter(Duration.class, GoFlags::toDuration);
+    program.registerConverter(UnixEndpoint.class, UnixEndpoint::parse);
+    program.registerConverter(SecretName.class, SecretName::parse);
+    program.setDefaultValueProvider(
+        argument -> Strings.emptyToNull(environment.getOrDefault(variable(argument), "")));
+    program.setParameterExceptionHandler(
+        (e, unused) -> {
+          String command = e.getCommandLine().getCommandSpec().qualifiedName();
+          String message = e.getMessage() + " (see " + command + " --help)";
+          return fail(e.getCommandLine(), Code.USAGE, message);
+        });
+    program.setExecutionExceptionHandler(
+        (e, command, parsed) ->
+            e instanceof ExitException exit
+                ? fail(command, exit.code, exit.getMessage())
+                : fail(command, Code.FAILED, Errors.describe(e)));
+    boolean isRun = args.length > 0 && args[0].equals("run");
+    return program.execute(
+        isRun ? Stream.of(args).map(GoFlags::withTwoDashes).toArray(String[]::new) : args);
+  }
+
+  private static int fail(CommandLine command, Code code, @Nullable String message) {
+    String line = Errors.oneLine(String.valueOf(message));
+    if (command.getCommand() instanceof RunCommand run) {
+      run.printError(line);
+    } else {
+      command.getErr().println("error: " + line);
+    }
+    return code.number;
+  }
+
+  /**
+   * The environment variable of a flag: HEALTH_MONITOR_CSI_ADDRESS for --csi-address. Empty if it
+   * has none.
+   */
+  static String variable(ArgSpec argument) {
+    if (!(argument instanceof OptionSpec option) || option.usageHelp() || option.versionHelp()) {
+      return "";
+    }
+    String name = option.names()[0].replaceFirst("^-+", "").replace('-', '_');
+    return "HEALTH_MONITOR_" + Ascii.toUpperCase(name);
+  }
+}

@@ -1,0 +1,336 @@
+package io.github.csihealth.examples.monitor.command;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.csihealth.csi.unix.UnixEndpoint;
+import io.github.csihealth.examples.monitor.controller.Monitor;
+import io.github.csihealth.examples.monitor.controller.WriteRate;
+import io.github.csihealth.examples.monitor.kubernetes.SecretName;
+import io.github.csihealth.examples.monitor.telemetry.Logs;
+import io.github.csihealth.examples.monitor.telemetry.Version;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The sidecar. It takes the flags of csi-external-health-monitor-controller. */
+@Command(
+    name = "run",
+    mixinStandardHelpOptions = true,
+    versionProvider = Version.class,
+    sortOptions = false,
+    abbreviateSynopsis = true,
+    description = "Writes volume health to the claims of a cluster, until it is stopped.",
+    footer = {
+      "",
+      "A duration is written like 300ms, 15s or 1m30s. A flag may have one dash or two.",
+      "A variable can set a flag that is not given: HEALTH_MONITOR_TIMEOUT for --timeout.",
+      "Other flags of csi-external-health-monitor-controller are ignored with a warning."
+    })
+@SuppressWarnings("NullAway.Init") // picocli sets the options.
+final class RunCommand implements Callable<Integer> {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RunCommand.class);
+  private static final String DEFAULT = " Default: ${DEFAULT-VALUE}.";
+
+  /** Flags of the upstream sidecar, in any version, that mean nothing here. */
+  static final List<String> IGNORED =
+      Splitter.on(CharMatcher.whitespace())
+          .omitEmptyStrings()
+          .splitToList(
+              """
+              --resync --volume-list-add-interval --enable-node-watcher --node-list-add-interval
+              --leader-election-labels --retry-interval-start --retry-interval-max --automaxprocs
+              --logtostderr --alsologtostderr --add_dir_header --one_output --skip_headers
+              --skip_log_headers --log-text-split-stream --log-json-split-stream --vmodule
+              --stderrthreshold --log-flush-frequency --log-text-info-buffer-size
+              --log-json-info-buffer-size --log_backtrace_at --log_dir --log_file
+              --log_file_max_size
+              """);
+
+  @Option(
+      names = "--csi-address",
+      defaultValue = "/run/csi/socket",
+      description = "Socket of the CSI driver: unix:///path, unix:path or a path." + DEFAULT)
+  UnixEndpoint csiAddress;
+
+  @Option(
+      names = "--timeout",
+      defaultValue = "15s",
+      description =
+          "Limit of each call to the driver. If you set it, the monitor also ends if the driver is"
+              + " not ready after this time. Else it waits as long as the driver needs to start."
+              + DEFAULT)
+  Duration timeout;
+
+  @Option(
+      names = "--list-volumes-interval",
+      defaultValue = "5m",
+      description = "Time between two polls of a driver with LIST_VOLUME_HEALTH." + DEFAULT)
+  private Duration listVolumesInterval;
+
+  @Option(
+      names = "--monitor-interval",
+      defaultValue = "1m",
+      description =
+          "Time between two calls for each volume of a driver with GET_VOLUME_HEALTH alone. The"
+              + " calls are spread over it."
+              + DEFAULT)
+  Duration monitorInterval;
+
+  @Option(
+      names = "--claim-selector",
+      defaultValue = "",
+      description = "Label selector of the claims to monitor. Default: all claims.")
+  private String claimSelector;
+
+  @Option(
+      names = "--annotate-claims",
+      arity = "0..1",
+      defaultValue = "false",
+      fallbackValue = "true",
+      description =
+          "Store health in annotations of claims while the API server does not take it in their"
+              + " status. Needs the right to patch claims."
+              + DEFAULT)
+  Boolean annotateClaims;
+
+  @Option(
+      names = "--report-healthy",
+      arity = "0..1",
+      defaultValue = "false",
+      fallbackValue = "true",
+      description =
+          "Also store Healthy and Unknown in the status of PVCs, at the lowest priority. Needs Kubernetes v1.38, and one write per PVC."
+              + DEFAULT)
+  private Boolean reportHealthy;
+
+  @Option(
+      names = "--wait-for-health",
+      arity = "0..1",
+      defaultValue = "false",
+      fallbackValue = "true",
+      description =
+          "If the driver does not report health, wait until it does, instead of ending again and"
+              + " again. So the driver's pod stays ready."
+              + DEFAULT)
+  Boolean waitForHealth;
+
+  @Option(
+      names = "--worker-threads",
+      defaultValue = "10",
+      description =
+          "Claims that are worked on, and calls to the driver, at the same time." + DEFAULT)
+  private int workerThreads;
+
+  @Option(
+      names = "--use-volume-secrets",
+      arity = "0..1",
+      defaultValue = "false",
+      fallbackValue = "true",
+      description =
+          "Send the driver the Secret that a PersistentVolume names, when it is asked for the"
+              + " volume. Needs the right to get these Secrets."
+              + DEFAULT)
+  private Boolean useVolumeSecrets;
+
+  @Option(
+      names = "--list-volumes-secret",
+      description =
+          "Send the driver this Secret when it lists its volumes: namespace/name. Needs the right"
+              + " to get it. Default: none.")
+  private @Nullable SecretName listVolumesSecret;
+
+  @Option(
+      names = "--kubeconfig",
+      description = "Kubeconfig file. Default: as for kubectl, or the service account.")
+  @Nullable Path kubeconfig;
+
+  @Option(
+      names = "--kube-api-qps",
+      defaultValue = "5",
+      description =
+          "Writes of claims in a second, in the long run. Less than 0 is no limit." + DEFAULT)
+  private double kubeApiQps;
+
+  @Option(
+      names = "--kube-api-burst",
+      defaultValue = "10",
+      description = "Writes of claims at once, after a quiet time." + DEFAULT)
+  private int kubeApiBurst;
+
+  @Option(
+      names = "--leader-election",
+      arity = "0..1",
+      defaultValue = "false",
+      fallbackValue = "true",
+      description = "Work only while this replica holds the lease." + DEFAULT)
+  Boolean leaderElection;
+
+  @Option(
+      names = "--leader-election-namespace",
+      defaultValue = "",
+      description = "Namespace of the lease. Default: POD_NAMESPACE, or that of the pod.")
+  String leaseNamespace;
+
+  @Option(
+      names = "--leader-election-lease-name",
+      defaultValue = "",
+      description = "Name of the lease. Default: as of the upstream sidecar.")
+  String leaseName;
+
+  @Option(
+      names = "--leader-election-lease-duration",
+      defaultValue = "15s",
+      description = "Time after which a lease that is not renewed is free." + DEFAULT)
+  Duration leaseDuration;
+
+  @Option(
+      names = "--leader-election-renew-deadline",
+      defaultValue = "10s",
+      description = "Time after which a leader that cannot renew the lease ends." + DEFAULT)
+  Duration renewDeadline;
+
+  @Option(
+      names = "--leader-election-retry-period",
+      defaultValue = "5s",
+      description = "Time between two attempts to get or renew the lease." + DEFAULT)
+  Duration retryPeriod;
+
+  @Option(
+      names = {"--http-endpoint", "--metrics-address"},
+      defaultValue = "",
+      description = "Address of metrics, /healthz and /readyz, such as :8080. Default: none.")
+  String httpEndpoint;
+
+  @Option(
+      names = "--metrics-path",
+      defaultValue = "/metrics",
+      description = "Path of the metrics." + DEFAULT)
+  String metricsPath;
+
+  @Option(
+      names = {"--v", "-v"},
+      defaultValue = "0",
+      description = "How much is logged. 4 and more add details." + DEFAULT)
+  private int verbosity;
+
+  @Option(
+      names = "--logging-format",
+      defaultValue = "text",
+      description = "${COMPLETION-CANDIDATES}." + DEFAULT)
+  private Logs.Format loggingFormat;
+
+  private CommandSpec spec;
+
+  @Spec
+  void setSpec(CommandSpec value) {
+    spec = value;
+    for (String flag : IGNORED) {
+      value.addOption(
+          OptionSpec.builder(flag).arity("0..1").type(String.class).hidden(true).build());
+    }
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    Logs.configure(verbosity, loggingFormat);
+    LOG.info("health-monitor {}", Version.current());
+    LOG.info(
+        "unlike csi-external-health-monitor-controller, it has no node watcher, and its Events have"
+            + " other names: see docs/migration.md");
+    List<String> ignored =
+        IGNORED.stream().filter(spec.commandLine().getParseResult()::hasMatchedOption).toList();
+    if (!ignored.isEmpty()) {
+      LOG.warn("these flags mean nothing here, and are ignored: {}", String.join(" ", ignored));
+    }
+    checkFlags();
+    Thread worker = Thread.currentThread();
+    var ended = new CountDownLatch(1);
+    Runtime.getRuntime()
+        .addShutdownHook(
+            new Thread(
+                () -> {
+                  worker.interrupt();
+                  var unused = Uninterruptibles.awaitUninterruptibly(ended, 30, TimeUnit.SECONDS);
+                }));
+    try {
+      new Sidecar(this).run();
+    } catch (InterruptedException e) {
+      LOG.info("stopped");
+    } finally {
+      ended.countDown();
+    }
+    return 0;
+  }
+
+  private void checkFlags() {
+    check(workerThreads > 0, "--worker-threads must be more than 0");
+    check(!Double.isNaN(kubeApiQps), "--kube-api-qps must be a number");
+    check(kubeApiBurst >= 0, "--kube-api-burst must not be less than 0");
+    check(
+        !isGiven("--http-endpoint") || !isGiven("--metrics-address"),
+        "--http-endpoint and --metrics-address are the same: give only one");
+    check(
+        leaseDuration.toMillis() % 1000 == 0,
+        "--leader-election-lease-duration must be whole seconds");
+    check(
+        leaseDuration.compareTo(renewDeadline) > 0
+            && renewDeadline.toMillis() > 1.2 * retryPeriod.toMillis(),
+        "--leader-election-lease-duration must be longer than the renew deadline, and that longer"
+            + " than 1.2 times the retry period");
+  }
+
+  private void check(boolean isGood, String otherwise) {
+    if (!isGood) {
+      throw new ParameterException(spec.commandLine(), otherwise);
+    }
+  }
+
+  /** Whether a flag is given by this name. */
+  private boolean isGiven(String name) {
+    return spec.commandLine().getParseResult().originalArgs().stream()
+        .anyMatch(argument -> argument.equals(name) || argument.startsWith(name + "="));
+  }
+
+  /** Whether a flag is given, or set by its variable. */
+  boolean isSet(String flag) throws Exception {
+    return spec.commandLine().getParseResult().hasMatchedOption(flag)
+        || spec.defaultValueProvider().defaultValue(spec.findOption(flag)) != null;
+  }
+
+  Monitor.Settings settings() {
+    return new Monitor.Settings(
+        listVolumesInterval,
+        monitorInterval,
+        claimSelector,
+        annotateClaims,
+        useVolumeSecrets,
+        Optional.ofNullable(listVolumesSecret),
+        workerThreads,
+        WriteRate.ofGoClient(kubeApiQps, kubeApiBurst),
+        reportHealthy);
+  }
+
+  /** Prints why the program ends, in the form of the log. */
+  void printError(String message) {
+    if (loggingFormat == Logs.Format.json) {
+      LOG.error("{}", message);
+    } else {
+      spec.commandLine().getErr().println("error: " + message);
+    }
+  }
+}

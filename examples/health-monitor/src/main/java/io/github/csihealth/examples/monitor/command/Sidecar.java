@@ -1,0 +1,188 @@
+package io.github.csihealth.examples.monitor.command;
+
+import com.google.common.base.Strings;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.csi.HealthPoller;
+import io.github.csihealth.csi.unix.UnixChannel;
+import io.github.csihealth.examples.monitor.controller.Driver;
+import io.github.csihealth.examples.monitor.controller.Monitor;
+import io.github.csihealth.examples.monitor.controller.Notifier;
+import io.github.csihealth.examples.monitor.kubernetes.Cluster;
+import io.github.csihealth.examples.monitor.kubernetes.Leadership;
+import io.github.csihealth.examples.monitor.kubernetes.Rights;
+import io.github.csihealth.examples.monitor.telemetry.ExitException;
+import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import io.github.csihealth.examples.monitor.telemetry.HttpPages;
+import io.github.csihealth.examples.monitor.telemetry.Metrics;
+import io.github.csihealth.examples.monitor.telemetry.Reminder;
+import io.grpc.ClientInterceptors;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The monitor beside its driver, from the start to the end: it waits for the driver, the API server
+ * and the lease, and says on its pages what it waits for.
+ */
+final class Sidecar {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Sidecar.class);
+  private static final Duration WATCH_GRACE = Duration.ofMinutes(1);
+  private static final Duration STUCK = Duration.ofHours(1);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+
+  private final RunCommand flags;
+  private final Reminder reminder = new Reminder(Duration.ofMinutes(10));
+
+  /** Null until there is something to watch. */
+  private volatile @Nullable Monitor monitor;
+
+  private volatile String state = "waiting for the driver";
+
+  Sidecar(RunCommand flags) {
+    this.flags = flags;
+  }
+
+  /** Works until its thread is interrupted. */
+  @SuppressWarnings("try") // The pages are of use by being there.
+  void run() throws Exception {
+    var metrics = new Metrics(() -> monitor == null ? Map.of() : monitor.health());
+    try (KubernetesClient client = Cluster.client(flags.kubeconfig);
+        var pages =
+            flags.httpEndpoint.isEmpty()
+                ? null
+                : new HttpPages(
+                    flags.httpEndpoint, flags.metricsPath, metrics, this::health, this::readiness);
+        var socket = UnixChannel.dial(flags.csiAddress)) {
+      Driver driver = driver(socket);
+      LOG.info("driver {} is on {}", driver.name(), flags.csiAddress);
+      metrics.driver = driver.name();
+      state = "waiting for the API server";
+      var rights = new Rights(client);
+      whenAnswered(() -> rights.requireClaims("status"));
+      if (flags.annotateClaims) {
+        whenAnswered(() -> rights.requireClaims(""));
+      }
+      if (flags.leaderElection) {
+        monitorAsLeader(client, rights, driver, metrics);
+      } else {
+        monitor(client, driver, metrics, () -> true);
+      }
+    }
+  }
+
+  private Driver driver(UnixChannel socket) throws Exception {
+    while (true) {
+      try {
+        return flags.isSet("--timeout")
+            ? new Driver(socket, flags.timeout)
+            : Driver.await(socket, flags.timeout, reason -> waitFor("the driver: " + reason));
+      } catch (ExitException e) {
+        boolean hasHealth = e.code != Code.NO_CAPABILITY && e.code != Code.LIST_WITHOUT_GET;
+        if (hasHealth || !flags.waitForHealth) {
+          throw e;
+        }
+        waitFor("a driver that reports health: " + e.getMessage());
+        Thread.sleep(flags.monitorInterval.toMillis());
+      }
+    }
+  }
+
+  private void waitFor(String reason) {
+    state = "waiting for " + reason;
+    if (reminder.isDue(reason)) {
+      LOG.warn("{}", state);
+    }
+  }
+
+  private interface Question {
+    void ask() throws ExitException;
+  }
+
+  /** Asks the API server, again and again if it is away or has too much to do. */
+  private void whenAnswered(Question question) throws ExitException, InterruptedException {
+    for (long pause = 250; ; pause = Math.min(2 * pause, LONGEST_PAUSE.toMillis())) {
+      try {
+        question.ask();
+        return;
+      } catch (ExitException e) {
+        if (e.getCause() == null || !Cluster.mayPass(e.getCause())) {
+          throw e;
+        }
+        waitFor("the API server: " + e.getMessage());
+        Thread.sleep(pause);
+      }
+    }
+  }
+
+  private void monitorAsLeader(
+      KubernetesClient client, Rights rights, Driver driver, Metrics metrics)
+      throws ExitException, InterruptedException {
+    String namespace =
+        Stream.of(flags.leaseNamespace, System.getenv("POD_NAMESPACE"), client.getNamespace())
+            .filter(name -> !Strings.isNullOrEmpty(name))
+            .findFirst()
+            .orElse("default");
+    String name = flags.leaseName.isEmpty() ? Leadership.leaseName(driver.name()) : flags.leaseName;
+    whenAnswered(() -> rights.requireLease(namespace, name));
+    var times = new Leadership.Times(flags.leaseDuration, flags.renewDeadline, flags.retryPeriod);
+    try (var leadership =
+        new Leadership(client, namespace, name, times, () -> leaseLost(namespace, name))) {
+      state = "ok: standing by";
+      leadership.await();
+      monitor(client, driver, metrics, leadership::isHeld);
+    }
+  }
+
+  /** At once, and without any cleaning up: another replica may lead soon. */
+  private void leaseLost(String namespace, String name) {
+    flags.printError(
+        "lease %s/%s was lost: start the monitor again, to let it stand by"
+            .formatted(namespace, name));
+    Runtime.getRuntime().halt(Code.LEASE_LOST.number);
+  }
+
+  private void monitor(
+      KubernetesClient client, Driver driver, Metrics metrics, BooleanSupplier mayWrite)
+      throws ExitException, InterruptedException {
+    metrics.leads = true;
+    var channel = ClientInterceptors.intercept(driver.channel(), metrics.callsOf(driver.name()));
+    try (var notifier = new Notifier(client, driver.name(), metrics);
+        var working =
+            new Monitor(
+                client,
+                driver,
+                HealthPoller.on(channel, flags.timeout),
+                flags.settings(),
+                mayWrite,
+                notifier)) {
+      monitor = working;
+      state = "waiting for the claims and volumes of the cluster";
+      working.start();
+      state = "ok";
+      working.run();
+    } catch (ExecutionException e) {
+      throw Cluster.failure(client, e);
+    }
+  }
+
+  private String health() {
+    // Between two calls for single volumes, there may be almost the whole interval.
+    return monitor != null
+            && (monitor.isSilentFor(STUCK.plus(flags.monitorInterval))
+                || !monitor.claims().isWatched(STUCK))
+        ? "the driver or the API server has not answered for an hour"
+        : "ok";
+  }
+
+  private String readiness() {
+    return state.equals("ok") && monitor != null && !monitor.claims().isWatched(WATCH_GRACE)
+        ? "waiting to watch the claims and volumes of the cluster again"
+        : state;
+  }
+}

@@ -1,0 +1,135 @@
+package io.github.csihealth.examples.monitor.kubernetes;
+
+import com.google.common.base.Throwables;
+import com.google.common.collect.Iterables;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.github.csihealth.examples.monitor.telemetry.Errors;
+import io.github.csihealth.examples.monitor.telemetry.ExitException;
+import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/** The connection to the API server, and what can be wrong with it. */
+public final class Cluster {
+
+  private static final Duration WATCH_LIMIT = Duration.ofMinutes(1);
+
+  private Cluster() {}
+
+  /**
+   * A client of the API server that a kubeconfig names. Nothing is sent yet.
+   *
+   * @param kubeconfig null for the cluster that the environment names
+   */
+  public static KubernetesClient client(@Nullable Path kubeconfig) throws ExitException {
+    if (kubeconfig != null && !Files.isReadable(kubeconfig)) {
+      throw new ExitException(
+          Code.USAGE, "--kubeconfig %s does not exist or cannot be read".formatted(kubeconfig));
+    }
+    List<Path> files =
+        kubeconfig != null
+            ? List.of(kubeconfig)
+            : Config.getKubeconfigFilenames().stream()
+                .map(Path::of)
+                .filter(Cluster::isFilled)
+                .toList();
+    try {
+      Config config =
+          files.isEmpty() ? Config.autoConfigure(null) : new Kubeconfig(files).connection();
+      if (kubeconfig == null) {
+        Config.configFromSysPropsOrEnvVars(config); // Such as a proxy.
+      }
+      return client(config);
+    } catch (RuntimeException e) {
+      // Its message may quote credentials.
+      throw new ExitException(
+          Code.USAGE,
+          kubeconfig == null
+              ? "the kubeconfig or the service account cannot be used"
+              : "--kubeconfig %s cannot be used: is it a kubeconfig, and its certificate valid?"
+                  .formatted(kubeconfig));
+    }
+  }
+
+  private static boolean isFilled(Path file) {
+    return Files.isRegularFile(file) && file.toFile().length() > 0;
+  }
+
+  public static KubernetesClient client(Config config) {
+    return client(config, WATCH_LIMIT);
+  }
+
+  /** A client whose watches last as long as this. */
+  public static KubernetesClient client(Config config, Duration watchLimit) {
+    config.setRequestRetryBackoffLimit(0); // What fails is tried again with newer content.
+    config.setHttp2Disable(true); // Over HTTP/2 the JDK's client loses the answer 401.
+    config.setOnlyHttpWatches(true); // Over a WebSocket, fabric8 waits for a dead server to close.
+    var builder =
+        new KubernetesClientBuilder()
+            .withConfig(config)
+            .withHttpClientFactory(new CheapTls())
+            .withHttpClientBuilderConsumer(
+                http -> http.addOrReplaceInterceptor("watches", new Watches(watchLimit)));
+    if (config.getClientKeyAlgo() != null) {
+      return builder.build();
+    }
+    try {
+      return builder.build();
+    } catch (RuntimeException e) {
+      config.setClientKeyAlgo("EC"); // A key of PKCS #8 does not say what it is, and RSA is tried.
+      return builder.build();
+    }
+  }
+
+  /** Whether a request may succeed later, though nobody changes anything here. */
+  public static boolean mayPass(Throwable error) {
+    List<Throwable> causes = Throwables.getCausalChain(error);
+    for (Throwable cause : causes) {
+      if (cause instanceof KubernetesClientException refusal && refusal.getCode() > 0) {
+        return refusal.getCode() == 429 || refusal.getCode() >= 500;
+      }
+    }
+    return causes.stream()
+            .anyMatch(cause -> cause instanceof IOException || cause instanceof TimeoutException)
+        && causes.stream().noneMatch(GeneralSecurityException.class::isInstance)
+        && !(Iterables.getLast(causes) instanceof SSLException);
+  }
+
+  /** A failed request as the end of the program. */
+  public static ExitException failure(KubernetesClient client, Throwable error) {
+    if (Throwables.getRootCause(error) instanceof IllegalArgumentException && !mayPass(error)) {
+      return new ExitException(
+          Code.USAGE,
+          "the credentials for " + client.getMasterUrl() + " cannot be sent: check --kubeconfig");
+    }
+    int status =
+        Throwables.getCausalChain(error).stream()
+            .filter(cause -> cause instanceof KubernetesClientException)
+            .mapToInt(refusal -> ((KubernetesClientException) refusal).getCode())
+            .findFirst()
+            .orElse(0);
+    String hint =
+        switch (status) {
+          case 400 -> "check --claim-selector";
+          case 403 -> "see deploy/sidecar/rbac.yaml";
+          default -> "check --kubeconfig";
+        };
+    return new ExitException(
+        status == 400
+            ? Code.USAGE
+            : status == 401 || status == 403 ? Code.NO_PERMISSION : Code.NO_API_SERVER,
+        "the API server at %s cannot be used (%s): %s"
+            .formatted(client.getMasterUrl(), Errors.describe(error), hint),
+        error);
+  }
+}

@@ -1,0 +1,51 @@
+package io.github.csihealth.examples.monitor.telemetry;
+
+/** Ends the program with a code, and with one line that says what is wrong and what to do. */
+public final class ExitException extends Exception {
+
+  /** How the program can end. Anything unexpected ends it with 1, and bad usage with 2. */
+  public enum Code {
+    FAILED(1),
+    USAGE(2),
+    /** Nothing listens on the driver's socket. */
+    NO_DRIVER(3),
+    /** What listens there is not a CSI driver. */
+    NOT_CSI(4),
+    /** The driver says that it is not ready. */
+    NOT_READY(5),
+    /** The driver does not report health. */
+    NO_CAPABILITY(6),
+    /** The driver offers LIST_VOLUME_HEALTH without GET_VOLUME_HEALTH. */
+    LIST_WITHOUT_GET(7),
+    /** The API server cannot be reached, or does not work. */
+    NO_API_SERVER(8),
+    /** The API server refuses what the monitor needs. */
+    NO_PERMISSION(9),
+    /** A driver of another name answers on the socket now. */
+    OTHER_DRIVER(10),
+    /** This replica does not lead any more. */
+    LEASE_LOST(11),
+    /** The address for metrics and health pages cannot be used. */
+    HTTP_ADDRESS(12);
+
+    public final int number;
+
+    Code(int number) {
+      this.number = number;
+    }
+  }
+
+  private static final long serialVersionUID = 1L;
+
+  public final Code code;
+
+  public ExitException(Code code, String message) {
+    super(message);
+    this.code = code;
+  }
+
+  public ExitException(Code code, String message, Throwable cause) {
+    super(message, cause);
+    this.code = code;
+  }
+}

@@ -1,0 +1,89 @@
+package io.github.csihealth.examples.monitor.telemetry;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.net.HostAndPort;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import io.prometheus.metrics.exporter.httpserver.MetricsHandler;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves metrics, /healthz and /readyz over HTTP. */
+public final class HttpPages implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(HttpPages.class);
+  private static final int THREADS = 4;
+
+  private final HttpServer server;
+
+  /**
+   * Begins to serve.
+   *
+   * @param address such as {@code :8080} or {@code localhost:8080}
+   * @param health what /healthz says. A text that starts with "ok" is answered with 200, others
+   *     with 503
+   * @param readiness what /readyz says
+   */
+  public HttpPages(
+      String address,
+      String metricsPath,
+      Metrics metrics,
+      Supplier<String> health,
+      Supplier<String> readiness)
+      throws ExitException {
+    try {
+      server = HttpServer.create(socketAddress(address), 0);
+      pages(metricsPath, metrics, health, readiness).forEach(server::createContext);
+    } catch (IOException | RuntimeException e) {
+      throw new ExitException(
+          Code.HTTP_ADDRESS,
+          "cannot serve %s on %s (%s): is --http-endpoint a free address of this machine?"
+              .formatted(metricsPath, address, Errors.describe(e)));
+    }
+    server.setExecutor(Executors.newFixedThreadPool(THREADS));
+    server.start();
+    LOG.info("metrics are served on {}", server.getAddress());
+  }
+
+  /** By path. */
+  public static Map<String, HttpHandler> pages(
+      String metricsPath, Metrics metrics, Supplier<String> health, Supplier<String> readiness) {
+    return Map.of(
+        metricsPath,
+        new MetricsHandler(metrics.registry),
+        "/healthz",
+        page(health),
+        "/readyz",
+        page(readiness));
+  }
+
+  private static InetSocketAddress socketAddress(String address) {
+    var parsed = HostAndPort.fromString(address);
+    return parsed.getHost().isEmpty()
+        ? new InetSocketAddress(parsed.getPort())
+        : new InetSocketAddress(parsed.getHost(), parsed.getPort());
+  }
+
+  private static HttpHandler page(Supplier<String> text) {
+    return exchange -> {
+      String answer = text.get();
+      byte[] body = (answer + "\n").getBytes(UTF_8);
+      exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
+      exchange.sendResponseHeaders(answer.startsWith("ok") ? 200 : 503, body.length);
+      exchange.getResponseBody().write(body);
+      exchange.close();
+    };
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+}

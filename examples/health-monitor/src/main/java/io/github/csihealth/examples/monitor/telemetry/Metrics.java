@@ -1,0 +1,200 @@
+package io.github.csihealth.examples.monitor.telemetry;
+
+import com.google.common.base.CaseFormat;
+import com.google.common.base.Splitter;
+import com.google.common.collect.Sets;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.core.metrics.Info;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The metrics of the monitor. */
+public final class Metrics {
+
+  /**
+   * The newer calls that tell health, those from before CSI v1.13, and the one with which each poll
+   * begins: if the driver is down, there is no other.
+   */
+  private static final Set<@Nullable String> HEALTH_CALLS =
+      Set.of(
+          "ControllerGetCapabilities",
+          "ControllerListVolumeHealth",
+          "ControllerGetVolumeHealth",
+          "ListVolumes",
+          "ControllerGetVolume");
+
+  public final PrometheusRegistry registry = new PrometheusRegistry();
+
+  public final Counter writesDropped =
+      Counter.builder()
+          .name("csi_volume_health_status_writes_dropped_total")
+          .help("Status writes that the API server accepted without storing the health.")
+          .register(registry);
+
+  public final Counter unknownConditions =
+      Counter.builder()
+          .name("csi_volume_health_unknown_condition_total")
+          .help("Volumes that began to report nothing but unknown statuses.")
+          .register(registry);
+
+  /** The claims whose health the API server does not take, by key. */
+  public final Set<String> unwritten = ConcurrentHashMap.newKeySet();
+
+  /** The driver that is monitored; empty until it is known. */
+  public volatile String driver = "";
+
+  /** Whether this monitor leads the others of the driver. */
+  public volatile boolean leads;
+
+  private final Counter polls =
+      Counter.builder()
+          .name("csi_health_monitor_polls_total")
+          .help("Polls after which the health of the driver's volumes was known.")
+          .labelNames("driver_name")
+          .register(registry);
+
+  private final Counter calls =
+      Counter.builder()
+          .name("csi_volume_health_probe_total")
+          .help("Calls of the driver's health RPCs, by result.")
+          .labelNames("driver_name", "method", "result")
+          .register(registry);
+
+  private final Histogram callDurations =
+      Histogram.builder()
+          .name("csi_volume_health_probe_duration_seconds")
+          .help("How long calls of the driver's health RPCs took.")
+          .labelNames("driver_name", "method")
+          .classicOnly()
+          .classicUpperBounds(.1, .25, .5, 1, 2.5, 5, 10, 15, 30)
+          .register(registry);
+
+  /** The same in all CSI sidecars: name, text, labels and buckets are those of csi-lib-utils. */
+  private final Histogram operations =
+      Histogram.builder()
+          .name("csi_sidecar_operations_seconds")
+          .help(
+              "[ALPHA] Container Storage Interface operation duration with gRPC error code status"
+                  + " total")
+          .labelNames("driver_name", "method_name", "grpc_status_code")
+          .classicOnly()
+          .classicUpperBounds(.1, .25, .5, 1, 2.5, 5, 10, 15, 25, 50, 120, 300, 600)
+          .register(registry);
+
+  /**
+   * Metrics of the claims that are there when somebody asks.
+   *
+   * @param health the health of the claims by key
+   */
+  public Metrics(Supplier<Map<String, VolumeHealthStatus>> health) {
+    Info.builder()
+        .name("csi_health_monitor_build_info")
+        .help("The program that serves these metrics.")
+        .labelNames("version")
+        .register(registry)
+        .addLabelValues(Version.current());
+    GaugeWithCallback.builder()
+        .name("csi_controller_volume_health_status")
+        .help("1 while a claim has a condition of this status.")
+        .labelNames("namespace", "persistentvolumeclaim", "status")
+        .callback(series -> health.get().forEach((claim, now) -> addSeries(series, claim, now)))
+        .register(registry);
+    GaugeWithCallback.builder()
+        .name("csi_health_monitor_leader")
+        .help("1 if this monitor leads, 0 if it stands by or waits for its driver.")
+        .labelNames("driver_name")
+        .callback(series -> series.call(leads ? 1 : 0, driver))
+        .register(registry);
+    GaugeWithCallback.builder()
+        .name("csi_health_monitor_unwritten_claims")
+        .help("Claims whose health the API server refuses or cannot take now.")
+        .labelNames("driver_name")
+        .callback(
+            series ->
+                series.call(Sets.intersection(unwritten, health.get().keySet()).size(), driver))
+        .register(registry);
+  }
+
+  private static void addSeries(
+      GaugeWithCallback.Callback series, String claim, VolumeHealthStatus health) {
+    List<String> name = Splitter.on('/').splitToList(claim);
+    health.conditions().stream()
+        .map(condition -> condition.status().value())
+        .distinct()
+        .forEach(status -> series.call(1, name.get(0), name.get(1), status));
+  }
+
+  /** Notes that the driver was asked for all volumes, and has answered. */
+  public void polled() {
+    polls.labelValues(driver).inc();
+  }
+
+  /** Measures the calls of a driver. */
+  public ClientInterceptor callsOf(String driver) {
+    return new ClientInterceptor() {
+      @Override
+      public <Q, R> ClientCall<Q, R> interceptCall(
+          MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        return measured(next.newCall(method, options), driver, method);
+      }
+    };
+  }
+
+  private <Q, R> ClientCall<Q, R> measured(
+      ClientCall<Q, R> call, String driver, MethodDescriptor<Q, R> method) {
+    return new SimpleForwardingClientCall<>(call) {
+      @Override
+      public void start(Listener<R> listener, Metadata headers) {
+        long start = System.nanoTime();
+        super.start(
+            new SimpleForwardingClientCallListener<>(listener) {
+              @Override
+              public void onClose(Status status, Metadata trailers) {
+                super.onClose(status, trailers); // First, so that nothing here can stop the call.
+                count(driver, method, status, (System.nanoTime() - start) / 1e9);
+              }
+            },
+            headers);
+      }
+    };
+  }
+
+  private void count(String driver, MethodDescriptor<?, ?> method, Status status, double seconds) {
+    operations
+        .labelValues(driver, "/" + method.getFullMethodName(), nameInGo(status.getCode()))
+        .observe(seconds);
+    String name = method.getBareMethodName();
+    if (name != null && HEALTH_CALLS.contains(name)) {
+      // Both series are there from the first call on, since no rate shows how a series begins.
+      calls.labelValues(driver, name, "success").inc(status.isOk() ? 1 : 0);
+      calls.labelValues(driver, name, "error").inc(status.isOk() ? 0 : 1);
+      callDurations.labelValues(driver, name).observe(seconds);
+    }
+  }
+
+  /** Such as {@code DeadlineExceeded}. */
+  private static String nameInGo(Status.Code code) {
+    return switch (code) {
+      case OK -> "OK";
+      case CANCELLED -> "Canceled";
+      default -> CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, code.name());
+    };
+  }
+}

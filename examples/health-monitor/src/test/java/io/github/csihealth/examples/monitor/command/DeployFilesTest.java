@@ -1,0 +1,127 @@
+package io.github.csihealth.examples.monitor.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Sets;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/** The files in {@code deploy} name only what the program has. */
+class DeployFilesTest {
+
+  /** Metrics, labels in selectors and lists, and labels in texts. */
+  private static final Pattern NAMES =
+      Pattern.compile(
+          "\\b(csi_\\w+?)(?:_bucket)?\\b|(\\w+)=~?\\\\?\"|by \\((?:le, )?([^()]+)\\)"
+              + "|labels\\.(\\w+)|\\{\\{(\\w+)}}");
+
+  /** The labels that a Prometheus adds. */
+  private static final Set<String> OF_PROMETHEUS =
+      Set.of("exported_namespace", "instance", "job", "pod");
+
+  @ParameterizedTest
+  @ValueSource(strings = {"alerts.yaml", "dashboard.json"})
+  void alertsAndDashboardUseMetricsAndLabelsThatThereAre(String file) throws IOException {
+    String source = "src/main/java/io/github/csihealth/examples/monitor/telemetry/Metrics.java";
+    Set<String> known =
+        Pattern.compile("\"(\\w+)\"")
+            .matcher(Files.readString(Path.of(source)))
+            .results()
+            .map(match -> match.group(1))
+            .collect(Collectors.toSet());
+    List<String> used =
+        NAMES
+            .matcher(Files.readString(Path.of("deploy", file)))
+            .results()
+            .flatMap(match -> IntStream.rangeClosed(1, 5).mapToObj(match::group))
+            .filter(Objects::nonNull)
+            .flatMap(names -> Stream.of(names.split(", ")))
+            .toList();
+    assertThat(used).hasSizeGreaterThan(20);
+    assertThat(Sets.union(known, OF_PROMETHEUS)).containsAll(used);
+  }
+
+  /** A panel about calls is empty if there were none in the time that it looks back. */
+  @Test
+  void panelsLookBackOverTwoPollsAtTheDefaultInterval() throws IOException {
+    Duration interval =
+        GoFlags.toDuration(
+            new CommandLine(RunCommand.class)
+                .getCommandSpec()
+                .findOption("--list-volumes-interval")
+                .defaultValue());
+    assertThat(
+            Pattern.compile("\\[(\\w+)]")
+                .matcher(Files.readString(Path.of("deploy/dashboard.json")))
+                .results())
+        .isNotEmpty()
+        .allMatch(
+            time -> GoFlags.toDuration(time.group(1)).compareTo(interval.multipliedBy(2)) >= 0);
+  }
+
+  @Test
+  void theSidecarHasFlagsThatThereAre() throws IOException {
+    Deployment sidecar =
+        Serialization.unmarshal(
+            Files.readString(Path.of("deploy/component/sidecar.yaml")), Deployment.class);
+    Stream<String> flags =
+        sidecar.getSpec().getTemplate().getSpec().getContainers().get(0).getArgs().stream()
+            .map(flag -> flag.replace(":8080", "localhost:0"));
+    Program.run(
+            Stream.of(Stream.of("run", "--timeout=1ms"), flags)
+                .flatMap(arguments -> arguments)
+                .toArray(String[]::new))
+        .failed(Code.NO_DRIVER, "/csi/csi.sock");
+  }
+
+  @Test
+  void theVariablesOfTheSidecarHaveValuesThatCanBe() throws IOException {
+    String file = Files.readString(Path.of("deploy/sidecar/container.yaml"));
+    Map<String, String> variables =
+        Pattern.compile("name: (HEALTH_MONITOR_\\w+)\\s+value: \"?([^\\s\"]+)")
+            .matcher(file.replace(":9829", "localhost:0"))
+            .results()
+            .collect(Collectors.toMap(match -> match.group(1), match -> match.group(2)));
+    assertThat(variables).hasSize(4);
+    Program.run(variables, "run", "--timeout=1ms").failed(Code.NO_DRIVER, "/csi/csi.sock");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "annotations/kustomization.yaml",
+        "secrets/kustomization.yaml",
+        "sidecar/container.yaml"
+      })
+  void componentsSetVariablesThatThereAre(String file) throws IOException {
+    Set<String> known =
+        new CommandLine(RunCommand.class)
+            .getCommandSpec().options().stream()
+                .map(MainCommand::variable)
+                .collect(Collectors.toSet());
+    assertThat(
+            Pattern.compile("HEALTH_MONITOR_\\w+")
+                .matcher(Files.readString(Path.of("deploy", file)))
+                .results())
+        .isNotEmpty()
+        .allMatch(variable -> known.contains(variable.group()));
+  }
+}

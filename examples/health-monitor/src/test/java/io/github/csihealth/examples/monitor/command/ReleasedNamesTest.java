@@ -1,0 +1,246 @@
+package io.github.csihealth.examples.monitor.command;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.base.Ascii;
+import com.google.common.base.Splitter;
+import com.google.common.base.Strings;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import io.github.csihealth.csi.unix.UnixChannel;
+import io.github.csihealth.csi.v1.ControllerGrpc;
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
+import io.github.csihealth.examples.monitor.controller.Notifier;
+import io.github.csihealth.examples.monitor.controller.Notifier.Reason;
+import io.github.csihealth.examples.monitor.kubernetes.Leadership;
+import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import io.github.csihealth.examples.monitor.telemetry.HttpPages;
+import io.github.csihealth.examples.monitor.telemetry.Metrics;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import io.grpc.ClientInterceptors;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+
+/**
+ * What operators rely on stays: the program has all that the list has, and the list is complete.
+ */
+class ReleasedNamesTest {
+
+  private static final Path LIST = Path.of("../../docs/api/health-monitor.txt");
+
+  private static final String GONE =
+      " is gone, but was released: bring it back, or keep it working beside the new name"
+          + " (CONTRIBUTING.md, \"Nothing breaks\")";
+
+  private static final String NEW =
+      " is new: add it to docs/api/health-monitor.txt with mvn -pl examples/health-monitor -am test"
+          + " -Dapi.update -Dtest=ReleasedNamesTest -Dsurefire.failIfNoSpecifiedTests=false";
+
+  private static final Pattern FIELD = Pattern.compile("\\{(.+?)}");
+
+  /** Lines by the heading above them. */
+  private final SetMultimap<String, String> program = emptyList();
+
+  private static SetMultimap<String, String> emptyList() {
+    return MultimapBuilder.linkedHashKeys().treeSetValues().build();
+  }
+
+  @Test
+  void whatIsReleasedStaysAndWhatIsNewIsListed() throws IOException {
+    addCommands();
+    addExitCodes();
+    addMetricsAndPages();
+    addEvents();
+    addLeases();
+    addDeployFiles();
+
+    List<String> sections = Splitter.on("\n\n").splitToList(Files.readString(LIST).strip());
+    SetMultimap<String, String> released = emptyList();
+    for (String section : sections.subList(1, sections.size())) {
+      List<String> lines = section.lines().map(String::strip).toList();
+      released.putAll(lines.get(0), lines.subList(1, lines.size()));
+    }
+    if (Boolean.getBoolean("api.update")) {
+      released.putAll(program); // What is gone stays in the list: only people remove it.
+      Files.writeString(LIST, sections.get(0) + "\n" + text(released));
+    }
+    assertThat(
+            Stream.concat(
+                difference(released, program).map(line -> line + GONE),
+                difference(program, released).map(line -> line + NEW)))
+        .isEmpty();
+  }
+
+  private static Stream<String> difference(
+      SetMultimap<String, String> list, SetMultimap<String, String> other) {
+    return Sets.difference(list.entries(), other.entries()).stream()
+        .map(line -> line.getKey() + ": " + line.getValue().replaceAll(" +", " "));
+  }
+
+  private static String text(SetMultimap<String, String> list) {
+    return list.asMap().entrySet().stream()
+        .map(section -> "\n" + section.getKey() + "\n  " + String.join("\n  ", section.getValue()))
+        .collect(joining("\n", "", "\n"));
+  }
+
+  private void addCommands() {
+    var main = new CommandLine(MainCommand.class);
+    addFlags("health-monitor", main);
+    main.getSubcommands().forEach((name, command) -> addFlags("health-monitor " + name, command));
+  }
+
+  private void addFlags(String command, CommandLine commandLine) {
+    for (OptionSpec option : commandLine.getCommandSpec().options()) {
+      for (String name : option.names()) {
+        if (RunCommand.IGNORED.contains(name)) {
+          program.put(command + " ignores", name);
+          continue;
+        }
+        for (String value : values(option)) {
+          String defaultValue = Strings.nullToEmpty(option.defaultValue());
+          String variable = MainCommand.variable(option);
+          String line = "%-43s %-15s %s".formatted(name + value, defaultValue, variable);
+          program.put(command, line.strip());
+        }
+      }
+    }
+  }
+
+  private static Iterable<String> values(OptionSpec option) {
+    if (option.arity().max() == 0) {
+      return List.of("");
+    }
+    if (option.arity().min() == 0) {
+      return List.of("[=" + option.fallbackValue() + "]");
+    }
+    return option.completionCandidates() == null
+        ? List.of("=<value>")
+        : Iterables.transform(option.completionCandidates(), value -> "=" + value);
+  }
+
+  private void addExitCodes() {
+    for (Code code : Code.values()) {
+      String meaning = Ascii.toLowerCase(code.name()).replace('_', ' ');
+      program.put("Exit codes", "%02d %s".formatted(code.number, meaning));
+    }
+  }
+
+  private void addMetricsAndPages() {
+    var health =
+        new VolumeHealthStatus(List.of(new VolumeHealthCondition(DEGRADED, "Slow", "")), null);
+    var metrics = new Metrics(() -> Map.of("shop/data", health));
+    try (var driver = FakeDriver.start();
+        var socket = UnixChannel.dial(driver.endpoint())) {
+      var channel = ClientInterceptors.intercept(socket.channel(), metrics.callsOf("driver"));
+      var request = ControllerListVolumeHealthRequest.getDefaultInstance();
+      var unused = ControllerGrpc.newBlockingStub(channel).controllerListVolumeHealth(request);
+    }
+    metrics.polled();
+    var all = metrics.registry.scrape();
+    assertThat(all)
+        .as("a metric without a series does not show its labels: make one here")
+        .noneMatch(metric -> metric.getDataPoints().isEmpty());
+    String type = "";
+    for (String line : PrometheusTextFormatWriter.create().toDebugString(all).lines().toList()) {
+      if (line.startsWith("# TYPE ")) {
+        type = line.substring(line.lastIndexOf(' ') + 1);
+      } else if (!line.startsWith("#")) {
+        program.put("Metrics", line.replaceAll("=\"[^\"]*\"| \\S+$", "") + " (" + type + ")");
+      }
+    }
+    var run = new CommandLine(RunCommand.class).getCommandSpec();
+    String path = run.findOption("--metrics-path").defaultValue();
+    program.putAll("HTTP pages", HttpPages.pages(path, metrics, () -> "", () -> "").keySet());
+  }
+
+  private void addEvents() {
+    for (Reason reason : Reason.values()) {
+      program.put("Events", reason + " (" + reason.type + ")");
+    }
+    String driver = "disk.csi.example.com";
+    program.put("Events", "from " + Notifier.source(driver) + " (for driver " + driver + ")");
+  }
+
+  private void addLeases() {
+    for (String driver : List.of("disk.csi.example.com", "Disk_1.example.com")) {
+      program.put("Leases", Leadership.leaseName(driver) + " (for driver " + driver + ")");
+    }
+  }
+
+  private void addDeployFiles() throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of("deploy"))) {
+      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+        var yaml = new Load(LoadSettings.builder().build());
+        for (Object document : yaml.loadAllFromString(Files.readString(file))) {
+          addParts(file.toString(), new JsonMapper().valueToTree(document));
+        }
+        assertThat(program.keySet())
+            .as("files with parts that are known here")
+            .contains(file.toString());
+      }
+    }
+  }
+
+  /** Adds what others may refer to in an object, in alerts or in a dashboard. */
+  private void addParts(String file, JsonNode document) {
+    if (document.has("kind")) {
+      program.put(file, describe(document, "{kind} {metadata/name}"));
+    }
+    Map.of(
+            "image", "container {name} of image {image}",
+            "containerPort", "port {containerPort} {name}",
+            "mountPath", "volume {name} on {mountPath}",
+            "alert", "alert {alert} ({labels/severity})",
+            "panels", "dashboard {uid}",
+            "gridPos", "panel {title}")
+        .forEach(
+            (field, form) ->
+                document
+                    .findParents(field)
+                    .forEach(part -> program.put(file, describe(part, form))));
+    for (JsonNode flags : document.findValues("args")) {
+      flags.forEach(flag -> program.put(file, "flag " + flag.asText()));
+    }
+    for (JsonNode rule : document.path("rules")) {
+      addPermissions(file, document.path("kind").asText(), rule);
+    }
+  }
+
+  private void addPermissions(String file, String role, JsonNode rule) {
+    for (JsonNode group : rule.path("apiGroups")) {
+      for (JsonNode resource : rule.path("resources")) {
+        String name = resource.asText() + (group.asText().isEmpty() ? "" : "." + group.asText());
+        for (JsonNode verb : rule.path("verbs")) {
+          program.put(file, "permission to %s %s (%s)".formatted(verb.asText(), name, role));
+        }
+      }
+    }
+  }
+
+  private static String describe(JsonNode part, String form) {
+    return FIELD
+        .matcher(form)
+        .replaceAll(field -> Matcher.quoteReplacement(part.at("/" + field.group(1)).asText()))
+        .strip();
+  }
+}

@@ -1,0 +1,124 @@
+package io.github.csihealth.examples.monitor.controller;
+
+import static io.github.csihealth.examples.monitor.Eventually.eventually;
+import static io.github.csihealth.examples.monitor.controller.MonitorRig.SLOW;
+import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.testkit.driver.DriverFault;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A driver that needs time for each volume: when it is asked, and when its reports count. */
+@Timeout(300)
+class SlowDriverTest {
+
+  private static final Duration LONG = Duration.ofHours(1);
+
+  private MonitorRig rig;
+
+  @BeforeEach
+  void open() throws Exception {
+    rig = new MonitorRig();
+    rig.fake.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    rig.close();
+  }
+
+  @Test
+  void aReportReachesItsClaimWhileOtherVolumesAreAskedFor() {
+    rig.claim("hanging", SLOW);
+    rig.claim("data", SLOW);
+    rig.fake.fail(
+        GET_VOLUME_HEALTH, DriverFault.hang(), get -> get.getVolumeId().equals("hanging"));
+    Monitor monitor = rig.start();
+    rig.awaitHealth("data", "Degraded/DiskSlow");
+    assertThat(rig.polls()).isEqualTo(1);
+    assertThat(monitor.isSilentFor(Duration.ZERO)).isTrue();
+  }
+
+  @Test
+  void thereAreAsManyCallsAtOnceAsWorkers() {
+    for (int i = 0; i < 3 * MonitorRig.WORKERS; i++) {
+      rig.claim("data-" + i, SLOW);
+    }
+    rig.fake.fail(GET_VOLUME_HEALTH, DriverFault.hang());
+    rig.start();
+    eventually("calls", () -> rig.fake.calls(GET_VOLUME_HEALTH) >= MonitorRig.WORKERS);
+    letTimePass();
+    assertThat(rig.fake.calls(GET_VOLUME_HEALTH)).isEqualTo(MonitorRig.WORKERS);
+  }
+
+  /** As much as the monitor needs to see another claim. */
+  private void letTimePass() {
+    rig.claim("another");
+    eventually(
+        "another claim is seen", () -> rig.monitor().claims().get("shop/another").isPresent());
+  }
+
+  @Test
+  void onlyTheFirstPollIsAsQuickAsTheDriver() {
+    rig.interval = LONG;
+    for (int i = 0; i < 3; i++) {
+      rig.claim("data-" + i, SLOW);
+    }
+    rig.start();
+    for (int i = 0; i < 3; i++) {
+      rig.awaitHealth("data-" + i, "Degraded/DiskSlow");
+    }
+    eventually("the second poll asks", () -> rig.fake.calls(GET_VOLUME_HEALTH) > 3);
+    letTimePass();
+    assertThat(rig.fake.calls(GET_VOLUME_HEALTH)).isEqualTo(4);
+    assertThat(rig.polls()).isEqualTo(2);
+  }
+
+  @Test
+  void aPollWithoutVolumesIsNotMadeAgainAtOnce() {
+    rig.interval = LONG;
+    Monitor monitor = rig.start();
+    eventually("two polls", () -> rig.polls() == 2 && !monitor.isSilentFor(Duration.ZERO));
+    letTimePass();
+    assertThat(rig.polls()).isEqualTo(2);
+  }
+
+  @Test
+  void aClaimThatIsBoundDuringAPollGetsWhatItSays() {
+    rig.fake.controllerCapabilities(RPC.Type.LIST_VOLUME_HEALTH, RPC.Type.GET_VOLUME_HEALTH);
+    rig.interval = LONG;
+    rig.claim("early", SLOW);
+    rig.fake.setHealth("late", SLOW).pageSize(1);
+    var isBound = new AtomicBoolean();
+    rig.fake.betweenPages(
+        request -> {
+          rig.claim("late", SLOW);
+          isBound.set(true);
+        });
+    rig.start();
+    eventually("the second page", isBound::get);
+    rig.awaitHealth("late", "Degraded/DiskSlow");
+    assertThat(rig.polls()).isEqualTo(1);
+  }
+
+  @Test
+  void aReportThatTheNextPollDoesNotConfirmReachesNoNewClaim() {
+    rig.claim("data", SLOW);
+    rig.start();
+    rig.awaitHealth("data", "Degraded/DiskSlow");
+    rig.fake.fail(GET_VOLUME_HEALTH, Status.INTERNAL);
+    rig.awaitPolls(2);
+    rig.server.boundClaim("shop", "second", rig.fake.name(), "data");
+    rig.awaitPolls(2);
+    assertThat(rig.conditions("second")).isEmpty();
+    rig.fake.recover(GET_VOLUME_HEALTH);
+    rig.awaitHealth("second", "Degraded/DiskSlow");
+  }
+}

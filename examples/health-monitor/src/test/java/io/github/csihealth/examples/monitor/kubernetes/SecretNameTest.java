@@ -1,0 +1,58 @@
+package io.github.csihealth.examples.monitor.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
+import io.fabric8.kubernetes.api.model.SecretReference;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.TypeConversionException;
+
+class SecretNameTest {
+
+  private final PersistentVolume volume =
+      new PersistentVolumeBuilder()
+          .withNewMetadata()
+          .withAnnotations(
+              Map.of(
+                  "volume.kubernetes.io/provisioner-deletion-secret-name", "delete",
+                  "volume.kubernetes.io/provisioner-deletion-secret-namespace", "storage"))
+          .endMetadata()
+          .withNewSpec()
+          .withNewCsi()
+          .withControllerExpandSecretRef(new SecretReference("expand", "storage"))
+          .withControllerPublishSecretRef(new SecretReference("publish", "storage"))
+          .endCsi()
+          .endSpec()
+          .build();
+
+  @Test
+  void theSecretToExpandAVolumeComesFirstAndThatToDeleteItLast() {
+    assertThat(SecretName.ofVolume(volume)).hasToString("Optional[storage/expand]");
+    volume.getSpec().getCsi().setControllerExpandSecretRef(null);
+    assertThat(SecretName.ofVolume(volume)).hasToString("Optional[storage/publish]");
+    volume.getSpec().getCsi().setControllerPublishSecretRef(new SecretReference());
+    assertThat(SecretName.ofVolume(volume)).hasToString("Optional[storage/delete]");
+    volume.getMetadata().setAnnotations(Map.of());
+    assertThat(SecretName.ofVolume(volume)).isEmpty();
+  }
+
+  /** The external-provisioner writes empty annotations if there is none. */
+  @Test
+  void emptyAnnotationsNameNoSecret() {
+    volume.getSpec().getCsi().setControllerExpandSecretRef(null);
+    volume.getSpec().getCsi().setControllerPublishSecretRef(null);
+    volume.getMetadata().getAnnotations().replaceAll((name, value) -> "");
+    assertThat(SecretName.ofVolume(volume)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "name", "/name", "namespace/", "a/b/c"})
+  void aNameHasANamespace(String text) {
+    assertThatThrownBy(() -> SecretName.parse(text)).isInstanceOf(TypeConversionException.class);
+  }
+}

@@ -1,0 +1,349 @@
+package io.github.csihealth.examples.monitor.status;
+
+import static io.github.csihealth.examples.monitor.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.examples.monitor.controller.MonitorRig;
+import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.snakeyaml.engine.v2.api.Dump;
+import org.snakeyaml.engine.v2.api.DumpSettings;
+import picocli.CommandLine;
+
+@Timeout(60)
+class StatusCommandTest {
+
+  private final InMemoryApiServer server = InMemoryApiServer.start();
+  @TempDir private Path folder;
+
+  @BeforeEach
+  void fill() {
+    claim("orders", "Inaccessible", "2026-01-01T00:00:00Z");
+    claim("old", "Degraded", "2020-01-01T00:00:00Z");
+    server.boundClaim("other", "quiet", "disk.example.com", "vol-quiet");
+    pod("web", "Running");
+    pod("job", "Succeeded");
+    server.create(
+        """
+        {"apiVersion": "storage.k8s.io/v1", "kind": "CSINode", "metadata": {"name": "node-1"},
+         "spec": {"drivers": [{"name": "disk.example.com", "nodeID": "1"}]},
+         "status": {"storageHealth": [
+           {"name": "disk.example.com", "healthConditions": [
+             {"status": "StorageDegraded", "reason": "PathLost", "accessMode": "ReadWriteMany"}]},
+           {"name": "gone.example.com", "healthConditions": [
+             {"status": "StorageDegraded", "reason": "Old"}]}]}}\
+        """);
+  }
+
+  @AfterEach
+  void close() {
+    server.close();
+  }
+
+  private void claim(String name, String status, String time) {
+    server.boundClaim("shop", name, "disk.example.com", "vol-" + name);
+    server.patchStatus(
+        MonitorRig.CLAIMS,
+        "shop",
+        name,
+        "{\"status\":{\"healthStatus\":" + health(status, time) + "}}");
+  }
+
+  private static String health(String status, String time) {
+    return """
+    {"lastTransitionTime": "%s", "healthConditions": [
+      {"status": "%s", "reason": "Because", "message": "one\\u001b[31m\\ntwo"}]}\
+    """
+        .formatted(time, status);
+  }
+
+  private void pod(String name, String phase) {
+    server.create(
+        """
+        {"apiVersion": "v1", "kind": "Pod", "metadata": {"namespace": "shop", "name": "%s"},
+         "spec": {"containers": [{"name": "c", "image": "i"}], "volumes": [{"name": "data",
+           "persistentVolumeClaim": {"claimName": "orders"}}]},
+         "status": {"phase": "%s", "volumeHealth": [%s]}}\
+        """
+            .formatted(
+                name,
+                phase,
+                health("Degraded", "2025-01-01T00:00:00Z")
+                    .replaceFirst("\\{", "{\"name\": \"data\", ")));
+  }
+
+  private Program status(String... more) throws Exception {
+    Path kubeconfig = Files.writeString(folder.resolve("config"), server.kubeconfig());
+    var arguments = new ArrayList<>(List.of("status", "--kubeconfig=" + kubeconfig));
+    arguments.addAll(List.of(more));
+    return Program.run(arguments.toArray(String[]::new));
+  }
+
+  @Test
+  void theWorstConditionsComeFirst() throws Exception {
+    assertThat(
+            status()
+                .out()
+                .lines()
+                .map(
+                    line ->
+                        line.replaceAll("pvc-\\S+", "pvc")
+                            .replaceAll(" +", " ")
+                            .replaceAll(" \\d+d ", " days ")))
+        .containsExactly(
+            "KIND NAMESPACE NAME VOLUME/DRIVER STATUS REASON FROM AGE MESSAGE",
+            "PersistentVolumeClaim shop orders pvc Inaccessible Because status days one [31m two",
+            "PersistentVolumeClaim shop old pvc Degraded Because status days one [31m two",
+            "Pod shop web data Degraded Because status days one [31m two",
+            "CSINode <none> node-1 disk.example.com StorageDegraded PathLost status <none> <none>",
+            "4 conditions in 3 PersistentVolumeClaim, 2 Pod, 1 CSINode");
+  }
+
+  /** Later versions may also store that a volume is healthy, and statuses that are not known. */
+  @Test
+  void healthyIsNotACondition() throws Exception {
+    String json =
+        """
+        {"kind": "Pod", "metadata": {"name": "web"}, "status": {"phase": "Running",
+          "volumeStatuses": [
+            {"name": "a", "healthStatus": {"healthConditions": [
+              {"status": "Healthy", "reason": "VolumeHealthy"}]}},
+            {"name": "b", "healthStatus": {"healthConditions": [
+              {"status": "Unknown", "reason": "NewThing"}]}}]}}\
+        """;
+    assertThat(StoredConditions.of(new JsonMapper().readTree(json)))
+        .containsExactly(
+            Map.of(
+                "kind",
+                "Pod",
+                "name",
+                "web",
+                "volume",
+                "b",
+                "status",
+                "Unknown",
+                "reason",
+                "NewThing",
+                "place",
+                "status"));
+  }
+
+  @Test
+  void healthInAnnotationsIsShownWithItsPlace() throws Exception {
+    server.create(
+        """
+        {"apiVersion": "v1", "kind": "PersistentVolumeClaim",
+         "metadata": {"namespace": "cloud", "name": "data", "uid": "uid-1", "annotations": {
+           "csihealth.github.io/health":
+             "{\\"healthConditions\\": [{\\"status\\": \\"DataLoss\\", \\"reason\\": \\"Gone\\"}]}",
+           "csihealth.github.io/health-claim-uid": "uid-1",
+           "volumehealth.storage.kubernetes.io/health": "inaccessible",
+           "csiaddons.openshift.io/volumehealth.uid-7":
+             "{\\"state\\": \\"unhealthy\\", \\"node\\": \\"node-7\\"}",
+           "csiaddons.openshift.io/volumehealth.uid-8":
+             "{\\"state\\": \\"healthy\\", \\"node\\": \\"node-8\\"}"}},
+         "spec": {"volumeName": "pv-1"}}\
+        """);
+    assertThat(status("-n", "cloud").out().lines().map(line -> line.replaceAll(" +", " ")))
+        .containsExactly(
+            "KIND NAMESPACE NAME VOLUME/DRIVER STATUS REASON FROM AGE MESSAGE",
+            "PersistentVolumeClaim cloud data pv-1 DataLoss Gone annotation <none> <none>",
+            "PersistentVolumeClaim cloud data pv-1 Inaccessible VolumeInaccessible vsphere <none>"
+                + " <none>",
+            "PersistentVolumeClaim cloud data pv-1 Degraded VolumeConditionAbnormal node-7 <none>"
+                + " <none>",
+            "3 conditions in 1 PersistentVolumeClaim, 0 Pod");
+    var items = new JsonMapper().readTree(status("-n", "cloud", "-o", "json").out()).path("items");
+    assertThat(items.findValuesAsText("place"))
+        .containsExactly("annotation", "vsphere", "csi-addons");
+    assertThat(items.findValuesAsText("node")).containsExactly("node-7");
+  }
+
+  @Test
+  void aNamespaceHasNoNodes() throws Exception {
+    assertThat(status("-n", "other").out())
+        .endsWith("0 conditions in 1 PersistentVolumeClaim, 0 Pod\n");
+  }
+
+  @Test
+  void programsGetJsonOrYaml() throws Exception {
+    var items = new JsonMapper().readTree(status("-o", "json").out()).path("items");
+    assertThat(items).hasSize(4);
+    assertThat(items.get(3).toString())
+        .isEqualTo(
+            "{\"kind\":\"CSINode\",\"name\":\"node-1\",\"driver\":\"disk.example.com\","
+                + "\"status\":\"StorageDegraded\",\"reason\":\"PathLost\",\"place\":\"status\","
+                + "\"accessMode\":\"ReadWriteMany\"}");
+    assertThat(status("-o", "yaml").out()).contains("items:", "reason: \"PathLost\"");
+  }
+
+  @Test
+  void aWatchPrintsAllAgainWhenSomethingChanges() throws Exception {
+    Path kubeconfig = Files.writeString(folder.resolve("config"), server.kubeconfig());
+    var out = new StringWriter();
+    var command = new CommandLine(new StatusCommand()).setOut(new PrintWriter(out));
+    var thread =
+        new Thread(() -> command.execute("--watch", "-o", "json", "--kubeconfig=" + kubeconfig));
+    thread.start();
+    eventually("it prints", () -> out.toString().lines().count() == 1);
+    claim("late", "DataLoss", "2026-01-03T00:00:00Z");
+    eventually("it prints again", () -> out.toString().lines().count() == 2);
+    thread.interrupt();
+    thread.join();
+    var lines = out.toString().lines().toList();
+    assertThat(lines.get(0)).doesNotContain("late");
+    assertThat(lines.get(1)).contains("late");
+  }
+
+  @Test
+  void aMissingRightIsNamedAndTheRestIsShown() throws Exception {
+    forbid("pods");
+    Program program = status();
+    assertThat(program.code()).isEqualTo(Code.NO_PERMISSION.number);
+    assertThat(program.out()).endsWith("3 conditions in 3 PersistentVolumeClaim, 1 CSINode\n");
+    assertThat(program.err()).contains("error: not all is shown: no right to list pods (403 ");
+  }
+
+  @Test
+  void withoutAnyRightThereIsNothingToShow() throws Exception {
+    forbid("persistentvolumeclaims");
+    forbid("pods");
+    forbid("csinodes");
+    status()
+        .failed(
+            Code.NO_PERMISSION,
+            server.url(),
+            "no right to list persistentvolumeclaims (403 ",
+            "no right to list csinodes.storage.k8s.io (403 ");
+  }
+
+  private void forbid(String resource) {
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("list", resource, ""),
+        Fault.status(403, "Forbidden"));
+  }
+
+  @Test
+  void theRightToWatchIsNotNeeded() throws Exception {
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("watch", ApiRequest.ANY, ""),
+        Fault.status(403, "Forbidden"));
+    assertThat(status().code()).isZero();
+  }
+
+  @Test
+  void aLongMessageIsCutInTheTable() throws Exception {
+    String message = "m".repeat(1024);
+    server.patchStatus(
+        MonitorRig.CLAIMS,
+        "other",
+        "quiet",
+        "{\"status\": {\"healthStatus\": {\"healthConditions\": [{\"status\": \"DataLoss\","
+            + " \"reason\": \"Long\", \"message\": \"%s\"}]}}}".formatted(message));
+    assertThat(status("-n", "other").out().lines())
+        .anyMatch(line -> line.endsWith("   " + "m".repeat(77) + "..."));
+    assertThat(status("-n", "other", "-o", "json").out()).contains(message);
+  }
+
+  /** As kubectl prints it, and as Linux and Windows save it. */
+  @ParameterizedTest
+  @CsvSource({
+    "UTF-8, '', '\n'",
+    "UTF-8, \uFEFF, '\r\n'",
+    "UTF-16LE, \uFEFF, '\r\n'",
+    "UTF-16BE, \uFEFF, '\r\n'"
+  })
+  void aSavedFileShowsTheSame(String charset, String mark, String lineEnd) throws Exception {
+    var items = new ArrayList<JsonNode>();
+    for (String type : List.of("persistentvolumeclaims", "persistentvolumes", "pods", "csinodes")) {
+      for (String json : server.list(type)) {
+        items.add(new JsonMapper().readTree(json));
+      }
+    }
+    var list = Map.of("apiVersion", "v1", "kind", "List", "items", items);
+    String yaml = new Dump(DumpSettings.builder().build()).dumpToString(plain(list));
+    for (String text : List.of(new JsonMapper().valueToTree(list).toPrettyString(), yaml)) {
+      byte[] content = (mark + text.replace("\n", lineEnd)).getBytes(Charset.forName(charset));
+      String file = Files.write(folder.resolve("saved"), content).toString();
+      assertThat(read(file).out()).isEqualTo(status().out());
+      assertThat(read(file, "-n", "shop").out()).isEqualTo(status("-n", "shop").out());
+    }
+  }
+
+  private static Object plain(Object value) {
+    return new JsonMapper().convertValue(value, Object.class);
+  }
+
+  private static Program read(String file, String... more) {
+    return Program.run(
+        Stream.concat(Stream.of("status", "--filename", file), Stream.of(more))
+            .toArray(String[]::new));
+  }
+
+  /** The items in an answer of the API server have no kind. */
+  @Test
+  void theStandardInputCanBeReadToo() {
+    InputStream terminal = System.in;
+    String list =
+        """
+        {"kind": "PersistentVolumeClaimList", "items": [
+          {"metadata": {"name": "data"}, "status": {"healthStatus": {"healthConditions": [
+            {"status": "DataLoss", "reason": "DiskDied"}]}}}]}
+        """;
+    System.setIn(new ByteArrayInputStream(list.getBytes(UTF_8)));
+    try {
+      assertThat(read("-").out())
+          .contains("DiskDied")
+          .endsWith("1 conditions in 1 PersistentVolumeClaim, 0 Pod, 0 CSINode\n");
+    } finally {
+      System.setIn(terminal);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "{\"kind\": \"List\", \"items\": [",
+        "error: You must be logged in to the server",
+        "a: b: c",
+        "{\"kind\": \"Status\", \"metadata\": {}, \"status\": \"Failure\", \"code\": 403}"
+      })
+  void aFileWithoutObjectsIsNotHealthy(String text) throws Exception {
+    Path file = Files.writeString(folder.resolve("saved"), text);
+    read(file.toString()).failed(Code.USAGE, file.toString(), "kubectl get pvc,pods,csinodes -A");
+  }
+
+  @Test
+  void aFileIsNotWatchedAndMustExist() {
+    read("-", "--watch").failed(Code.USAGE, "--watch");
+    read(folder.resolve("none").toString()).failed(Code.USAGE, "none", "NoSuchFile");
+  }
+}
