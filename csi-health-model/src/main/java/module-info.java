@@ -1,7 +1,7 @@
 /** The health that Kubernetes stores for volumes and storage backends, as immutable values. */
 module io.github.csihealth.model {
   requires static transitive org.jspecify;
-  requires com.fasterxml.jackson.databind;
+  requires transitive com.fasterxml.jackson.databind;
   requires com.google.common;
 
   uses com.fasterxml.jackson.core.JsonFactory;

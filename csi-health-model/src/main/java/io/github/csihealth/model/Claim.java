@@ -1,5 +1,6 @@
 package io.github.csihealth.model;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
@@ -116,7 +117,14 @@ public record Claim(
    * @throws IllegalArgumentException if the text is not JSON
    */
   public static Claim parse(String json) {
-    return read(OBJECTS.only(JsonText.read(json)));
+    return fromTree(JsonText.read(json));
+  }
+
+  /**
+   * Reads a PVC as {@link #parse} does, from a Jackson 2 tree, which is neither changed nor kept.
+   */
+  public static Claim fromTree(JsonNode json) {
+    return read(OBJECTS.only(json));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.github.csihealth.model;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import java.util.List;
@@ -50,7 +51,14 @@ public record PersistentVolume(
    * @throws IllegalArgumentException if the text is not JSON
    */
   public static PersistentVolume parse(String json) {
-    return read(OBJECTS.only(JsonText.read(json)));
+    return fromTree(JsonText.read(json));
+  }
+
+  /**
+   * Reads a PV as {@link #parse} does, from a Jackson 2 tree, which is neither changed nor kept.
+   */
+  public static PersistentVolume fromTree(JsonNode json) {
+    return read(OBJECTS.only(json));
   }
 
   /**
