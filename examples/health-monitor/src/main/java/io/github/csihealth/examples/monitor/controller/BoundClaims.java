@@ -1,50 +1,33 @@
 package io.github.csihealth.examples.monitor.controller;
 
-import com.google.common.base.Strings;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.Multimaps;
-import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.dsl.Informable;
-import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
-import io.fabric8.kubernetes.client.informers.cache.Cache;
-import io.github.csihealth.examples.monitor.kubernetes.Cluster;
+import io.github.csihealth.examples.monitor.kubernetes.Informer;
 import io.github.csihealth.examples.monitor.kubernetes.SecretName;
-import io.github.csihealth.examples.monitor.kubernetes.Versions;
-import io.github.csihealth.examples.monitor.telemetry.Errors;
-import io.github.csihealth.examples.monitor.telemetry.Reminder;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.model.VolumeMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The claims of a cluster that are bound to volumes of a driver, as two informers see them. A claim
  * is known by its key: namespace, slash, name.
  */
 public final class BoundClaims implements AutoCloseable {
-
-  private static final Logger LOG = LoggerFactory.getLogger(BoundClaims.class);
-  private static final long PAGE_SIZE = 500;
 
   /** A claim and the volume that it names. */
   record BoundClaim(String key, Claim claim, PersistentVolume volume) {
@@ -66,13 +49,11 @@ public final class BoundClaims implements AutoCloseable {
   /** A bound volume, the key of its claim, and its Secret if any. */
   private record KnownVolume(PersistentVolume volume, String claim, Optional<SecretName> secret) {}
 
-  private final Reminder reminder = new Reminder(Duration.ofMinutes(10));
-  private final KubernetesClient client;
   private final String driver;
   private final boolean areAnnotated;
   private final Consumer<String> changed;
-  private final SharedIndexInformer<io.fabric8.kubernetes.api.model.PersistentVolume> volumes;
-  private final SharedIndexInformer<PersistentVolumeClaim> claims;
+  private final Informer volumes;
+  private final Informer claims;
 
   /** The driver's bound volumes, by the name of the PersistentVolume. */
   private final Map<String, KnownVolume> knownVolumes = new ConcurrentHashMap<>();
@@ -87,9 +68,6 @@ public final class BoundClaims implements AutoCloseable {
   /** The claims that name a volume, by key. */
   private final Map<String, Claim> knownClaims = new ConcurrentHashMap<>();
 
-  /** When {@link #isWatched} first found no watch, by the elapsed clock; null if there is one. */
-  private @Nullable Long unwatchedSince;
-
   /**
    * No claims yet.
    *
@@ -103,39 +81,16 @@ public final class BoundClaims implements AutoCloseable {
       String selector,
       boolean areAnnotated,
       Consumer<String> changed) {
-    this.client = client;
     this.driver = driver;
     this.areAnnotated = areAnnotated;
     this.changed = changed;
-    volumes =
-        informer(
-            "PersistentVolumes",
-            client.persistentVolumes(),
-            io.fabric8.kubernetes.api.model.PersistentVolume::new,
-            this::volumeSeen);
+    volumes = Informer.ofVolumes(client, this::volumeSeen, id -> setVolume(id.name(), null));
     claims =
-        informer(
-            "PersistentVolumeClaims",
-            client.persistentVolumeClaims().inAnyNamespace().withLabelSelector(selector),
-            PersistentVolumeClaim::new,
-            this::claimSeen);
-  }
-
-  private <T extends HasMetadata> SharedIndexInformer<T> informer(
-      String name, Informable<T> objects, Supplier<T> constructor, BiConsumer<T, Boolean> seen) {
-    return objects
-        .withLimit(PAGE_SIZE)
-        .runnableInformer(0)
-        .itemStore(new Versions<>(constructor, seen))
-        .exceptionHandler(
-            (isStarted, error) -> {
-              boolean isTriedAgain = isStarted || Cluster.mayPass(error);
-              String problem = name + " cannot be watched: " + Errors.describe(error);
-              if (isTriedAgain && reminder.isDue(problem)) {
-                LOG.warn("{}", problem);
-              }
-              return isTriedAgain;
-            });
+        Informer.ofClaims(
+            client,
+            selector,
+            this::claimSeen,
+            id -> knownClaims.remove(id.namespace() + "/" + id.name()));
   }
 
   /**
@@ -144,13 +99,22 @@ public final class BoundClaims implements AutoCloseable {
    * @throws ExecutionException if they cannot be listed
    */
   void start() throws ExecutionException, InterruptedException {
-    volumes.start().toCompletableFuture().get();
-    claims.start().toCompletableFuture().get();
+    volumes.start();
+    claims.start();
   }
 
-  private void volumeSeen(io.fabric8.kubernetes.api.model.PersistentVolume volume, boolean exists) {
-    String name = volume.getMetadata().getName();
-    KnownVolume now = exists && isBound(volume) ? known(volume) : null;
+  private void volumeSeen(JsonNode json) {
+    var volume = PersistentVolume.fromTree(json);
+    JsonNode claim = json.path("spec").path("claimRef");
+    String key = claim.path("namespace").asText() + "/" + claim.path("name").asText();
+    setVolume(
+        volume.name(),
+        volume.isBound() && volume.driver().equals(driver) && claim.isObject()
+            ? new KnownVolume(volume, key, secrets.intern(SecretName.ofVolume(json)))
+            : null);
+  }
+
+  private void setVolume(String name, @Nullable KnownVolume now) {
     KnownVolume before = now == null ? knownVolumes.remove(name) : knownVolumes.put(name, now);
     if (before != null) {
       byHandle.remove(before.volume.volumeHandle(), before);
@@ -161,33 +125,10 @@ public final class BoundClaims implements AutoCloseable {
     }
   }
 
-  private boolean isBound(io.fabric8.kubernetes.api.model.PersistentVolume volume) {
-    var csi = volume.getSpec().getCsi();
-    return csi != null
-        && volume.getSpec().getClaimRef() != null
-        && driver.equals(csi.getDriver())
-        && "Bound".equals(volume.getStatus().getPhase())
-        && volume.getMetadata().getDeletionTimestamp() == null;
-  }
-
-  private KnownVolume known(io.fabric8.kubernetes.api.model.PersistentVolume volume) {
-    var claim = volume.getSpec().getClaimRef();
-    return new KnownVolume(
-        new PersistentVolume(
-            volume.getMetadata().getName(),
-            driver,
-            volume.getSpec().getCsi().getVolumeHandle(),
-            Strings.nullToEmpty(claim.getUid()),
-            true,
-            Set.of(),
-            VolumeMode.FILESYSTEM),
-        Cache.namespaceKeyFunc(claim.getNamespace(), claim.getName()),
-        secrets.intern(SecretName.ofVolume(volume)));
-  }
-
-  private void claimSeen(PersistentVolumeClaim claim, boolean exists) {
-    String key = Cache.metaNamespaceKeyFunc(claim);
-    if (!exists || Strings.isNullOrEmpty(claim.getSpec().getVolumeName())) {
+  private void claimSeen(JsonNode json) {
+    Claim claim = Claim.fromTree(json);
+    String key = claim.namespace() + "/" + claim.name();
+    if (claim.volumeName().isEmpty()) {
       knownClaims.remove(key);
     } else {
       knownClaims.put(key, known(claim));
@@ -196,8 +137,7 @@ public final class BoundClaims implements AutoCloseable {
   }
 
   /** A claim as far as it matters here. Its annotations may be large. */
-  private Claim known(PersistentVolumeClaim object) {
-    Claim claim = Claim.parse(client.getKubernetesSerialization().asJson(object));
+  private Claim known(Claim claim) {
     return areAnnotated
         ? claim
         : new Claim(
@@ -248,21 +188,13 @@ public final class BoundClaims implements AutoCloseable {
    *
    * @param grace how long it may take to open a watch again, which happens every minute
    */
-  public synchronized boolean isWatched(Duration grace) {
-    long now = System.nanoTime();
-    if (volumes.isWatching() && claims.isWatching()) {
-      unwatchedSince = null;
-      return true;
-    }
-    if (unwatchedSince == null) {
-      unwatchedSince = now;
-    }
-    return now - unwatchedSince <= grace.toNanos();
+  public boolean isWatched(Duration grace) {
+    return volumes.isWatched(grace) && claims.isWatched(grace);
   }
 
   @Override
   public void close() {
-    volumes.stop();
-    claims.stop();
+    volumes.close();
+    claims.close();
   }
 }

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.examples.monitor.controller.BoundClaims.BoundClaim;
 import io.github.csihealth.examples.monitor.controller.KnownHealth.News;
+import io.github.csihealth.examples.monitor.kubernetes.ApiClient;
 import io.github.csihealth.examples.monitor.kubernetes.SecretName;
 import io.github.csihealth.examples.monitor.kubernetes.Secrets;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
@@ -127,7 +128,7 @@ public final class Monitor implements AutoCloseable {
     this.client = client;
     this.driver = driver;
     this.settings = settings;
-    this.patches = new Patches(client, settings.writeRate(), mayWrite);
+    this.patches = new Patches(new ApiClient(client), settings.writeRate(), mayWrite);
     this.observer = observer;
     var plain = ClaimHealthWriter.forDriver(driver.name());
     var inStatus = settings.reportsHealthy() ? plain.withExplicitHealth() : plain;

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
@@ -21,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The connection to the API server, and what can be wrong with it. */
 public final class Cluster {
-
-  private static final Duration WATCH_LIMIT = Duration.ofMinutes(1);
 
   private Cluster() {}
 
@@ -66,20 +63,10 @@ public final class Cluster {
   }
 
   public static KubernetesClient client(Config config) {
-    return client(config, WATCH_LIMIT);
-  }
-
-  /** A client whose watches last as long as this. */
-  public static KubernetesClient client(Config config, Duration watchLimit) {
     config.setRequestRetryBackoffLimit(0); // What fails is tried again with newer content.
     config.setHttp2Disable(true); // Over HTTP/2 the JDK's client loses the answer 401.
-    config.setOnlyHttpWatches(true); // Over a WebSocket, fabric8 waits for a dead server to close.
     var builder =
-        new KubernetesClientBuilder()
-            .withConfig(config)
-            .withHttpClientFactory(new CheapTls())
-            .withHttpClientBuilderConsumer(
-                http -> http.addOrReplaceInterceptor("watches", new Watches(watchLimit)));
+        new KubernetesClientBuilder().withConfig(config).withHttpClientFactory(new CheapTls());
     if (config.getClientKeyAlgo() != null) {
       return builder.build();
     }

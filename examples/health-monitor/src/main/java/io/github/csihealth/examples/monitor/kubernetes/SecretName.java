@@ -1,14 +1,9 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
-import com.google.common.base.Strings;
-import io.fabric8.kubernetes.api.model.PersistentVolume;
-import io.fabric8.kubernetes.api.model.SecretReference;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
 
 /** The name of a Secret. */
@@ -32,23 +27,17 @@ public record SecretName(String namespace, String name) {
    * publish it may be for nodes only. The one to delete it is an annotation, which only volumes
    * have that were made for a claim.
    */
-  public static Optional<SecretName> ofVolume(PersistentVolume volume) {
-    var csi = volume.getSpec().getCsi();
-    Map<String, String> annotations = volume.getMetadata().getAnnotations();
-    return Stream.of(
-            of(csi.getControllerExpandSecretRef()),
-            of(csi.getControllerPublishSecretRef()),
-            of(annotations.get(PROVISIONER + "namespace"), annotations.get(PROVISIONER + "name")))
-        .flatMap(Optional::stream)
-        .findFirst();
+  public static Optional<SecretName> ofVolume(JsonNode volume) {
+    JsonNode csi = volume.path("spec").path("csi");
+    return of(csi.path("controllerExpandSecretRef"), "")
+        .or(() -> of(csi.path("controllerPublishSecretRef"), ""))
+        .or(() -> of(volume.path("metadata").path("annotations"), PROVISIONER));
   }
 
-  private static Optional<SecretName> of(@Nullable SecretReference reference) {
-    return reference == null ? Optional.empty() : of(reference.getNamespace(), reference.getName());
-  }
-
-  private static Optional<SecretName> of(@Nullable String namespace, @Nullable String name) {
-    return Strings.isNullOrEmpty(namespace) || Strings.isNullOrEmpty(name)
+  private static Optional<SecretName> of(JsonNode fields, String prefix) {
+    String namespace = fields.path(prefix + "namespace").asText("");
+    String name = fields.path(prefix + "name").asText("");
+    return namespace.isEmpty() || name.isEmpty()
         ? Optional.empty()
         : Optional.of(new SecretName(namespace, name));
   }

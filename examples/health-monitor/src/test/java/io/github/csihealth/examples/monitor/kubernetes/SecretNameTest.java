@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
 import io.fabric8.kubernetes.api.model.SecretReference;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,13 +33,13 @@ class SecretNameTest {
 
   @Test
   void theSecretToExpandAVolumeComesFirstAndThatToDeleteItLast() {
-    assertThat(SecretName.ofVolume(volume)).hasToString("Optional[storage/expand]");
+    assertThat(secret()).hasToString("Optional[storage/expand]");
     volume.getSpec().getCsi().setControllerExpandSecretRef(null);
-    assertThat(SecretName.ofVolume(volume)).hasToString("Optional[storage/publish]");
+    assertThat(secret()).hasToString("Optional[storage/publish]");
     volume.getSpec().getCsi().setControllerPublishSecretRef(new SecretReference());
-    assertThat(SecretName.ofVolume(volume)).hasToString("Optional[storage/delete]");
+    assertThat(secret()).hasToString("Optional[storage/delete]");
     volume.getMetadata().setAnnotations(Map.of());
-    assertThat(SecretName.ofVolume(volume)).isEmpty();
+    assertThat(secret()).isEmpty();
   }
 
   /** The external-provisioner writes empty annotations if there is none. */
@@ -47,12 +48,16 @@ class SecretNameTest {
     volume.getSpec().getCsi().setControllerExpandSecretRef(null);
     volume.getSpec().getCsi().setControllerPublishSecretRef(null);
     volume.getMetadata().getAnnotations().replaceAll((name, value) -> "");
-    assertThat(SecretName.ofVolume(volume)).isEmpty();
+    assertThat(secret()).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "name", "/name", "namespace/", "a/b/c"})
   void aNameHasANamespace(String text) {
     assertThatThrownBy(() -> SecretName.parse(text)).isInstanceOf(TypeConversionException.class);
+  }
+
+  private Optional<SecretName> secret() {
+    return SecretName.ofVolume(ApiClient.JSON.valueToTree(volume));
   }
 }

@@ -1,4 +1,4 @@
-package io.github.csihealth.examples.monitor.controller;
+package io.github.csihealth.examples.monitor.kubernetes;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,23 +1,17 @@
-package io.github.csihealth.examples.monitor.controller;
+package io.github.csihealth.examples.monitor.kubernetes;
 
 import static io.github.csihealth.examples.monitor.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
-import io.github.csihealth.csi.HealthPoller;
-import io.github.csihealth.csi.unix.UnixChannel;
-import io.github.csihealth.examples.monitor.kubernetes.Cluster;
-import io.github.csihealth.examples.monitor.telemetry.Metrics;
-import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
@@ -32,12 +26,13 @@ class BrokenListTest {
 
   private static final String GOOD =
       """
-      {"kind": "List", "apiVersion": "v1", "metadata": {"resourceVersion": "7"}, "items": []}\
+      {"kind": "List", "apiVersion": "v1", "metadata": {"resourceVersion": "7"}, "items":
+        [{"metadata": {"name": "a", "uid": "1", "resourceVersion": "7"}}]}\
       """;
   private static final String BOOKMARK =
       """
       {"type": "BOOKMARK", "object":
-        {"kind": "%s", "apiVersion": "v1", "metadata": {"resourceVersion": "8"}}}\
+        {"kind": "PersistentVolume", "apiVersion": "v1", "metadata": {"resourceVersion": "8"}}}\
       """;
   private static final String EXPIRED =
       """
@@ -54,8 +49,7 @@ class BrokenListTest {
     exchange.getResponseHeaders().set("Content-Type", "application/json");
     if (String.valueOf(exchange.getRequestURI().getQuery()).contains("watch=true")) {
       exchange.sendResponseHeaders(200, 0);
-      boolean isOfClaims = exchange.getRequestURI().getPath().endsWith("claims");
-      send(exchange, BOOKMARK.formatted(isOfClaims ? "PersistentVolumeClaim" : "PersistentVolume"));
+      send(exchange, BOOKMARK);
       watches.add(exchange);
       return;
     }
@@ -79,6 +73,7 @@ class BrokenListTest {
         "200 | {\"kind\": \"List\", \"items\": [",
         "200 | ''",
         "200 | null",
+        "200 | {\"metadata\": {\"resourceVersion\": \"9\"}}",
         "401 | {\"kind\": \"Status\", \"code\": 401}",
         "504 | {\"kind\": \"Status\", \"code\": 504, \"message\": \"Too large resource version\"}"
       })
@@ -90,52 +85,23 @@ class BrokenListTest {
     Config config =
         new ConfigBuilder(Config.empty())
             .withMasterUrl("http://127.0.0.1:" + server.getAddress().getPort())
-            .withOnlyHttpWatches(true)
             .withWatchReconnectInterval(20)
             .build();
-    Duration never = Duration.ofHours(1);
-    var settings =
-        new Monitor.Settings(
-            never, never, "", false, false, Optional.empty(), 1, new WriteRate(1, 1), false);
+    Queue<Object> seen = new ConcurrentLinkedQueue<>();
     try (var client = Cluster.client(config);
-        var fake = FakeDriver.start();
-        var socket = UnixChannel.dial(fake.endpoint());
-        var notifier = new Notifier(client, fake.name(), new Metrics(Map::of));
-        var monitor =
-            new Monitor(
-                client,
-                new Driver(socket, Duration.ofSeconds(30)),
-                HealthPoller.on(socket.channel()),
-                settings,
-                () -> true,
-                notifier)) {
-      var worker = new Thread(() -> run(monitor));
-      worker.start();
-      eventually("the cluster is watched", () -> monitor.claims().isWatched(Duration.ZERO));
-
-      eventually("both watches have begun", () -> watches.size() >= 2);
+        var informer = Informer.ofVolumes(client, seen::add, seen::add)) {
+      informer.start();
+      eventually("it watches", () -> informer.isWatched(Duration.ZERO) && !watches.isEmpty());
       listed = new Answer(code, body);
       int before = lists.get();
-      for (HttpExchange watch = watches.poll(); watch != null; watch = watches.poll()) {
-        send(watch, EXPIRED);
-      }
-      eventually("both lists are tried again and again", () -> lists.get() >= before + 6);
-      eventually("readiness tells", () -> !monitor.claims().isWatched(Duration.ZERO));
+      send(watches.remove(), EXPIRED);
+      eventually("the list is retried", () -> lists.get() >= before + 3);
+      assertThat(informer.isWatched(Duration.ZERO)).isFalse();
       listed = new Answer(200, GOOD);
-      eventually("the cluster is watched again", () -> monitor.claims().isWatched(Duration.ZERO));
-      worker.interrupt();
-      worker.join();
+      eventually("it watches again", () -> informer.isWatched(Duration.ZERO));
+      assertThat(seen).as("neither deleted nor repeated").hasSize(1);
     } finally {
       server.stop(0);
-    }
-  }
-
-  private static void run(Monitor monitor) {
-    try {
-      monitor.start();
-      monitor.run();
-    } catch (Exception e) {
-      // Interrupted at the end.
     }
   }
 }
