@@ -1,6 +1,8 @@
 package io.github.csihealth.examples.monitor.command;
 
 import com.google.common.base.Strings;
+import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.csi.unix.UnixChannel;
@@ -18,7 +20,11 @@ import io.github.csihealth.examples.monitor.telemetry.Reminder;
 import io.grpc.ClientInterceptors;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,14 +41,19 @@ final class Sidecar {
   private static final Duration WATCH_GRACE = Duration.ofMinutes(1);
   private static final Duration STUCK = Duration.ofHours(1);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+  private static final String DRIVER_LOST =
+      "waiting for the driver: it stopped responding, so this replica cannot lead";
 
   private final RunCommand flags;
   private final Reminder reminder = new Reminder(Duration.ofMinutes(10));
 
-  /** Null until there is something to watch. */
+  /** Null unless this replica leads. */
   private volatile @Nullable Monitor monitor;
 
   private volatile String state = "waiting for the driver";
+
+  /** With leader election: whether the driver has not responded for one lease duration. */
+  private volatile boolean isDriverLost;
 
   Sidecar(RunCommand flags) {
     this.flags = flags;
@@ -51,7 +62,8 @@ final class Sidecar {
   /** Works until its thread is interrupted. */
   @SuppressWarnings("try") // The pages are of use by being there.
   void run() throws Exception {
-    var metrics = new Metrics(() -> monitor == null ? Map.of() : monitor.health());
+    var metrics =
+        new Metrics(() -> Optional.ofNullable(monitor).map(Monitor::health).orElse(Map.of()));
     try (KubernetesClient client = Cluster.client(flags.kubeconfig);
         var pages =
             flags.httpEndpoint.isEmpty()
@@ -131,12 +143,59 @@ final class Sidecar {
     String name = flags.leaseName.isEmpty() ? Leadership.leaseName(driver.name()) : flags.leaseName;
     whenAnswered(() -> rights.requireLease(namespace, name));
     var times = new Leadership.Times(flags.leaseDuration, flags.renewDeadline, flags.retryPeriod);
-    try (var leadership =
-        new Leadership(client, namespace, name, times, () -> leaseLost(namespace, name))) {
-      state = "ok: standing by";
-      leadership.await();
-      monitor(client, driver, metrics, leadership::isHeld);
+    while (true) {
+      try (var leadership =
+          new Leadership(client, namespace, name, times, () -> leaseLost(namespace, name))) {
+        state = "ok: standing by";
+        leadership.await(() -> checkDriver(driver));
+        whileDriverResponds(
+            driver,
+            () -> {
+              monitor(client, driver, metrics, () -> !isDriverLost && leadership.isHeld());
+              return true;
+            });
+        monitor = null;
+        metrics.leads = false;
+        LOG.info("releasing lease {}/{}", namespace, name);
+      }
     }
+  }
+
+  /** Runs the work on another thread. Returns when the driver is lost and the work has stopped. */
+  private void whileDriverResponds(Driver driver, Callable<?> work)
+      throws ExitException, InterruptedException {
+    var task = new FutureTask<>(work);
+    var thread = new Thread(task, "leader");
+    thread.start();
+    try {
+      do {
+        thread.join(Math.max(1, flags.retryPeriod.toMillis()));
+      } while (thread.isAlive() && checkDriver(driver));
+      if (task.isDone()) {
+        task.get();
+      }
+    } catch (ExecutionException e) {
+      Throwable cause = Objects.requireNonNull(e.getCause());
+      Throwables.throwIfInstanceOf(cause, ExitException.class);
+      Throwables.throwIfUnchecked(cause);
+      throw new IllegalStateException(cause);
+    } finally {
+      thread.interrupt();
+      Uninterruptibles.joinUninterruptibly(thread);
+    }
+  }
+
+  /** Whether the driver responds within one lease duration, which lets it restart. */
+  private boolean checkDriver(Driver driver) {
+    boolean responds = driver.respondsWithin(flags.leaseDuration);
+    if (responds && isDriverLost) {
+      isDriverLost = false;
+      LOG.info("the driver responds again");
+    } else if (!responds && !isDriverLost && !Thread.currentThread().isInterrupted()) {
+      isDriverLost = true;
+      LOG.warn(DRIVER_LOST);
+    }
+    return responds;
   }
 
   /** At once, and without any cleaning up: another replica may lead soon. */
@@ -172,6 +231,7 @@ final class Sidecar {
   }
 
   private String health() {
+    Monitor monitor = this.monitor;
     // Between two calls for single volumes, there may be almost the whole interval.
     return monitor != null
             && (monitor.isSilentFor(STUCK.plus(flags.monitorInterval))
@@ -181,6 +241,10 @@ final class Sidecar {
   }
 
   private String readiness() {
+    if (isDriverLost) {
+      return DRIVER_LOST;
+    }
+    Monitor monitor = this.monitor;
     return state.equals("ok") && monitor != null && !monitor.claims().isWatched(WATCH_GRACE)
         ? "waiting to watch the claims and volumes of the cluster again"
         : state;

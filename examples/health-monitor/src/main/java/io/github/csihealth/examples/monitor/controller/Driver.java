@@ -2,6 +2,7 @@ package io.github.csihealth.examples.monitor.controller;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.v1.ControllerGetCapabilitiesRequest;
 import io.github.csihealth.csi.v1.ControllerGrpc;
@@ -54,7 +55,7 @@ public final class Driver {
     this.timeout = timeout;
     try {
       awaitReady();
-      name = readName();
+      name = readName(timeout);
       checkCapabilities();
     } catch (StatusRuntimeException e) {
       if (Thread.interrupted()) {
@@ -118,9 +119,9 @@ public final class Driver {
         Status.FAILED_PRECONDITION.asRuntimeException());
   }
 
-  private String readName() {
+  private String readName(Duration limit) {
     return IdentityGrpc.newBlockingStub(socket.channel())
-        .withDeadlineAfter(timeout)
+        .withDeadlineAfter(limit)
         .getPluginInfo(GetPluginInfoRequest.getDefaultInstance())
         .getName();
   }
@@ -178,11 +179,30 @@ public final class Driver {
             .formatted(socket.endpoint(), reason);
   }
 
+  /**
+   * Calls the driver until it responds, the time is up, or the thread is interrupted.
+   *
+   * <p>It calls GetPluginInfo. Probe may fail during an outage of the storage system, when health
+   * matters most.
+   */
+  public boolean respondsWithin(Duration time) {
+    long end = System.nanoTime() + time.toNanos();
+    while (end - System.nanoTime() > 0 && !Thread.currentThread().isInterrupted()) {
+      try {
+        var unused = readName(Duration.ofNanos(end - System.nanoTime()));
+        return true;
+      } catch (StatusRuntimeException e) {
+        Uninterruptibles.sleepUninterruptibly(BETWEEN_PROBES);
+      }
+    }
+    return false;
+  }
+
   /** Checks that the same driver is still there. One that does not answer may come back. */
   void requireSame() throws ExitException {
     String now;
     try {
-      now = readName();
+      now = readName(timeout);
     } catch (StatusRuntimeException e) {
       return; // The poll that follows will tell.
     }

@@ -1,36 +1,33 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import com.google.common.util.concurrent.Uninterruptibles;
-import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
-import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
-import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.extended.leaderelection.LeaderCallbacks;
-import io.fabric8.kubernetes.client.extended.leaderelection.LeaderElectionConfig;
-import io.fabric8.kubernetes.client.extended.leaderelection.LeaderElector;
-import io.fabric8.kubernetes.client.extended.leaderelection.resourcelock.LeaderElectionRecord;
-import io.fabric8.kubernetes.client.extended.leaderelection.resourcelock.Lock;
 import io.github.csihealth.examples.monitor.telemetry.Errors;
 import io.github.csihealth.examples.monitor.telemetry.Reminder;
+import io.github.csihealth.reconcile.ApiAnswer;
+import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,12 +36,22 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It ends one renew deadline after the last successful renewal was sent, by the elapsed clock
  * and whatever the API server does. The lease itself lasts longer, so no other replica leads yet.
+ *
+ * <p>An instance serves one term. To compete again, create another.
  */
 public final class Leadership implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
   private static final ThreadFactory THREADS =
       new ThreadFactoryBuilder().setNameFormat("leader-election-%d").setDaemon(true).build();
+  private static final DateTimeFormatter MICRO_TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSX", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
+  /** How many attempts fit between a due renewal and the renew deadline, at least. */
+  private static final int RENEW_ATTEMPTS = 5;
+
+  private static final int RELEASE_ATTEMPTS = 3;
 
   /**
    * The times of an election.
@@ -55,37 +62,39 @@ public final class Leadership implements AutoCloseable {
    */
   public record Times(Duration lease, Duration renewDeadline, Duration retryPeriod) {}
 
-  private final Duration renewDeadline;
-  private final LeaseLock lock;
+  private final ApiClient api;
+  private final String namespace;
+  private final String name;
+  private final Times times;
   private final Runnable lost;
-  private final CountDownLatch won = new CountDownLatch(1);
-  private final CompletableFuture<?> election;
-  private volatile boolean isClosing;
+  private final String identity =
+      requireNonNullElse(System.getenv("HOSTNAME"), "") + "_" + UUID.randomUUID();
+  private final Reminder reminder = new Reminder(Duration.ofMinutes(10));
+  private final ExecutorService threads = Executors.newCachedThreadPool(THREADS);
+  private final AtomicBoolean hasEnded = new AtomicBoolean();
+
+  /** The renew deadline, by {@link System#nanoTime}. */
+  private final AtomicLong deadline = new AtomicLong(System.nanoTime());
+
+  /** Whether the Lease may name this replica, even if no response said so. */
+  private volatile boolean mayBeHolder;
+
+  // The Lease as a standby last saw it change.
+  private JsonNode seen = MissingNode.getInstance();
+  private long seenAt;
 
   /**
-   * Begins to compete for a lease.
+   * A candidate that sends nothing yet.
    *
    * @param lost called when the leadership was won and lost again. Nothing may be written then
    */
   public Leadership(
       KubernetesClient client, String namespace, String leaseName, Times times, Runnable lost) {
-    this.renewDeadline = times.renewDeadline();
+    this.api = new ApiClient(client);
+    this.namespace = namespace;
+    this.name = leaseName;
+    this.times = times;
     this.lost = lost;
-    this.lock = new LeaseLock(namespace, leaseName);
-    var config =
-        new LeaderElectionConfig(
-            lock,
-            times.lease(),
-            times.renewDeadline(),
-            times.retryPeriod(),
-            new LeaderCallbacks(
-                won::countDown,
-                this::end,
-                leader -> LOG.info("lease {} is held by {}", leaseName, leader)),
-            true,
-            leaseName);
-    // The builder of the elector refuses the default times of the upstream sidecar.
-    election = new LeaderElector(client, config, Executors.newCachedThreadPool(THREADS)).start();
   }
 
   /**
@@ -102,150 +111,202 @@ public final class Leadership implements AutoCloseable {
         : name + "-" + Hashing.sha256().hashString(driver, UTF_8).toString().substring(0, 8);
   }
 
-  /** Waits until this replica leads. */
-  public void await() throws InterruptedException {
-    won.await();
-    THREADS.newThread(this::watchDeadline).start();
-  }
-
-  private void watchDeadline() {
-    while (isHeld()) {
-      Uninterruptibles.sleepUninterruptibly(left());
+  /**
+   * Waits until this replica leads. From then on, the Lease is renewed in the background.
+   *
+   * @param isEligible checked before each attempt to acquire the Lease
+   */
+  public void await(BooleanSupplier isEligible) throws InterruptedException {
+    while (!isEligible.getAsBoolean() || !tryAcquire()) {
+      Thread.sleep(times.retryPeriod().toMillis());
     }
-    end();
+    LOG.info("lease {} is held by {}", name, identity);
+    threads.execute(this::keepRenewing);
   }
 
-  private void end() {
-    if (!isClosing) {
+  private boolean tryAcquire() throws InterruptedException {
+    try {
+      ObjectNode lease = read();
+      if (!isHeldByAnother(lease) || hasExpired(lease)) {
+        hold(lease);
+      }
+    } catch (IOException | RuntimeException e) {
+      warn(e);
+    }
+    return isHeld();
+  }
+
+  /** Counts from when the Lease was seen to change, so that clock skew takes it from nobody. */
+  private boolean hasExpired(JsonNode lease) {
+    if (!holder(lease).equals(holder(seen))) {
+      LOG.info("lease {} is held by {}", name, holder(lease));
+    }
+    if (!lease.equals(seen)) {
+      seen = lease.deepCopy();
+      seenAt = System.nanoTime();
+    }
+    return System.nanoTime() - seenAt
+        > Duration.ofSeconds(lease.at("/spec/leaseDurationSeconds").asInt()).toNanos();
+  }
+
+  /**
+   * Starts attempts while a renewal is due, without waiting for earlier ones: a hung request delays
+   * nothing, and a slow one still counts.
+   */
+  private void keepRenewing() {
+    long pause = Math.min(times.retryPeriod().toNanos(), renewWindow() / RENEW_ATTEMPTS);
+    try {
+      while (isHeld()) {
+        long untilDue = nanosLeft() - renewWindow();
+        if (untilDue <= 0) {
+          threads.execute(this::renew);
+        }
+        NANOSECONDS.sleep(untilDue > 0 ? untilDue : Math.min(pause, nanosLeft()));
+      }
+    } catch (InterruptedException | RejectedExecutionException e) {
+      // Closed.
+    } finally {
+      lose();
+    }
+  }
+
+  private void renew() {
+    long before = deadline.get();
+    try {
+      ObjectNode lease = read();
+      if (isHeldByAnother(lease)) {
+        lose();
+      } else if (isHeld() && deadline.get() == before) {
+        hold(lease);
+      }
+    } catch (IOException | RuntimeException e) {
+      warn(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void hold(ObjectNode lease) throws IOException, InterruptedException {
+    String now = MICRO_TIME.format(Instant.now());
+    ObjectNode spec = lease.withObjectProperty("spec");
+    if (!holder(lease).equals(identity)) {
+      spec.put("holderIdentity", identity)
+          .put("acquireTime", now)
+          .put("leaseTransitions", exists(lease) ? spec.path("leaseTransitions").asInt() + 1 : 0);
+    }
+    spec.put("renewTime", now).put("leaseDurationSeconds", times.lease().toSeconds());
+    mayBeHolder = true;
+    long next = System.nanoTime() + times.renewDeadline().toNanos();
+    if (write(lease)) {
+      deadline.updateAndGet(last -> next - last > 0 ? next : last);
+    }
+  }
+
+  private void lose() {
+    if (!hasEnded.getAndSet(true)) {
       lost.run();
     }
   }
 
   /** Whether this replica leads for certain. */
   public boolean isHeld() {
-    return !left().isNegative();
+    return !hasEnded.get() && nanosLeft() > 0;
   }
 
-  private Duration left() {
-    return renewDeadline.minusNanos(System.nanoTime() - lock.renewedAt);
+  private long nanosLeft() {
+    return deadline.get() - System.nanoTime();
   }
 
-  /** Gives the lease up, so that another replica can lead at once. */
-  @Override
-  public void close() {
-    isClosing = true;
-    election.cancel(true);
+  private long renewWindow() {
+    return times.renewDeadline().minus(times.retryPeriod()).toNanos();
   }
 
   /**
-   * The lease, as fabric8's elector wants it. Unlike fabric8's own lock, it is replaced, not
-   * patched, as the upstream sidecar has the right to do; and another's lease ends by the elapsed
-   * clock since its last renewal was seen, so that a wrong clock takes it from nobody.
+   * Releases the Lease, so that another replica can lead at once. A lost Lease is left to expire.
    */
-  private final class LeaseLock implements Lock {
-
-    private final String namespace;
-    private final String name;
-    private final String identity =
-        requireNonNullElse(System.getenv("HOSTNAME"), "") + "_" + UUID.randomUUID();
-
-    private final Reminder reminder = new Reminder(Duration.ofMinutes(10));
-    private @Nullable Lease stored;
-    private long seenAt;
-    private volatile long renewedAt;
-
-    LeaseLock(String namespace, String name) {
-      this.namespace = namespace;
-      this.name = name;
-    }
-
-    @Override
-    public @Nullable LeaderElectionRecord get(KubernetesClient client) {
-      Lease now = request(() -> client.leases().inNamespace(namespace).withName(name).get());
-      if (now == null) {
-        return null;
+  @Override
+  public void close() {
+    boolean mustRelease = !hasEnded.getAndSet(true) && mayBeHolder;
+    threads.shutdownNow();
+    boolean isInterrupted = Thread.interrupted();
+    try {
+      // A renewal that is still in flight causes a conflict.
+      for (int i = 0; mustRelease && i < RELEASE_ATTEMPTS; i++) {
+        mustRelease = !tryRelease();
       }
-      if (stored == null || !version(now).equals(version(stored))) {
-        seenAt = System.nanoTime();
+    } catch (IOException | RuntimeException e) {
+      warn(e);
+    } catch (InterruptedException e) {
+      isInterrupted = true;
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean tryRelease() throws IOException, InterruptedException {
+    ObjectNode lease = read();
+    if (!holder(lease).equals(identity)) {
+      return true;
+    }
+    lease.withObjectProperty("spec").put("leaseDurationSeconds", 1).remove("holderIdentity");
+    return write(lease);
+  }
+
+  private boolean isHeldByAnother(JsonNode lease) {
+    return !holder(lease).isEmpty() && !holder(lease).equals(identity);
+  }
+
+  private static String holder(JsonNode lease) {
+    return lease.at("/spec/holderIdentity").asText("");
+  }
+
+  private static boolean exists(JsonNode lease) {
+    return lease.path("metadata").has("resourceVersion");
+  }
+
+  /** The stored Lease, or a new one if there is none. */
+  private ObjectNode read() throws IOException, InterruptedException {
+    ApiAnswer response = send("GET", "/" + name, "", 404);
+    if (response.status() != 404) {
+      return ApiClient.JSON.readValue(response.body(), ObjectNode.class);
+    }
+    ObjectNode lease =
+        ApiClient.JSON
+            .createObjectNode()
+            .put("apiVersion", "coordination.k8s.io/v1")
+            .put("kind", "Lease");
+    lease.putObject("metadata").put("namespace", namespace).put("name", name);
+    return lease;
+  }
+
+  /** Returns false on a conflict. The RBAC of the upstream sidecar allows no patch. */
+  private boolean write(JsonNode lease) throws IOException, InterruptedException {
+    ApiAnswer response =
+        exists(lease)
+            ? send("PUT", "/" + name, lease.toString(), 409)
+            : send("POST", "", lease.toString(), 409);
+    return response.status() != 409;
+  }
+
+  private ApiAnswer send(String method, String suffix, String body, int expectedError)
+      throws IOException, InterruptedException {
+    String path = "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases" + suffix;
+    try {
+      ApiAnswer response = api.send(method, path, "application/json", body).get();
+      if (response.status() / 100 != 2 && response.status() != expectedError) {
+        throw ApiClient.rejection(response.status(), response.body());
       }
-      stored = now;
-      LeaseSpec spec = requireNonNullElse(now.getSpec(), new LeaseSpec());
-      ZonedDateTime renewed =
-          ZonedDateTime.now(ZoneOffset.UTC).minusNanos(System.nanoTime() - seenAt);
-      return new LeaderElectionRecord(
-          spec.getHolderIdentity(),
-          Duration.ofSeconds(requireNonNullElse(spec.getLeaseDurationSeconds(), 0)),
-          requireNonNullElse(spec.getAcquireTime(), renewed),
-          renewed,
-          requireNonNullElse(spec.getLeaseTransitions(), 0));
+      return response;
+    } catch (ExecutionException e) {
+      throw new IOException(e.getCause());
     }
+  }
 
-    private static String version(Lease lease) {
-      return lease.getMetadata().getResourceVersion();
-    }
-
-    @Override
-    public void create(KubernetesClient client, LeaderElectionRecord record) {
-      var empty =
-          new LeaseBuilder()
-              .withNewMetadata()
-              .withNamespace(namespace)
-              .withName(name)
-              .endMetadata()
-              .build();
-      store(record, empty, lease -> client.resource(lease).create());
-    }
-
-    @Override
-    public void update(KubernetesClient client, LeaderElectionRecord record) {
-      if (record.getHolderIdentity() == null && !isClosing) {
-        throw new KubernetesClientException("a lost lease is not given up, but ends by itself");
-      }
-      store(record, requireNonNull(stored), lease -> client.resource(lease).update());
-    }
-
-    private void store(LeaderElectionRecord record, Lease before, UnaryOperator<Lease> request) {
-      Lease lease =
-          new LeaseBuilder(before)
-              .editOrNewSpec()
-              .withHolderIdentity(record.getHolderIdentity())
-              .withLeaseDurationSeconds((int) record.getLeaseDuration().toSeconds())
-              .withAcquireTime(record.getAcquireTime())
-              .withRenewTime(record.getRenewTime())
-              .withLeaseTransitions(record.getLeaderTransitions())
-              .endSpec()
-              .build();
-      long sentAt = System.nanoTime();
-      stored = request(() -> request.apply(lease));
-      seenAt = sentAt;
-      if (identity.equals(record.getHolderIdentity())) {
-        renewedAt = sentAt;
-      }
-    }
-
-    private <T extends @Nullable Object> T request(Supplier<T> request) {
-      try {
-        return request.get();
-      } catch (RuntimeException e) {
-        String problem = "lease " + describe() + ": " + Errors.describe(e);
-        if (reminder.isDue(problem)) {
-          LOG.warn("{}", problem);
-        }
-        // The elector ends for ever at an exception of another type.
-        throw e instanceof KubernetesClientException known
-            ? known
-            : new KubernetesClientException(Errors.describe(e));
-      }
-    }
-
-    @Override
-    public String identity() {
-      return identity;
-    }
-
-    @Override
-    public String describe() {
-      return namespace + "/" + name;
+  private void warn(Exception error) {
+    String problem = "lease " + namespace + "/" + name + ": " + Errors.describe(error);
+    if (reminder.isDue(problem)) {
+      LOG.warn("{}", problem);
     }
   }
 }

@@ -5,11 +5,14 @@ import static io.github.csihealth.examples.monitor.Eventually.eventually;
 import static io.github.csihealth.examples.monitor.controller.MonitorRig.CLAIMS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ObjectArrays;
+import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.RunningProgram;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.IOException;
 import java.net.URI;
@@ -25,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A monitor that starts before all is there that it needs. */
+/** A monitor whose driver or API server is not available. */
 @Timeout(120)
 class SidecarTest {
 
@@ -40,20 +43,28 @@ class SidecarTest {
     server.close();
   }
 
-  private void start(String url) throws IOException {
+  private void start(String url, String... flags) throws IOException {
     Path kubeconfig =
         Files.writeString(folder.resolve("config"), server.kubeconfig().replace(server.url(), url));
     monitor =
         new RunningProgram(
-            "--kubeconfig=" + kubeconfig,
-            "--csi-address=" + driver.endpoint(),
-            "--wait-for-health",
-            "--monitor-interval=50ms");
+            ObjectArrays.concat(
+                new String[] {
+                  "--kubeconfig=" + kubeconfig,
+                  "--csi-address=" + driver.endpoint(),
+                  "--wait-for-health",
+                  "--monitor-interval=50ms"
+                },
+                flags,
+                String.class));
   }
 
   private String readiness() {
-    var request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + monitor.port + "/readyz"));
+    return page("/readyz");
+  }
+
+  private String page(String path) {
+    var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + monitor.port + path));
     try {
       return HttpClient.newHttpClient().send(request.build(), BodyHandlers.ofString()).body();
     } catch (IOException | InterruptedException e) {
@@ -103,5 +114,54 @@ class SidecarTest {
     driver.controllerCapabilities(GET_VOLUME_HEALTH);
     eventually("it is ready", () -> readiness().startsWith("ok"));
     assertThat(monitor.stop().code()).isZero();
+  }
+
+  @Test
+  void aReplicaLeadsOnlyWhileItHasADriver() throws Exception {
+    server.boundClaim("shop", "data", driver.name(), "vol-1");
+    driver.setHealth("vol-1", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "Slow", ""));
+    start(
+        server.url(),
+        "--leader-election",
+        "--leader-election-lease-duration=3s",
+        "--leader-election-renew-deadline=2900ms",
+        "--leader-election-retry-period=100ms");
+    String leaderMetric = "csi_health_monitor_leader{driver_name=\"" + driver.name() + "\"} ";
+    try {
+      eventually("health is stored", () -> !server.claim("shop", "data").health().isHealthy());
+      driver.stop();
+      long renewals = leaseUpdates();
+      eventually("it keeps renewing", () -> leaseUpdates() > renewals + 2);
+      int calls = driver.calls(CsiMethods.GET_PLUGIN_INFO);
+      driver.restart();
+      eventually("it reconnects", () -> driver.calls(CsiMethods.GET_PLUGIN_INFO) > calls + 1);
+      assertThat(lease())
+          .as("after a short restart")
+          .contains("holderIdentity", "\"leaseTransitions\":0");
+
+      driver.stop();
+      eventually("the Lease is released", () -> !lease().contains("holderIdentity"));
+      assertThat(readiness()).startsWith("waiting for the driver");
+      assertThat(page("/healthz")).startsWith("ok");
+      assertThat(page("/metrics")).contains(leaderMetric + 0).doesNotContain("Degraded");
+      Thread.sleep(300); // Three retry periods.
+      assertThat(lease()).doesNotContain("holderIdentity");
+
+      driver.healthy("vol-1").restart();
+      eventually("it writes again", () -> server.claim("shop", "data").health().isHealthy());
+      assertThat(readiness()).isEqualTo("ok\n");
+      assertThat(page("/metrics")).contains(leaderMetric + 1);
+    } finally {
+      assertThat(monitor.stop().code()).isZero();
+    }
+    assertThat(lease()).doesNotContain("holderIdentity");
+  }
+
+  private String lease() {
+    return server.list("leases").get(0);
+  }
+
+  private long leaseUpdates() {
+    return server.requestCount("update", "leases", "");
   }
 }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.DriverFault;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.Status;
@@ -98,5 +99,17 @@ class DriverTest {
     assumeThat(Files.isWritable(path)).as("this user may do everything").isFalse();
     assertThatThrownBy(() -> new Driver(socket, SHORT))
         .hasMessageContainingAll("permission", path.toString(), "fsGroup");
+  }
+
+  @Test
+  void aHungDriverDoesNotRespond() throws Exception {
+    try (var hung = FakeDriver.start();
+        var channel = UnixChannel.dial(hung.endpoint())) {
+      var checked = new Driver(channel, Duration.ofMinutes(10));
+      hung.ready(false);
+      assertThat(checked.respondsWithin(Duration.ofMinutes(1))).isTrue();
+      hung.delay(CsiMethods.GET_PLUGIN_INFO, Duration.ofMinutes(10));
+      assertThat(checked.respondsWithin(Duration.ofMillis(50))).isFalse();
+    }
   }
 }

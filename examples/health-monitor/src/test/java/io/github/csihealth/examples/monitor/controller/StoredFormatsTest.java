@@ -127,7 +127,7 @@ class StoredFormatsTest {
     try (var client = Cluster.client(Config.fromKubeconfig(rig.server.kubeconfig()));
         var leader =
             new Leadership(client, "shop", Leadership.leaseName(DRIVER), times, () -> {})) {
-      leader.await();
+      leader.await(() -> true);
       assertThat(rig.server.list("leases"))
           .singleElement()
           .asString()

@@ -9,9 +9,11 @@ import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +38,7 @@ class LeadershipTest {
   @BeforeEach
   void open() {
     Config config = Config.fromKubeconfig(server.kubeconfig());
-    config.setRequestTimeout(1000);
+    config.setRequestTimeout(10_000);
     client = Cluster.client(config);
   }
 
@@ -83,7 +85,7 @@ class LeadershipTest {
   @SuppressWarnings("try") // The first is closed early.
   void oneLeadsAndTheNextFollowsAtOnceWhenItIsClosed() throws Exception {
     try (Leadership first = compete(SLOW)) {
-      first.await();
+      first.await(() -> true);
       assertThat(first.isHeld()).isTrue();
       try (Leadership second = compete(SLOW)) {
         var won = CompletableFuture.runAsync(() -> await(second));
@@ -103,9 +105,35 @@ class LeadershipTest {
 
   private static void await(Leadership leadership) {
     try {
-      leadership.await();
+      leadership.await(() -> true);
     } catch (InterruptedException e) {
       throw new AssertionError(e);
+    }
+  }
+
+  /** As with the default times, the second regular renewal would come too late. */
+  @Test
+  void aLeaderSurvivesAFailedRenewal() throws Exception {
+    var times =
+        new Leadership.Times(Duration.ofSeconds(6), Duration.ofSeconds(4), Duration.ofSeconds(2));
+    var leaders = new ArrayList<Leadership>();
+    try {
+      for (String verb : List.of("get", "update")) {
+        for (Fault fault :
+            List.of(Fault.status(500, "InternalError"), Fault.hang(), Fault.answerLost())) {
+          String name = "lease-" + leaders.size();
+          var leader = new Leadership(client, "shop", name, times, lost::countDown);
+          leaders.add(leader);
+          leader.await(() -> true);
+          server.failNext(
+              1, request -> request.verb().equals(verb) && request.name().equals(name), fault);
+        }
+      }
+      assertThat(lost.await(times.renewDeadline().toMillis(), TimeUnit.MILLISECONDS)).isFalse();
+      assertThat(leaders).allMatch(Leadership::isHeld);
+      assertThat(server.unusedFaults()).isEmpty();
+    } finally {
+      leaders.forEach(Leadership::close);
     }
   }
 
@@ -114,7 +142,7 @@ class LeadershipTest {
   @ValueSource(booleans = {true, false})
   void aLeaderThatCannotRenewLosesBeforeTheLeaseEnds(boolean isAnswered) throws Exception {
     try (Leadership leadership = compete(FAST)) {
-      leadership.await();
+      leadership.await(() -> true);
       long start = System.nanoTime();
       server.failNext(
           Integer.MAX_VALUE,
@@ -142,7 +170,7 @@ class LeadershipTest {
             .formatted(renewTime));
     long start = System.nanoTime();
     try (Leadership leadership = compete(FAST)) {
-      leadership.await();
+      leadership.await(() -> true);
       assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(2));
       assertThat(lease()).contains("\"kept\":\"label\"");
     }
@@ -151,7 +179,7 @@ class LeadershipTest {
   @Test
   void aLeaseThatAnotherTookIsLost() throws Exception {
     try (Leadership leadership = compete(SLOW)) {
-      leadership.await();
+      leadership.await(() -> true);
       String taken =
           lease().replaceFirst("\"holderIdentity\":\"[^\"]*\"", "\"holderIdentity\":\"x\"");
       server.delete("leases", "shop", "lease");
