@@ -113,14 +113,14 @@ public final class ClaimHealthController {
     claims.observe(volume);
   }
 
-  /** Records that a PVC was deleted, or no longer matches your selector. Only its UID is used. */
-  public synchronized void forget(Claim claim) {
-    claims.forgetClaim(claim.uid());
+  /** Records that a PVC was deleted, or no longer matches your selector. */
+  public synchronized void forgetClaim(String uid) {
+    claims.forgetClaim(uid);
   }
 
-  /** Records that a PV was deleted. Only its name is used. */
-  public synchronized void forget(PersistentVolume volume) {
-    claims.forgetVolume(volume.name());
+  /** Records that a PV was deleted. */
+  public synchronized void forgetVolume(String name) {
+    claims.forgetVolume(name);
   }
 
   /** The handles of the driver's bound volumes, those without a report first. */

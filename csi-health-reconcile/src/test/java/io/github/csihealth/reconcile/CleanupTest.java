@@ -65,7 +65,7 @@ class CleanupTest {
   @Test
   void healthGoesOnlyOnceThePvcItselfIsLost() {
     store(OFFLINE);
-    rig.controller.forget(rig.api.volume("data"));
+    rig.controller.forgetVolume("data");
     rig.run(10);
     assertThat(rig.stored("data").conditions()).isNotEmpty();
     assertThat(rig.warnings).singleElement().asString().contains("its PV is missing");
@@ -78,7 +78,7 @@ class CleanupTest {
   @Test
   void aDeselectedPvcKeepsItsHealthAndIsLogged() {
     store(OFFLINE);
-    rig.controller.forget(rig.api.claim("data"));
+    rig.controller.forgetClaim(rig.api.claim("data").uid());
     rig.run(10);
     assertThat(rig.sent(PATCHES)).hasSize(1);
     assertThat(rig.warnings).singleElement().asString().contains("shop/data", "selector");
@@ -87,9 +87,9 @@ class CleanupTest {
   @Test
   void anOrdinaryDeletionIsSilent() {
     store(OFFLINE);
-    rig.controller.forget(rig.api.claim("data"));
+    rig.controller.forgetClaim(rig.api.claim("data").uid());
     rig.run(1);
-    rig.controller.forget(rig.api.volume("data"));
+    rig.controller.forgetVolume("data");
     assertThat(rig.controller.nextWakeUp()).isEmpty();
     assertThat(rig.warnings).isEmpty();
   }

@@ -76,7 +76,7 @@ class FreshnessTest {
 
   @Test
   void aDeselectedPvcIsNotVouchedFor() {
-    rig.controller.forget(rig.api.claim("data"));
+    rig.controller.forgetClaim(rig.api.claim("data").uid());
     assertOnlyDataIsStale();
   }
 

@@ -15,15 +15,13 @@ import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.v1.ListVolumesResponse;
 import io.github.csihealth.examples.monitor.controller.Driver;
 import io.github.csihealth.examples.monitor.controller.Monitor;
-import io.github.csihealth.examples.monitor.controller.Notifier;
-import io.github.csihealth.examples.monitor.controller.WriteRate;
 import io.github.csihealth.examples.monitor.kubernetes.Cluster;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.Logs;
-import io.github.csihealth.examples.monitor.telemetry.Metrics;
 import io.github.csihealth.examples.monitor.telemetry.Version;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.MethodDescriptor;
@@ -75,30 +73,20 @@ final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws ExecutionException, ExitException {
     Logs.silence();
-    var settings =
-        new Monitor.Settings(
-            BETWEEN_POLLS,
-            BETWEEN_POLLS,
-            "",
-            isToday,
-            false,
-            Optional.empty(),
-            2,
-            new WriteRate(100, 10),
-            false);
+    var settings = new Monitor.Settings(BETWEEN_POLLS, BETWEEN_POLLS, "", false, Optional.empty());
     try (var fakeDriver = isToday ? FakeDriver.start().playVolumeConditions() : FakeDriver.start();
         var fakeServer = InMemoryApiServer.start();
         var client = Cluster.client(Config.fromKubeconfig(fakeServer.kubeconfig()));
         var socket = UnixChannel.dial(fakeDriver.endpoint());
-        var notifier = new Notifier(client, fakeDriver.name(), new Metrics(Map::of));
         var monitor =
             new Monitor(
                 client,
                 new Driver(socket, PATIENCE),
-                HealthPoller.on(socket.channel()),
+                ClaimHealthController.builder(fakeDriver.name())
+                    .annotations(isToday)
+                    .heartbeat("default", BETWEEN_POLLS),
                 settings,
-                () -> true,
-                notifier)) {
+                () -> true)) {
       driver = fakeDriver;
       server = fakeServer;
       server.setVolumeHealthEnabled(!isToday);
@@ -115,7 +103,7 @@ final class DemoCommand implements Callable<Integer> {
               });
       monitor.start();
       story.start();
-      monitor.run();
+      monitor.run(HealthPoller.on(socket.channel()), () -> {});
     } catch (InterruptedException e) {
       // The story is over.
     }

@@ -2,13 +2,14 @@ package io.github.csihealth.examples.monitor.command;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
+import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.examples.monitor.controller.Monitor;
-import io.github.csihealth.examples.monitor.controller.WriteRate;
 import io.github.csihealth.examples.monitor.kubernetes.SecretName;
 import io.github.csihealth.examples.monitor.telemetry.Logs;
 import io.github.csihealth.examples.monitor.telemetry.Version;
+import io.github.csihealth.reconcile.ClaimHealthController;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -119,6 +120,14 @@ final class RunCommand implements Callable<Integer> {
   private Boolean reportHealthy;
 
   @Option(
+      names = "--heartbeat",
+      arity = "0..1",
+      defaultValue = "true",
+      fallbackValue = "true",
+      description = "Publish a Lease that tells readers whether stored health is fresh." + DEFAULT)
+  private Boolean heartbeat;
+
+  @Option(
       names = "--wait-for-health",
       arity = "0..1",
       defaultValue = "false",
@@ -132,9 +141,8 @@ final class RunCommand implements Callable<Integer> {
   @Option(
       names = "--worker-threads",
       defaultValue = "10",
-      description =
-          "Claims that are worked on, and calls to the driver, at the same time." + DEFAULT)
-  private int workerThreads;
+      description = "Concurrency limit for each of driver calls, PVC patches and Events." + DEFAULT)
+  int workerThreads;
 
   @Option(
       names = "--use-volume-secrets",
@@ -163,13 +171,13 @@ final class RunCommand implements Callable<Integer> {
       names = "--kube-api-qps",
       defaultValue = "5",
       description =
-          "Writes of claims in a second, in the long run. Less than 0 is no limit." + DEFAULT)
+          "Rate limit for PVC patches; negative for none. Events get ten times as much." + DEFAULT)
   private double kubeApiQps;
 
   @Option(
       names = "--kube-api-burst",
       defaultValue = "10",
-      description = "Writes of claims at once, after a quiet time." + DEFAULT)
+      description = "Burst limit for PVC patches." + DEFAULT)
   private int kubeApiBurst;
 
   @Option(
@@ -183,7 +191,8 @@ final class RunCommand implements Callable<Integer> {
   @Option(
       names = "--leader-election-namespace",
       defaultValue = "",
-      description = "Namespace of the lease. Default: POD_NAMESPACE, or that of the pod.")
+      description =
+          "Namespace of the leader and heartbeat Leases. Default: POD_NAMESPACE, or that of the pod.")
   String leaseNamespace;
 
   @Option(
@@ -225,7 +234,7 @@ final class RunCommand implements Callable<Integer> {
   @Option(
       names = {"--v", "-v"},
       defaultValue = "0",
-      description = "How much is logged. 4 and more add details." + DEFAULT)
+      description = "Log verbosity. From 4 on, each decision is logged." + DEFAULT)
   private int verbosity;
 
   @Option(
@@ -317,12 +326,23 @@ final class RunCommand implements Callable<Integer> {
         listVolumesInterval,
         monitorInterval,
         claimSelector,
-        annotateClaims,
         useVolumeSecrets,
-        Optional.ofNullable(listVolumesSecret),
-        workerThreads,
-        WriteRate.ofGoClient(kubeApiQps, kubeApiBurst),
-        reportHealthy);
+        Optional.ofNullable(listVolumesSecret));
+  }
+
+  ClaimHealthController.Builder controller(String driver, String namespace) {
+    // As in client-go, 0 means the default, and a negative rate means no limit.
+    double qps = kubeApiQps == 0 ? 5 : kubeApiQps < 0 ? Double.POSITIVE_INFINITY : kubeApiQps;
+    var options =
+        ClaimHealthController.builder(driver)
+            .annotations(annotateClaims)
+            .explicitHealth(reportHealthy)
+            .rateLimit(qps, kubeApiBurst == 0 ? 10 : kubeApiBurst)
+            .maxConcurrentRequests(workerThreads)
+            .shard(claimSelector);
+    return heartbeat
+        ? options.heartbeat(namespace, Comparators.max(listVolumesInterval, monitorInterval))
+        : options;
   }
 
   /** Prints why the program ends, in the form of the log. */

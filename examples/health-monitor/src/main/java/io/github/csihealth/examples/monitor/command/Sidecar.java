@@ -8,7 +8,6 @@ import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.examples.monitor.controller.Driver;
 import io.github.csihealth.examples.monitor.controller.Monitor;
-import io.github.csihealth.examples.monitor.controller.Notifier;
 import io.github.csihealth.examples.monitor.kubernetes.Cluster;
 import io.github.csihealth.examples.monitor.kubernetes.Leadership;
 import io.github.csihealth.examples.monitor.kubernetes.Rights;
@@ -17,9 +16,9 @@ import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
 import io.github.csihealth.examples.monitor.telemetry.HttpPages;
 import io.github.csihealth.examples.monitor.telemetry.Metrics;
 import io.github.csihealth.examples.monitor.telemetry.Reminder;
+import io.github.csihealth.reconcile.ControllerSnapshot;
 import io.grpc.ClientInterceptors;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -63,7 +62,11 @@ final class Sidecar {
   @SuppressWarnings("try") // The pages are of use by being there.
   void run() throws Exception {
     var metrics =
-        new Metrics(() -> Optional.ofNullable(monitor).map(Monitor::health).orElse(Map.of()));
+        new Metrics(
+            () ->
+                Optional.ofNullable(monitor)
+                    .map(Monitor::snapshot)
+                    .orElse(ControllerSnapshot.EMPTY));
     try (KubernetesClient client = Cluster.client(flags.kubeconfig);
         var pages =
             flags.httpEndpoint.isEmpty()
@@ -132,14 +135,17 @@ final class Sidecar {
     }
   }
 
+  private String leaseNamespace(KubernetesClient client) {
+    return Stream.of(flags.leaseNamespace, System.getenv("POD_NAMESPACE"), client.getNamespace())
+        .filter(name -> !Strings.isNullOrEmpty(name))
+        .findFirst()
+        .orElse("default");
+  }
+
   private void monitorAsLeader(
       KubernetesClient client, Rights rights, Driver driver, Metrics metrics)
       throws ExitException, InterruptedException {
-    String namespace =
-        Stream.of(flags.leaseNamespace, System.getenv("POD_NAMESPACE"), client.getNamespace())
-            .filter(name -> !Strings.isNullOrEmpty(name))
-            .findFirst()
-            .orElse("default");
+    String namespace = leaseNamespace(client);
     String name = flags.leaseName.isEmpty() ? Leadership.leaseName(driver.name()) : flags.leaseName;
     whenAnswered(() -> rights.requireLease(namespace, name));
     var times = new Leadership.Times(flags.leaseDuration, flags.renewDeadline, flags.retryPeriod);
@@ -211,20 +217,15 @@ final class Sidecar {
       throws ExitException, InterruptedException {
     metrics.leads = true;
     var channel = ClientInterceptors.intercept(driver.channel(), metrics.callsOf(driver.name()));
-    try (var notifier = new Notifier(client, driver.name(), metrics);
-        var working =
-            new Monitor(
-                client,
-                driver,
-                HealthPoller.on(channel, flags.timeout),
-                flags.settings(),
-                mayWrite,
-                notifier)) {
+    var options = flags.controller(driver.name(), leaseNamespace(client));
+    try (var working = new Monitor(client, driver, options, flags.settings(), mayWrite)) {
       monitor = working;
       state = "waiting for the claims and volumes of the cluster";
       working.start();
       state = "ok";
-      working.run();
+      working.run(
+          HealthPoller.on(channel, flags.timeout).withMaxCalls(flags.workerThreads),
+          metrics::polled);
     } catch (ExecutionException e) {
       throw Cluster.failure(client, e);
     }
@@ -234,8 +235,7 @@ final class Sidecar {
     Monitor monitor = this.monitor;
     // Between two calls for single volumes, there may be almost the whole interval.
     return monitor != null
-            && (monitor.isSilentFor(STUCK.plus(flags.monitorInterval))
-                || !monitor.claims().isWatched(STUCK))
+            && (monitor.isSilentFor(STUCK.plus(flags.monitorInterval)) || !monitor.isWatched(STUCK))
         ? "the driver or the API server has not answered for an hour"
         : "ok";
   }
@@ -245,7 +245,7 @@ final class Sidecar {
       return DRIVER_LOST;
     }
     Monitor monitor = this.monitor;
-    return state.equals("ok") && monitor != null && !monitor.claims().isWatched(WATCH_GRACE)
+    return state.equals("ok") && monitor != null && !monitor.isWatched(WATCH_GRACE)
         ? "waiting to watch the claims and volumes of the cluster again"
         : state;
   }

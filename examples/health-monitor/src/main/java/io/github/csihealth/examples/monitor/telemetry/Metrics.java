@@ -1,9 +1,7 @@
 package io.github.csihealth.examples.monitor.telemetry;
 
 import com.google.common.base.CaseFormat;
-import com.google.common.base.Splitter;
-import com.google.common.collect.Sets;
-import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.ControllerSnapshot;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -18,10 +16,7 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,21 +36,6 @@ public final class Metrics {
           "ControllerGetVolume");
 
   public final PrometheusRegistry registry = new PrometheusRegistry();
-
-  public final Counter writesDropped =
-      Counter.builder()
-          .name("csi_volume_health_status_writes_dropped_total")
-          .help("Status writes that the API server accepted without storing the health.")
-          .register(registry);
-
-  public final Counter unknownConditions =
-      Counter.builder()
-          .name("csi_volume_health_unknown_condition_total")
-          .help("Volumes that began to report nothing but unknown statuses.")
-          .register(registry);
-
-  /** The claims whose health the API server does not take, by key. */
-  public final Set<String> unwritten = ConcurrentHashMap.newKeySet();
 
   /** The driver that is monitored; empty until it is known. */
   public volatile String driver = "";
@@ -98,47 +78,21 @@ public final class Metrics {
           .classicUpperBounds(.1, .25, .5, 1, 2.5, 5, 10, 15, 25, 50, 120, 300, 600)
           .register(registry);
 
-  /**
-   * Metrics of the claims that are there when somebody asks.
-   *
-   * @param health the health of the claims by key
-   */
-  public Metrics(Supplier<Map<String, VolumeHealthStatus>> health) {
+  public Metrics(Supplier<ControllerSnapshot> snapshots) {
+    registry.register(new ControllerMetrics(snapshots, () -> driver));
     Info.builder()
         .name("csi_health_monitor_build_info")
         .help("The program that serves these metrics.")
         .labelNames("version")
         .register(registry)
         .addLabelValues(Version.current());
-    GaugeWithCallback.builder()
-        .name("csi_controller_volume_health_status")
-        .help("1 while a claim has a condition of this status.")
-        .labelNames("namespace", "persistentvolumeclaim", "status")
-        .callback(series -> health.get().forEach((claim, now) -> addSeries(series, claim, now)))
-        .register(registry);
+
     GaugeWithCallback.builder()
         .name("csi_health_monitor_leader")
         .help("1 if this monitor leads, 0 if it stands by or waits for its driver.")
         .labelNames("driver_name")
         .callback(series -> series.call(leads ? 1 : 0, driver))
         .register(registry);
-    GaugeWithCallback.builder()
-        .name("csi_health_monitor_unwritten_claims")
-        .help("Claims whose health the API server refuses or cannot take now.")
-        .labelNames("driver_name")
-        .callback(
-            series ->
-                series.call(Sets.intersection(unwritten, health.get().keySet()).size(), driver))
-        .register(registry);
-  }
-
-  private static void addSeries(
-      GaugeWithCallback.Callback series, String claim, VolumeHealthStatus health) {
-    List<String> name = Splitter.on('/').splitToList(claim);
-    health.conditions().stream()
-        .map(condition -> condition.status().value())
-        .distinct()
-        .forEach(status -> series.call(1, name.get(0), name.get(1), status));
   }
 
   /** Notes that the driver was asked for all volumes, and has answered. */

@@ -15,6 +15,7 @@ import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.examples.monitor.cluster.ApiProxy.Request;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.IOException;
@@ -163,7 +164,13 @@ class TakeoverRealIT {
 
   /** Both versions must use the same Lease, or both would lead. */
   private static LeaseSpec lease(RealCluster cluster) {
-    var leases = cluster.admin.leases().inNamespace(RealCluster.DEPLOYED).list();
+    var leases =
+        cluster
+            .admin
+            .leases()
+            .inNamespace(RealCluster.DEPLOYED)
+            .withoutLabel(Heartbeat.LABEL)
+            .list();
     return Iterables.getOnlyElement(leases.getItems()).getSpec();
   }
 }

@@ -40,10 +40,12 @@ class DeployFilesTest {
   @ParameterizedTest
   @ValueSource(strings = {"alerts.yaml", "dashboard.json"})
   void alertsAndDashboardUseMetricsAndLabelsThatThereAre(String file) throws IOException {
-    String source = "src/main/java/io/github/csihealth/examples/monitor/telemetry/Metrics.java";
+    String source = "src/main/java/io/github/csihealth/examples/monitor/telemetry";
     Set<String> known =
         Pattern.compile("\"(\\w+)\"")
-            .matcher(Files.readString(Path.of(source)))
+            .matcher(
+                Files.readString(Path.of(source, "Metrics.java"))
+                    + Files.readString(Path.of(source, "ControllerMetrics.java")))
             .results()
             .map(match -> match.group(1))
             .collect(Collectors.toSet());

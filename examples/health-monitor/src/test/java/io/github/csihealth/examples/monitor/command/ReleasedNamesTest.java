@@ -16,22 +16,29 @@ import com.google.common.collect.Sets;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
-import io.github.csihealth.examples.monitor.controller.Notifier;
-import io.github.csihealth.examples.monitor.controller.Notifier.Reason;
 import io.github.csihealth.examples.monitor.kubernetes.Leadership;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
 import io.github.csihealth.examples.monitor.telemetry.HttpPages;
 import io.github.csihealth.examples.monitor.telemetry.Metrics;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeMode;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.reconcile.ControllerSnapshot;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.ClientInterceptors;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -148,7 +155,9 @@ class ReleasedNamesTest {
   private void addMetricsAndPages() {
     var health =
         new VolumeHealthStatus(List.of(new VolumeHealthCondition(DEGRADED, "Slow", "")), null);
-    var metrics = new Metrics(() -> Map.of("shop/data", health));
+    var metrics =
+        new Metrics(
+            () -> new ControllerSnapshot(Map.of("shop/data", health), 1, 0, 0, 0, 0, 0, 0, 0, 0));
     try (var driver = FakeDriver.start();
         var socket = UnixChannel.dial(driver.endpoint())) {
       var channel = ClientInterceptors.intercept(socket.channel(), metrics.callsOf("driver"));
@@ -174,11 +183,30 @@ class ReleasedNamesTest {
   }
 
   private void addEvents() {
-    for (Reason reason : Reason.values()) {
-      program.put("Events", reason + " (" + reason.type + ")");
-    }
     String driver = "disk.csi.example.com";
-    program.put("Events", "from " + Notifier.source(driver) + " (for driver " + driver + ")");
+    var controller = ClaimHealthController.forDriver(driver);
+    controller.observe(
+        new Claim("shop", "data", "uid", "1", "pv", true, VolumeHealthStatus.ABSENT, List.of()));
+    controller.observe(
+        new PersistentVolume("pv", driver, "vol", "uid", true, Set.of(), VolumeMode.FILESYSTEM));
+    for (var report :
+        List.of(
+            VolumeHealthReport.of(VolumeHealthCondition.abnormal("")),
+            VolumeHealthReport.HEALTHY,
+            VolumeHealthReport.UNKNOWN)) {
+      controller.report("vol", report, Instant.EPOCH);
+      controller.sendDue(
+          request -> {
+            if (request.method().equals("POST")) {
+              JsonNode event = new JsonMapper().readTree(request.body());
+              program.put("Events", describe(event, "{reason} ({type})"));
+              program.put(
+                  "Events", describe(event, "from {source/component} (for driver " + driver + ")"));
+            }
+            return new ApiAnswer(200, Map.of(), request.body());
+          },
+          () -> Instant.EPOCH);
+    }
   }
 
   private void addLeases() {

@@ -162,6 +162,9 @@ class SidecarTest {
   }
 
   private long leaseUpdates() {
-    return server.requestCount("update", "leases", "");
+    return server.requests().stream()
+        .filter(ApiRequest.matching("update", "leases", ""))
+        .filter(request -> request.name().contains("leader"))
+        .count();
   }
 }

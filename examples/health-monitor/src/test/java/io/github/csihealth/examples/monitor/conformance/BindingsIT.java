@@ -71,8 +71,10 @@ class BindingsIT {
       scene.report(handle, degraded("DiskSlow"));
     }
     scene.untilStored("owner", "Degraded/DiskSlow");
+    scene.untilStored("going", "Degraded/DiskSlow"); // Terminating, but still Bound.
+
     scene.awaitPolls(2);
-    for (String claim : List.of("thief", "other-driver", "released", "going")) {
+    for (String claim : List.of("thief", "other-driver", "released")) {
       assertThat(scene.health(claim)).as(claim).isEmpty();
     }
   }

@@ -13,18 +13,18 @@ import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.examples.monitor.kubernetes.Cluster;
 import io.github.csihealth.examples.monitor.kubernetes.SecretName;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
-import io.github.csihealth.examples.monitor.telemetry.Metrics;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -38,7 +38,7 @@ public final class MonitorRig {
 
   final FakeDriver fake = FakeDriver.start();
   final InMemoryApiServer server;
-  final Metrics metrics = new Metrics(Map::of);
+  final AtomicInteger successfulPolls = new AtomicInteger();
   private final KubernetesClient client;
   private final UnixChannel socket;
   private final Driver driver;
@@ -50,7 +50,7 @@ public final class MonitorRig {
   boolean annotates;
 
   boolean reportsHealthy;
-  WriteRate writeRate = new WriteRate(1000, 1000);
+  int qps = 1000;
 
   /** Between two polls. */
   Duration interval = Duration.ofMillis(10);
@@ -97,35 +97,26 @@ public final class MonitorRig {
   }
 
   Monitor start() {
-    return start("", () -> true, new Notifier(client, fake.name(), metrics));
+    return start("", () -> true);
   }
 
-  Monitor start(String claimSelector, BooleanSupplier mayWrite, Monitor.Observer observer) {
-    var settings =
-        new Monitor.Settings(
-            interval,
-            interval,
-            claimSelector,
-            annotates,
-            true,
-            secretOfLists,
-            WORKERS,
-            writeRate,
-            reportsHealthy);
-    monitor =
-        new Monitor(
-            client,
-            driver,
-            HealthPoller.on(driver.channel(), Duration.ofMinutes(5)), // Longer than any test.
-            settings,
-            mayWrite,
-            observer);
+  Monitor start(String claimSelector, BooleanSupplier mayWrite) {
+    var settings = new Monitor.Settings(interval, interval, claimSelector, true, secretOfLists);
+    var options =
+        ClaimHealthController.builder(driver.name())
+            .annotations(annotates)
+            .explicitHealth(reportsHealthy)
+            .rateLimit(qps, qps)
+            .heartbeat("storage", interval);
+    monitor = new Monitor(client, driver, options, settings, mayWrite);
+    var poller = HealthPoller.on(driver.channel(), Duration.ofMinutes(5)); // Longer than any test.
+
     worker =
         new Thread(
             () -> {
               try {
                 monitor.start();
-                monitor.run();
+                monitor.run(poller.withMaxCalls(WORKERS), successfulPolls::incrementAndGet);
               } catch (Exception | Error e) {
                 end.complete(e);
               }

@@ -7,13 +7,16 @@ import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
-import io.github.csihealth.examples.monitor.controller.KnownHealth.News;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
-import io.github.csihealth.model.Claim;
-import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.reconcile.ClaimWrite;
-import io.github.csihealth.testkit.driver.FakeDriver;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.reconcile.Freshness;
+import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.testkit.driver.CsiMethods;
+import io.grpc.Status;
+import java.time.Instant;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,27 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MonitorTest {
 
   private static final int CLAIMS_TO_WRITE = 12;
-
-  /** An observer that does nothing but fail. */
-  private static final class Failing implements Monitor.Observer {
-
-    private final AtomicInteger calls = new AtomicInteger();
-
-    @Override
-    public void changed(Claim claim, News news) {
-      throw new IllegalStateException("observation " + calls.incrementAndGet());
-    }
-
-    @Override
-    public void written(Claim claim, ClaimWrite write, boolean isKept) {
-      throw new IllegalStateException("observation " + calls.incrementAndGet());
-    }
-
-    @Override
-    public void invalid(Claim claim, VolumeHealthReport report) {
-      throw new IllegalStateException("observation " + calls.incrementAndGet());
-    }
-  }
 
   private MonitorRig rig;
 
@@ -59,7 +41,7 @@ class MonitorTest {
     rig.close();
   }
 
-  /** Takes the right to write away after each number of writes. */
+  /** Loses the Lease after each number of requests. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 5, 11})
   void noWriteBeginsAfterTheLeaseWasLost(int before) {
@@ -67,23 +49,40 @@ class MonitorTest {
       rig.claim("claim-" + i, SLOW);
     }
     var asked = new AtomicInteger();
-    rig.start("", () -> asked.incrementAndGet() <= before, new Failing());
+    rig.start("", () -> asked.incrementAndGet() <= before);
     eventually("all claims were tried", () -> asked.get() >= CLAIMS_TO_WRITE);
     rig.awaitPolls(3);
-    assertThat(rig.writes()).isEqualTo(before);
+    LongSupplier sent =
+        () ->
+            rig.server.requests().stream()
+                .filter(
+                    request ->
+                        request.verb().equals("patch")
+                            || !request.resource().startsWith("persistentvolume"))
+                .count();
+    eventually("the permitted requests arrive", () -> sent.getAsLong() >= before);
+    assertThat(sent.getAsLong()).isEqualTo(before);
   }
 
   @Test
-  void anObserverThatFailsStopsNothing() {
+  void aFailedListIsNeitherCountedNorVouchedFor() {
     rig.claim("data", SLOW);
-    var observer = new Failing();
-    rig.start("", () -> true, observer);
-    rig.awaitHealth("data", "Degraded/DiskSlow");
-    rig.fake.setHealth("data", FakeDriver.entry(99, "NewThing", ""), SLOW);
-    eventually("both were observed", () -> observer.calls.get() >= 2);
-    rig.fake.healthy("data");
-    rig.awaitHealth("data");
-    assertThat(rig.hasEnded()).isFalse();
+    rig.start();
+    eventually("fresh", () -> freshness() == Freshness.FRESH);
+    rig.fake
+        .fail(CsiMethods.LIST_VOLUME_HEALTH, Status.INTERNAL)
+        .fail(GET_VOLUME_HEALTH, Status.INTERNAL);
+    eventually("stale", () -> freshness() == Freshness.STALE);
+    int counted = rig.successfulPolls.get();
+    rig.awaitPolls(3);
+    assertThat(rig.successfulPolls).hasValue(counted);
+  }
+
+  private Freshness freshness() {
+    var heartbeats = Heartbeat.parseList("{\"items\": " + rig.server.list("leases") + "}");
+    var volume = PersistentVolume.parse(rig.server.list("persistentvolumes").get(0));
+    return Freshness.of(
+        rig.server.claim("shop", "data"), volume, heartbeats, Set.of("storage"), Instant.now());
   }
 
   @Test
@@ -95,7 +94,7 @@ class MonitorTest {
     rig.server.delete(CLAIMS, "shop", "chosen");
     rig.server.create(
         claim.replace("\"name\":\"chosen\"", "\"name\":\"chosen\",\"labels\":{\"health\":\"on\"}"));
-    rig.start("health=on", () -> true, new Failing());
+    rig.start("health=on", () -> true);
     rig.awaitHealth("chosen", "Degraded/DiskSlow");
     int calls = rig.fake.calls(GET_VOLUME_HEALTH);
     eventually("more polls", () -> rig.fake.calls(GET_VOLUME_HEALTH) > calls + 2);

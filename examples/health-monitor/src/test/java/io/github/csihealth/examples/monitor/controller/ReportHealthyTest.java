@@ -51,7 +51,7 @@ class ReportHealthyTest {
   @Test
   void aFailureOvertakesTheBacklog() throws Exception {
     open(KubernetesVersion.V1_38, 200);
-    rig.writeRate = new WriteRate(5, 1);
+    rig.qps = 5;
     rig.start();
     eventually("the backlog is being written", () -> rig.writes() > 1);
     rig.claim("failed", MonitorRig.SLOW);

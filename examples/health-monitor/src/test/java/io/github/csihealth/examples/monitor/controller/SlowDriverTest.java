@@ -60,9 +60,9 @@ class SlowDriverTest {
 
   /** As much as the monitor needs to see another claim. */
   private void letTimePass() {
+    long before = rig.monitor().snapshot().monitoredClaims();
     rig.claim("another");
-    eventually(
-        "another claim is seen", () -> rig.monitor().claims().get("shop/another").isPresent());
+    eventually("another claim is seen", () -> rig.monitor().snapshot().monitoredClaims() > before);
   }
 
   @Test

@@ -16,7 +16,6 @@ import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The Events and metrics that a story of one claim leaves behind. */
 @Timeout(120)
-class NotifierTest {
+class EventsTest {
 
   private MonitorRig rig;
 
@@ -40,7 +39,7 @@ class NotifierTest {
   }
 
   private List<JsonNode> events() {
-    return rig.server.list("events").stream().map(NotifierTest::parse).toList();
+    return rig.server.list("events").stream().map(EventsTest::parse).toList();
   }
 
   private static JsonNode parse(String json) {
@@ -127,7 +126,7 @@ class NotifierTest {
   }
 
   @Test
-  void onlyAConditionThatJoinsIsAWarning() {
+  void aPartialRecoveryIsAnnouncedToo() {
     rig.claim("data", SLOW, FakeDriver.entry(INACCESSIBLE, "PathLost", ""));
     rig.start();
     rig.awaitHealth("data", "Inaccessible/PathLost", "Degraded/DiskSlow");
@@ -137,7 +136,9 @@ class NotifierTest {
     eventually("the recovery", () -> summaries().contains("Normal VolumeHealthRecovered 1"));
     assertThat(summaries())
         .containsExactlyInAnyOrder(
-            "Warning VolumeHealthAbnormal 1", "Normal VolumeHealthRecovered 1");
+            "Warning VolumeHealthAbnormal 1",
+            "Warning VolumeHealthAbnormal 1",
+            "Normal VolumeHealthRecovered 1");
   }
 
   @Test
@@ -147,7 +148,7 @@ class NotifierTest {
     eventually(
         "the Event", () -> summaries().equals(List.of("Warning UnknownVolumeHealthCondition 1")));
     rig.awaitPolls(3);
-    assertThat(rig.metrics.unknownConditions.get()).isEqualTo(1);
+    assertThat(rig.monitor().snapshot().unknownReportsTotal()).isEqualTo(1);
     assertThat(rig.conditions("data")).isEmpty();
   }
 
@@ -169,9 +170,9 @@ class NotifierTest {
     rig.server.failNext(1, MonitorRig.PATCH, Fault.status(403, "No"));
     rig.claim("data", SLOW);
     rig.start();
-    eventually("it is refused", () -> rig.metrics.unwritten.equals(Set.of("shop/data")));
+    eventually("it is refused", () -> rig.monitor().snapshot().failingWrites() == 1);
     rig.fake.healthy("data");
-    eventually("nothing is left to write", () -> rig.metrics.unwritten.isEmpty());
+    eventually("nothing is left to write", () -> rig.monitor().snapshot().failingWrites() == 0);
   }
 
   @Test
@@ -180,11 +181,11 @@ class NotifierTest {
     rig.claim("data", SLOW);
     Monitor monitor = rig.start();
     eventually("the Event", () -> summaries().equals(List.of("Warning VolumeHealthAbnormal 1")));
-    eventually("the dropped write is counted", () -> rig.metrics.writesDropped.get() == 1);
-    assertThat(monitor.health().get("shop/data").conditions()).hasSize(1);
+    eventually("the dropped write is counted", () -> monitor.snapshot().droppedWritesTotal() == 1);
+    assertThat(monitor.snapshot().unhealthyClaims()).hasSize(1);
     rig.fake.healthy("data");
     eventually("the recovery", () -> summaries().contains("Normal VolumeHealthRecovered 1"));
-    assertThat(monitor.health().get("shop/data").conditions()).isEmpty();
+    assertThat(monitor.snapshot().unhealthyClaims()).isEmpty();
     assertThat(rig.conditions("data")).isEmpty();
   }
 

@@ -1,0 +1,97 @@
+package io.github.csihealth.examples.monitor.telemetry;
+
+import com.google.common.base.Splitter;
+import io.github.csihealth.reconcile.ControllerSnapshot;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Exposes one snapshot of the controller per scrape. */
+record ControllerMetrics(Supplier<ControllerSnapshot> snapshots, Supplier<String> driver)
+    implements MultiCollector {
+  @Override
+  public MetricSnapshots collect() {
+    ControllerSnapshot now = snapshots.get();
+    Labels ofDriver = Labels.of("driver_name", driver.get());
+    return MetricSnapshots.of(
+        health(now),
+        gauge(
+            "csi_health_monitor_pending_writes",
+            "PVCs whose reported health is not stored yet.",
+            ofDriver,
+            now.pendingWrites()),
+        gauge(
+            "csi_health_monitor_unwritten_claims",
+            "PVCs whose last write failed.",
+            ofDriver,
+            now.failingWrites()),
+        gauge(
+            "csi_health_monitor_pending_events",
+            "PVCs with a transition that no Event has announced yet.",
+            ofDriver,
+            now.pendingEvents()),
+        counter(
+            "csi_health_monitor_writes_total",
+            "Health patches that the API server stored.",
+            ofDriver,
+            now.writesTotal()),
+        counter(
+            "csi_health_monitor_events_total",
+            "Events that the API server accepted.",
+            ofDriver,
+            now.eventsTotal()),
+        counter(
+            "csi_health_monitor_conflicts_total",
+            "Times that another writer removed or replaced stored health.",
+            ofDriver,
+            now.conflictsTotal()),
+        counter(
+            "csi_volume_health_status_writes_dropped_total",
+            "Status writes that the API server accepted without storing the health.",
+            Labels.EMPTY,
+            now.droppedWritesTotal()),
+        counter(
+            "csi_volume_health_unknown_condition_total",
+            "Volumes that began to report nothing but unknown statuses.",
+            Labels.EMPTY,
+            now.unknownReportsTotal()));
+  }
+
+  private static GaugeSnapshot health(ControllerSnapshot now) {
+    var gauge =
+        GaugeSnapshot.builder()
+            .name("csi_controller_volume_health_status")
+            .help("1 while a PVC has a condition of this status.");
+    for (var claim : now.unhealthyClaims().entrySet()) {
+      List<String> name = Splitter.on('/').splitToList(claim.getKey());
+      Labels labels = Labels.of("namespace", name.get(0), "persistentvolumeclaim", name.get(1));
+      claim.getValue().conditions().stream()
+          .map(condition -> condition.status().value())
+          .distinct()
+          .forEach(status -> gauge.dataPoint(point(labels.add("status", status), 1)));
+    }
+    return gauge.build();
+  }
+
+  private static GaugeSnapshot gauge(String name, String help, Labels labels, long value) {
+    return GaugeSnapshot.builder().name(name).help(help).dataPoint(point(labels, value)).build();
+  }
+
+  private static GaugeDataPointSnapshot point(Labels labels, long value) {
+    return GaugeDataPointSnapshot.builder().labels(labels).value((double) value).build();
+  }
+
+  private static CounterSnapshot counter(String name, String help, Labels labels, long value) {
+    return CounterSnapshot.builder()
+        .name(name.replaceFirst("_total$", ""))
+        .help(help)
+        .dataPoint(CounterDataPointSnapshot.builder().labels(labels).value((double) value).build())
+        .build();
+  }
+}
