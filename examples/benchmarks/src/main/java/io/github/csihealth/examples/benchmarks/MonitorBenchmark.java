@@ -1,86 +1,109 @@
 package io.github.csihealth.examples.benchmarks;
 
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.Watcher;
 import io.fabric8.kubernetes.client.WatcherException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /** Measures the packaged health monitor on a real API server. */
 public final class MonitorBenchmark {
 
   private static final Duration QUIET = Duration.ofSeconds(30);
+  private static final Duration PAUSE = Duration.ofMillis(10);
+
+  private record Cost(double cpuSeconds, double mebibytes) {}
 
   private MonitorBenchmark() {}
 
   /**
    * Takes the number of claims, 3,000 by default, and the path of another sidecar to compare the
-   * monitor with.
+   * monitor with, which is started with {@code --events}.
    */
   public static void main(String[] args) throws Exception {
     int claims = args.length == 0 ? 3000 : Integer.parseInt(args[0]);
-    measure(MonitorProcess.monitor(), claims);
+    Cost ours = measure(MonitorProcess.monitor(), claims);
     if (args.length > 1) {
       System.out.println(args[1] + ":");
-      measure(List.of(args[1]), claims);
+      Cost theirs = measure(List.of(args[1], "--events"), claims);
+      print("CPU ratio", "%.2f", ours.cpuSeconds / theirs.cpuSeconds);
+      print("memory ratio", "%.2f", ours.mebibytes / theirs.mebibytes);
     }
     System.exit(0); // Threads of the clients would go on for a while.
   }
 
-  private static void measure(List<String> command, int claims) throws Exception {
+  private static Cost measure(List<String> command, int claims) throws Exception {
     try (var cluster = new SickCluster()) {
       cluster.addClaims(claims);
-      measure(command, cluster, claims);
+      return measure(command, cluster, claims);
     }
   }
 
-  @SuppressWarnings("try") // The watch is of use by being there.
-  private static void measure(List<String> command, SickCluster cluster, int claims)
+  @SuppressWarnings("try") // The watches are of use by being there.
+  private static Cost measure(List<String> command, SickCluster cluster, int claims)
       throws Exception {
     Set<String> written = ConcurrentHashMap.newKeySet();
-    try (var watch =
+    Set<String> announced = ConcurrentHashMap.newKeySet();
+    ApiWrites before = ApiWrites.of(cluster.client);
+    try (var patches =
             cluster
                 .client
                 .persistentVolumeClaims()
                 .inNamespace(SickCluster.NAMESPACE)
                 .watch(
-                    new Watcher<PersistentVolumeClaim>() {
-                      @Override
-                      public void eventReceived(Action action, PersistentVolumeClaim claim) {
-                        if (claim.getStatus().getHealthStatus() != null) {
-                          written.add(claim.getMetadata().getName());
-                        }
-                      }
-
-                      @Override
-                      public void onClose(WatcherException cause) {}
-                    });
+                    watcher(
+                        claim -> {
+                          if (claim.getStatus().getHealthStatus() != null) {
+                            written.add(claim.getMetadata().getName());
+                          }
+                        }));
+        var events =
+            cluster
+                .client
+                .v1()
+                .events()
+                .inNamespace(SickCluster.NAMESPACE)
+                .withField("reason", "VolumeHealthAbnormal")
+                .watch(watcher(event -> announced.add(event.getInvolvedObject().getName())));
         var monitor = new MonitorProcess(command, cluster.driver, cluster.kubeconfig, -1)) {
-      await(written, 1, monitor);
+      monitor.await("patches", 1, written::size, PAUSE);
       print("first write after", "%.1f s", monitor.seconds());
-      await(written, claims, monitor);
+      monitor.await("patches", claims, written::size, PAUSE);
       print("all " + claims + " written after", "%.1f s", monitor.seconds());
-      double cpu = monitor.cpuSeconds();
-      print("CPU until then", "%.1f s", cpu);
+      monitor.await("Events", claims, announced::size, PAUSE);
+      print("and all Events after", "%.1f s", monitor.seconds());
+      double busyCpu = monitor.cpuSeconds();
+      print("CPU until then", "%.1f s", busyCpu);
       Thread.sleep(5000); // The informers see the last writes.
-      cpu = monitor.cpuSeconds();
+      double cpu = monitor.cpuSeconds();
       Thread.sleep(QUIET.toMillis());
       print(
           "CPU with nothing to write",
           "%.0f ms/s",
           (monitor.cpuSeconds() - cpu) * 1000 / QUIET.toSeconds());
-      print("resident memory", "%.0f MiB", monitor.residentMebibytes());
+      var cost = new Cost(busyCpu, monitor.residentMebibytes());
+      print("resident memory", "%.0f MiB", cost.mebibytes);
+      ApiWrites writes = ApiWrites.of(cluster.client).since(before);
+      print("patches", "%.0f", (double) writes.claims());
+      print("Events", "%.0f", (double) writes.events());
+      return cost;
     }
   }
 
-  private static void await(Set<String> written, int count, MonitorProcess monitor)
-      throws InterruptedException {
-    while (written.size() < count) {
-      monitor.requireAlive();
-      Thread.sleep(10);
-    }
+  private static <T> Watcher<T> watcher(Consumer<T> seen) {
+    return new Watcher<>() {
+      @Override
+      public void eventReceived(Action action, T object) {
+        seen.accept(object);
+      }
+
+      @Override
+      public void onClose(WatcherException cause) {
+        System.err.println("a watch of the benchmark failed: " + cause);
+      }
+    };
   }
 
   private static void print(String what, String format, double value) {

@@ -6,12 +6,15 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /** The health monitor or a similar sidecar, beside a driver, and what it uses. */
 final class MonitorProcess implements AutoCloseable {
 
   private static final String MONITOR = "examples/health-monitor/";
+  private static final Duration STALLED = Duration.ofMinutes(2);
 
   private final long start = System.nanoTime();
   private final Process process;
@@ -34,26 +37,39 @@ final class MonitorProcess implements AutoCloseable {
   }
 
   /**
-   * The command of the packaged monitor, which is found from the root of the repository. It has a
-   * cache of its classes, similar to that of the image.
+   * The command of the packaged monitor, which is found from the root of the repository. It has the
+   * JVM settings of the Dockerfile, and an AOT cache that is trained as there.
    */
   static List<String> monitor() throws IOException, InterruptedException {
-    Path archive = Files.createTempFile("classes", ".jsa");
-    archive.toFile().deleteOnExit();
-    start(java("-XX:ArchiveClassesAtExit=" + archive), "demo").waitFor();
-    return ImmutableList.<String>builder()
-        .addAll(java("-XX:SharedArchiveFile=" + archive))
-        .add("run")
-        .build();
+    Path cache = Files.createTempFile("health-monitor", ".aot");
+    cache.toFile().deleteOnExit();
+    List<String> training =
+        java(
+            "demo",
+            "-XX:AOTCacheOutput=" + cache,
+            "-Xlog:aot=error",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-AOTAdapterCaching");
+    // By default, the JVM ignores a cache that it cannot use.
+    List<String> check = java("--version", "-XX:AOTCache=" + cache, "-XX:AOTMode=on");
+    for (List<String> command : List.of(training, check)) {
+      if (start(command).waitFor() != 0) {
+        throw new IllegalStateException("failed: " + String.join(" ", command));
+      }
+    }
+    return java("run", "-XX:AOTCache=" + cache);
   }
 
-  private static List<String> java(String option) {
-    return List.of(
-        "java",
-        "@" + MONITOR + "jvm.options",
-        option,
-        "-jar",
-        MONITOR + "target/health-monitor.jar");
+  private static List<String> java(String command, String... options) {
+    String home = System.getenv("JAVA_HOME_25");
+    if (home == null) {
+      throw new IllegalStateException("set JAVA_HOME_25: the image runs on Java 25");
+    }
+    return ImmutableList.<String>builder()
+        .add(home + "/bin/java", "@" + MONITOR + "jvm.options", "-XX:+UseCompactObjectHeaders")
+        .add(options)
+        .add("-jar", MONITOR + "target/health-monitor.jar", command)
+        .build();
   }
 
   private static Process start(List<String> command, String... arguments) throws IOException {
@@ -67,6 +83,23 @@ final class MonitorProcess implements AutoCloseable {
   /** The time since its start. */
   double seconds() {
     return (System.nanoTime() - start) / 1e9;
+  }
+
+  /** Waits until a count is reached, and fails if it stops growing. */
+  void await(String what, long wanted, LongSupplier count, Duration pause)
+      throws InterruptedException {
+    long last = -1;
+    double grownAt = 0;
+    for (long now = count.getAsLong(); now < wanted; now = count.getAsLong()) {
+      requireAlive();
+      if (now > last) {
+        last = now;
+        grownAt = seconds();
+      } else if (seconds() - grownAt > STALLED.toSeconds()) {
+        throw new IllegalStateException("only %d of %d %s arrived".formatted(now, wanted, what));
+      }
+      Thread.sleep(pause.toMillis());
+    }
   }
 
   void requireAlive() {

@@ -2,6 +2,7 @@ package io.github.csihealth.examples.benchmarks;
 
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.kubelet.FakeKubelet;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -17,8 +18,10 @@ public final class ScaleBenchmark {
   private final SickCluster cluster;
   private final MonitorProcess monitor;
   private final List<FakeKubelet> kubelets;
+  private final ApiWrites atStart;
 
-  private ScaleBenchmark(SickCluster cluster, MonitorProcess monitor) {
+  private ScaleBenchmark(SickCluster cluster, MonitorProcess monitor, ApiWrites atStart) {
+    this.atStart = atStart;
     this.cluster = cluster;
     this.monitor = monitor;
     kubelets = IntStream.range(0, NODES).mapToObj(i -> cluster.kubelet("node-" + i)).toList();
@@ -28,12 +31,13 @@ public final class ScaleBenchmark {
   public static void main(String[] args) throws Exception {
     int claims = args.length > 0 ? Integer.parseInt(args[0]) : 5000;
     int rate = args.length > 1 ? Integer.parseInt(args[1]) : 50;
+    List<String> command = MonitorProcess.monitor();
     try (var cluster = new SickCluster()) {
       cluster.addClaims(claims);
       cluster.addPods(claims, NODES);
-      try (var monitor =
-          new MonitorProcess(MonitorProcess.monitor(), cluster.driver, cluster.kubeconfig, rate)) {
-        new ScaleBenchmark(cluster, monitor).run(claims);
+      ApiWrites atStart = ApiWrites.of(cluster.client);
+      try (var monitor = new MonitorProcess(command, cluster.driver, cluster.kubeconfig, rate)) {
+        new ScaleBenchmark(cluster, monitor, atStart).run(claims);
       }
     }
     System.exit(0); // Threads of the clients would go on for a while.
@@ -79,10 +83,12 @@ public final class ScaleBenchmark {
   }
 
   private void written(long claims) throws Exception {
-    while (ApiWrites.of(cluster.client).claims() < 2 * claims) { // The first write has bound them.
-      cycles(1);
-    }
-    cycles(5); // The last Events are on their way.
+    Duration pause = Duration.ofSeconds(1);
+    // The first patch of each PVC has bound it.
+    monitor.await("patches", claims, () -> ApiWrites.of(cluster.client).claims() - claims, pause);
+    monitor.await(
+        "Events", claims, () -> ApiWrites.of(cluster.client).since(atStart).events(), pause);
+    cycles(5); // Surplus writes count too.
   }
 
   private void cycles(int count) throws InterruptedException {
