@@ -74,6 +74,16 @@ class HealthPollerTest {
     }
 
     @Test
+    void confirmsOnlyWhatTheLastPollChecked() {
+      driver.lists(page("", degraded("listed", "A")), Status.RESOURCE_EXHAUSTED);
+      var volumes = List.of("listed", "omitted", "unproven");
+      var first = poller.poll(volumes, List.of("unproven"));
+      assertThat(volumes).filteredOn(poller::isConfirmed).containsExactly("listed", "omitted");
+      assertThat(poller.poll(volumes, NONE)).isEqualTo(first);
+      assertThat(volumes).noneMatch(poller::isConfirmed);
+    }
+
+    @Test
     void hasEntriesThatAddUp() {
       driver.lists(page("t1", degraded("v1", "A")), page("", health("v1"), degraded("v1", "B")));
       assertThat(poller.poll(NONE, NONE)).isEqualTo(Map.of("v1", report("A", "B")));

@@ -72,6 +72,9 @@ public final class ClaimHealthController {
     cleanup = new Cleanup(writer, ofPatches, time, log);
     history = new EventHistory(options.eventSource, own, time, log);
     events = new EventRecorder(options.eventSource, history, ofEvents, time, log);
+    if (options.eventHistory) {
+      events.loadHistory();
+    }
     heartbeat =
         Optional.ofNullable(options.heartbeatNamespace)
             .map(
@@ -272,6 +275,7 @@ public final class ClaimHealthController {
     private int burst = 10;
     private int maxConcurrent = 10;
     private String eventSource;
+    private boolean eventHistory = true;
     private @Nullable String heartbeatNamespace;
     private Duration pollInterval = Duration.ZERO;
     private String shard = "";
@@ -328,6 +332,15 @@ public final class ClaimHealthController {
           "the Event source \"%s\" must consist of letters, digits and _./-",
           component);
       eventSource = component;
+      return this;
+    }
+
+    /**
+     * Whether to list earlier Events at startup, to announce a recovery during a restart. Enabled
+     * by default; without the permission, it costs one rejected request.
+     */
+    public Builder eventHistory(boolean enabled) {
+      eventHistory = enabled;
       return this;
     }
 

@@ -193,7 +193,7 @@ final class ClaimPatches {
       log.info("the CSIVolumeHealth feature gate is disabled; storing health in PVC annotations");
     } else {
       log.warn(
-          "the API server does not store health in the PVC status, which needs Kubernetes v1.37 and the CSIVolumeHealth feature gate. Only Events, metrics and this log show health, unless you enable annotations (--annotate-claims in the health monitor)");
+          "the API server does not store health in the PVC status, which needs Kubernetes v1.37 and its feature gate CSIVolumeHealth. Only Events, metrics and this log show health, unless you enable annotations (--annotate-claims in the health monitor)");
     }
   }
 }

@@ -26,6 +26,7 @@ final class EventHistory implements RequestQueue.Task {
   private String continueToken = "";
   private int failures;
   private boolean isComplete;
+  private boolean isStarted;
 
   EventHistory(String source, RequestQueue queue, Timeline time, ControllerLog log) {
     this.source = source;
@@ -36,12 +37,13 @@ final class EventHistory implements RequestQueue.Task {
 
   void load(Runnable onChange) {
     this.onChange = onChange;
+    isStarted = true;
     queue.schedule(this, Priority.ROUTINE, Instant.MIN);
   }
 
   /** Whether the first attempt is still running. */
   boolean isLoading() {
-    return !isComplete && failures == 0;
+    return isStarted && !isComplete && failures == 0;
   }
 
   boolean isComplete() {

@@ -47,6 +47,10 @@ final class EventRecorder {
     this.queue = queue;
     this.time = time;
     this.log = log;
+  }
+
+  /** Holds Events back until those from before a restart are listed. */
+  void loadHistory() {
     history.load(() -> announcers.values().forEach(Announcer::resume));
   }
 

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Ascii;
 import com.google.common.collect.Streams;
 import com.google.common.hash.Hashing;
 import io.github.csihealth.model.Claim;
@@ -94,6 +95,14 @@ public final class Heartbeat {
     } catch (DateTimeException | IllegalArgumentException e) {
       return new Heartbeat(namespace, driver, Instant.EPOCH, "", new BitSet());
     }
+  }
+
+  /** The name of the Lease, for RBAC with {@code resourceNames}. The shard is usually empty. */
+  public static String leaseName(String driver, String shard) {
+    return "volume-health-"
+        + Ascii.toLowerCase(driver).replaceAll("[^a-z0-9]", "-")
+        + "-"
+        + Hashing.sha256().hashString(driver + "/" + shard, UTF_8).toString().substring(0, 8);
   }
 
   /** The namespace of the Lease. */

@@ -1,10 +1,6 @@
 package io.github.csihealth.reconcile;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.google.common.base.Ascii;
 import com.google.common.collect.Comparators;
-import com.google.common.hash.Hashing;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.BitSet;
@@ -66,11 +62,7 @@ final class HeartbeatPublisher implements RequestQueue.Task {
     this.queue = queue;
     this.time = time;
     this.log = log;
-    name =
-        "volume-health-"
-            + Ascii.toLowerCase(driver).replaceAll("[^a-z0-9]", "-")
-            + "-"
-            + Hashing.sha256().hashString(driver + "/" + shard, UTF_8).toString().substring(0, 8);
+    name = Heartbeat.leaseName(driver, shard);
     maxPollAge = pollInterval.multipliedBy(2).plusMinutes(1);
     sendWithin(RENEWAL);
   }

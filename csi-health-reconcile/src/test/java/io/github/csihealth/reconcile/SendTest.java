@@ -41,6 +41,17 @@ class SendTest {
   }
 
   @Test
+  void sendInlineUsesTheCallingThread() {
+    Thread caller = Thread.currentThread();
+    assertThat(plan(degraded("Slow"), 0).sendInline(patch -> null).reason())
+        .isEqualTo(Reason.UNAVAILABLE);
+    assertThat(
+            plan(degraded("Slow"), 1)
+                .sendInline(patch -> Thread.currentThread().equals(caller) ? store(patch) : null))
+        .isEqualTo(Plan.done(Reason.STORED));
+  }
+
+  @Test
   void aPlanWithoutAWriteReturnsItself() {
     Plan plan = plan(HEALTHY, 0);
     assertThat(plan.send(patch -> null)).isSameAs(plan);

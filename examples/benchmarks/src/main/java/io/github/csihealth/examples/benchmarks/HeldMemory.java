@@ -26,7 +26,7 @@ public final class HeldMemory {
     System.out.printf("%-28s %d bytes for each of %d volumes%n", what, held / VOLUMES, reports);
   }
 
-  private static long used() throws InterruptedException {
+  static long used() throws InterruptedException {
     for (int i = 0; i < 4; i++) {
       System.gc();
       Thread.sleep(50);

@@ -96,7 +96,7 @@ final class RunCommand implements Callable<Integer> {
       names = "--claim-selector",
       defaultValue = "",
       description = "Label selector of the claims to monitor. Default: all claims.")
-  private String claimSelector;
+  String claimSelector;
 
   @Option(
       names = "--annotate-claims",
@@ -125,7 +125,7 @@ final class RunCommand implements Callable<Integer> {
       defaultValue = "true",
       fallbackValue = "true",
       description = "Publish a Lease that tells readers whether stored health is fresh." + DEFAULT)
-  private Boolean heartbeat;
+  Boolean heartbeat;
 
   @Option(
       names = "--wait-for-health",
@@ -330,19 +330,19 @@ final class RunCommand implements Callable<Integer> {
         Optional.ofNullable(listVolumesSecret));
   }
 
-  ClaimHealthController.Builder controller(String driver, String namespace) {
+  ClaimHealthController.Builder controller(String driver) {
     // As in client-go, 0 means the default, and a negative rate means no limit.
     double qps = kubeApiQps == 0 ? 5 : kubeApiQps < 0 ? Double.POSITIVE_INFINITY : kubeApiQps;
-    var options =
-        ClaimHealthController.builder(driver)
-            .annotations(annotateClaims)
-            .explicitHealth(reportHealthy)
-            .rateLimit(qps, kubeApiBurst == 0 ? 10 : kubeApiBurst)
-            .maxConcurrentRequests(workerThreads)
-            .shard(claimSelector);
-    return heartbeat
-        ? options.heartbeat(namespace, Comparators.max(listVolumesInterval, monitorInterval))
-        : options;
+    return ClaimHealthController.builder(driver)
+        .annotations(annotateClaims)
+        .explicitHealth(reportHealthy)
+        .rateLimit(qps, kubeApiBurst == 0 ? 10 : kubeApiBurst)
+        .maxConcurrentRequests(workerThreads)
+        .shard(claimSelector);
+  }
+
+  Duration longestPollInterval() {
+    return Comparators.max(listVolumesInterval, monitorInterval);
   }
 
   /** Prints why the program ends, in the form of the log. */

@@ -16,7 +16,9 @@ import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
 import io.github.csihealth.examples.monitor.telemetry.HttpPages;
 import io.github.csihealth.examples.monitor.telemetry.Metrics;
 import io.github.csihealth.examples.monitor.telemetry.Reminder;
+import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.ControllerSnapshot;
+import io.github.csihealth.reconcile.Heartbeat;
 import io.grpc.ClientInterceptors;
 import java.time.Duration;
 import java.util.Objects;
@@ -83,10 +85,15 @@ final class Sidecar {
       if (flags.annotateClaims) {
         whenAnswered(() -> rights.requireClaims(""));
       }
+      var options = flags.controller(driver.name());
+      whenAnswered(() -> options.eventHistory(rights.mayListEvents()));
+      if (flags.heartbeat) {
+        addHeartbeat(options, rights, driver);
+      }
       if (flags.leaderElection) {
-        monitorAsLeader(client, rights, driver, metrics);
+        monitorAsLeader(client, rights, driver, options, metrics);
       } else {
-        monitor(client, driver, metrics, () -> true);
+        monitor(client, driver, options, metrics, () -> true);
       }
     }
   }
@@ -135,6 +142,22 @@ final class Sidecar {
     }
   }
 
+  private void addHeartbeat(ClaimHealthController.Builder options, Rights rights, Driver driver)
+      throws InterruptedException {
+    String namespace = leaseNamespace(rights.client());
+    String name = Heartbeat.leaseName(driver.name(), flags.claimSelector);
+    try {
+      whenAnswered(() -> rights.requireLease(namespace, name));
+      options.heartbeat(namespace, flags.longestPollInterval());
+      LOG.info("the heartbeat is Lease {}/{}", namespace, name);
+    } catch (ExitException | IllegalArgumentException e) {
+      LOG.warn(
+          "no heartbeat Lease {}, so readers cannot tell that health is fresh: {}. Restart the monitor after fixing this",
+          name,
+          e.getMessage());
+    }
+  }
+
   private String leaseNamespace(KubernetesClient client) {
     return Stream.of(flags.leaseNamespace, System.getenv("POD_NAMESPACE"), client.getNamespace())
         .filter(name -> !Strings.isNullOrEmpty(name))
@@ -143,7 +166,11 @@ final class Sidecar {
   }
 
   private void monitorAsLeader(
-      KubernetesClient client, Rights rights, Driver driver, Metrics metrics)
+      KubernetesClient client,
+      Rights rights,
+      Driver driver,
+      ClaimHealthController.Builder options,
+      Metrics metrics)
       throws ExitException, InterruptedException {
     String namespace = leaseNamespace(client);
     String name = flags.leaseName.isEmpty() ? Leadership.leaseName(driver.name()) : flags.leaseName;
@@ -157,7 +184,7 @@ final class Sidecar {
         whileDriverResponds(
             driver,
             () -> {
-              monitor(client, driver, metrics, () -> !isDriverLost && leadership.isHeld());
+              monitor(client, driver, options, metrics, () -> !isDriverLost && leadership.isHeld());
               return true;
             });
         monitor = null;
@@ -213,11 +240,15 @@ final class Sidecar {
   }
 
   private void monitor(
-      KubernetesClient client, Driver driver, Metrics metrics, BooleanSupplier mayWrite)
+      KubernetesClient client,
+      Driver driver,
+      ClaimHealthController.Builder options,
+      Metrics metrics,
+      BooleanSupplier mayWrite)
       throws ExitException, InterruptedException {
     metrics.leads = true;
     var channel = ClientInterceptors.intercept(driver.channel(), metrics.callsOf(driver.name()));
-    var options = flags.controller(driver.name(), leaseNamespace(client));
+
     try (var working = new Monitor(client, driver, options, flags.settings(), mayWrite)) {
       monitor = working;
       state = "waiting for the claims and volumes of the cluster";

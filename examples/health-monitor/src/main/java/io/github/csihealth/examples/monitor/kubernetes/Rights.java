@@ -73,6 +73,11 @@ public record Rights(KubernetesClient client) {
     }
   }
 
+  public boolean mayListEvents() throws ExitException {
+    return isAllowed(
+        new ResourceAttributesBuilder().withVerb("list").withResource("events").build());
+  }
+
   private boolean exists(String namespace, String name) throws ExitException {
     try {
       return client.leases().inNamespace(namespace).withName(name).get() != null;

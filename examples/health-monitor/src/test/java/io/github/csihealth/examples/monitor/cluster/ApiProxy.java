@@ -47,8 +47,9 @@ final class ApiProxy implements AutoCloseable {
           && path.endsWith("/persistentvolumeclaims/" + claim + "/status");
     }
 
+    /** Of leader election, not of the heartbeat. */
     boolean isOfLease() {
-      return path.contains("/leases");
+      return path.contains("/leases") && !(path + body).contains("volume-health-");
     }
   }
 
