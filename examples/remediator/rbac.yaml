@@ -18,6 +18,10 @@ rules:
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [list]
+# With --heartbeat-namespace, a Role in each of those namespaces is enough.
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  verbs: [list]
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [list]

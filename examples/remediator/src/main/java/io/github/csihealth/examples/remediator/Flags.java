@@ -2,14 +2,19 @@ package io.github.csihealth.examples.remediator;
 
 import io.github.csihealth.reconcile.ActionGuard;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 
 /** The command line. */
-record Flags(boolean isDryRun, Duration settleTime) {
+record Flags(boolean isDryRun, Duration settleTime, HeartbeatPolicy heartbeats) {
 
   private static final String SETTLE_TIME = "--settle-time";
-  private static final String USAGE = "Usage: java -jar remediator.jar [--act] [--settle-time=10m]";
+  private static final String HEARTBEAT_NAMESPACE = "--heartbeat-namespace";
+  private static final String USAGE =
+      "Usage: java -jar remediator.jar [--act] [--settle-time=10m]"
+          + " [--heartbeat-namespace=NS]... [--require-heartbeat]";
 
   static Flags parseOrExit(String... args) {
     if (List.of(args).contains("--help")) {
@@ -27,17 +32,32 @@ record Flags(boolean isDryRun, Duration settleTime) {
 
   static Flags parse(String... args) {
     Duration settleTime = ActionGuard.DEFAULT_SETTLE_TIME;
-    for (Iterator<String> words = List.of(args).iterator(); words.hasNext(); ) {
+    var namespaces = new HashSet<String>();
+    List<String> all = List.of(args);
+    for (Iterator<String> words = all.iterator(); words.hasNext(); ) {
       String word = words.next();
-      if (word.equals(SETTLE_TIME)) {
-        settleTime = Consent.duration(SETTLE_TIME, words.hasNext() ? words.next() : "");
-      } else if (word.startsWith(SETTLE_TIME + "=")) {
-        settleTime = Consent.duration(SETTLE_TIME, word.substring(SETTLE_TIME.length() + 1));
-      } else if (!word.equals("--act") && !word.equals("--dry-run")) {
+      if (hasName(word, SETTLE_TIME)) {
+        settleTime = Consent.duration(SETTLE_TIME, value(word, words));
+      } else if (hasName(word, HEARTBEAT_NAMESPACE)) {
+        namespaces.add(value(word, words));
+      } else if (!Set.of("--act", "--dry-run", "--require-heartbeat").contains(word)) {
         throw new IllegalArgumentException("unknown argument: " + word);
       }
     }
     return new Flags(
-        !List.of(args).contains("--act") || List.of(args).contains("--dry-run"), settleTime);
+        !all.contains("--act") || all.contains("--dry-run"),
+        settleTime,
+        new HeartbeatPolicy(namespaces, all.contains("--require-heartbeat")));
+  }
+
+  private static boolean hasName(String word, String name) {
+    return word.equals(name) || word.startsWith(name + "=");
+  }
+
+  private static String value(String word, Iterator<String> rest) {
+    if (word.contains("=")) {
+      return word.substring(word.indexOf('=') + 1);
+    }
+    return rest.hasNext() ? rest.next() : "";
   }
 }

@@ -21,6 +21,7 @@ import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,6 +71,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
   private final Duration pause;
   private final ActionGuard guard;
   private final Replacements replacements;
+  private final FreshnessCheck freshness;
 
   /**
    * A reconciler for one thread.
@@ -78,10 +80,16 @@ final class Remediator implements Reconciler<PersistentVolume> {
    * @param pause between two looks at a volume
    */
   Remediator(KubernetesClient client, boolean isDryRun, Duration pause) {
-    this(client, isDryRun, pause, new ActionGuard());
+    this(client, isDryRun, pause, new ActionGuard(), HeartbeatPolicy.DEFAULT);
   }
 
-  Remediator(KubernetesClient client, boolean isDryRun, Duration pause, ActionGuard guard) {
+  Remediator(
+      KubernetesClient client,
+      boolean isDryRun,
+      Duration pause,
+      ActionGuard guard,
+      HeartbeatPolicy heartbeats) {
+    this.freshness = new FreshnessCheck(client, heartbeats);
     this.guard = guard;
     this.replacements = new Replacements(client);
     this.client = client;
@@ -103,7 +111,8 @@ final class Remediator implements Reconciler<PersistentVolume> {
             operator.getKubernetesClient(),
             flags.isDryRun(),
             Duration.ofMinutes(1),
-            new ActionGuard(flags.settleTime())));
+            new ActionGuard(flags.settleTime()),
+            flags.heartbeats()));
     operator.start();
   }
 
@@ -142,20 +151,20 @@ final class Remediator implements Reconciler<PersistentVolume> {
         return decision.flatMap(Decision::checkAgain).orElse(pause);
       }
     }
-    return takeStep(volume, preflight) ? Duration.ZERO : pause;
+    return takeStep(volume, preflight);
   }
 
   private static String name(HasMetadata object) {
     return object.getMetadata().getName();
   }
 
-  /** Returns whether there was a step to take. */
-  private boolean takeStep(PersistentVolume cached, Preflight preflight) {
+  /** Takes the next step if its checks pass, and returns when to reconcile again. */
+  private Duration takeStep(PersistentVolume cached, Preflight preflight) {
     // The caches may be behind. What is destroyed depends on what the API server says now.
     PersistentVolume volume = client.resource(cached).get();
     ObjectReference bound = volume == null ? null : volume.getSpec().getClaimRef();
     if (bound == null) {
-      return false;
+      return pause;
     }
     PersistentVolumeClaim claim =
         client
@@ -168,19 +177,23 @@ final class Remediator implements Reconciler<PersistentVolume> {
       if (!isDryRun && (claim == null || new Workload(client, claim).hasReadyPod(name(claim)))) {
         replacements.end(volume);
       }
-      return false;
+      return pause;
     }
     if (!Replacements.isInProgress(volume)) {
-      return isBound
-          && !claim.isMarkedForDeletion()
-          && preflight.passes(claim)
-          && step(
-              "ReplacingVolume",
-              "Volume %s does not recover: %s. It is replaced, and kept with its data"
-                  .formatted(name(volume), preflight.claims().health(claim)),
-              claim,
-              volume,
-              () -> replacements.begin(volume, claim));
+      if (!isBound || claim.isMarkedForDeletion() || !preflight.passes(claim)) {
+        return pause;
+      }
+      return whenFresh(
+          claim,
+          volume,
+          () ->
+              step(
+                  "ReplacingVolume",
+                  "Volume %s does not recover: %s. It is replaced, and kept with its data"
+                      .formatted(name(volume), preflight.claims().health(claim)),
+                  claim,
+                  volume,
+                  () -> replacements.begin(volume, claim)));
     }
     if (claim == null) {
       var anew = client.resource(volume.getMetadata().getAnnotations().get(CLAIM));
@@ -204,7 +217,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
     }
     if (claim.isMarkedForDeletion()) {
       evictPods(claim);
-      return false;
+      return pause;
     }
     if (!preflight.passes(claim)) {
       return step(
@@ -221,26 +234,41 @@ final class Remediator implements Reconciler<PersistentVolume> {
           "NotReplacingVolume",
           "The reclaim policy of PV %s was changed back. Set it to Retain to proceed"
               .formatted(name(volume)));
-      return false;
+      return pause;
     }
-    return step(
-        "DeletingClaim",
-        "The claim is deleted, to be created again",
+    return whenFresh(
         claim,
-        claim,
-        () -> client.resource(claim).lockResourceVersion().delete());
+        volume,
+        () ->
+            step(
+                "DeletingClaim",
+                "The claim is deleted, to be created again",
+                claim,
+                claim,
+                () -> client.resource(claim).lockResourceVersion().delete()));
+  }
+
+  /** Stale health is often momentary, so it delays a step and does not cancel the replacement. */
+  private Duration whenFresh(
+      PersistentVolumeClaim claim, PersistentVolume volume, Supplier<Duration> step) {
+    Optional<String> blocking = freshness.blocking(claim, volume);
+    if (blocking.isEmpty()) {
+      return step.get();
+    }
+    events.publish(claim, claim, "NotReplacingVolume", blocking.get());
+    return freshness.backoff(claim);
   }
 
   /** Publishes an Event and does what it says; in a dry run, only an Event. */
-  private boolean step(
+  private Duration step(
       String reason, String message, HasMetadata claim, HasMetadata subject, Runnable action) {
     if (isDryRun) {
       events.publish(claim, subject, "DryRun", "Not done in a dry run: " + message);
-      return false;
+      return pause;
     }
     events.publish(claim, subject, reason, message);
     action.run();
-    return true;
+    return Duration.ZERO;
   }
 
   /** Evicts the pods that keep the PVC from being deleted. Its deletion triggers the next step. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.time.Duration;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -11,11 +12,33 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FlagsTest {
   @Test
   void onlyActActs() {
-    assertThat(Flags.parse()).isEqualTo(new Flags(true, Duration.ofMinutes(10)));
+    assertThat(Flags.parse())
+        .isEqualTo(new Flags(true, Duration.ofMinutes(10), HeartbeatPolicy.DEFAULT));
     assertThat(Flags.parse("--act", "--settle-time=1h30m"))
-        .isEqualTo(new Flags(false, Duration.ofMinutes(90)));
+        .isEqualTo(new Flags(false, Duration.ofMinutes(90), HeartbeatPolicy.DEFAULT));
     assertThat(Flags.parse("--settle-time", "30s", "--act", "--dry-run"))
-        .isEqualTo(new Flags(true, Duration.ofSeconds(30)));
+        .isEqualTo(new Flags(true, Duration.ofSeconds(30), HeartbeatPolicy.DEFAULT));
+  }
+
+  @Test
+  void severalNamespacesCanBeTrusted() {
+    var flags =
+        Flags.parse("--heartbeat-namespace=a", "--require-heartbeat", "--heartbeat-namespace", "b");
+    assertThat(flags.heartbeats()).isEqualTo(new HeartbeatPolicy(Set.of("a", "b"), true));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--require-heartbeat",
+        "--heartbeat-namespace",
+        "--heartbeat-namespace=",
+        "--heartbeat-namespace=a,b"
+      })
+  void heartbeatFlagsNeedANamespace(String flag) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Flags.parse(flag, "--act"))
+        .withMessageContaining("--heartbeat-namespace");
   }
 
   @ParameterizedTest

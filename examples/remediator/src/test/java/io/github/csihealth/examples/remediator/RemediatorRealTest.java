@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.github.csihealth.reconcile.ActionGuard;
+import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.testkit.apiserver.ControlPlane;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.javaoperatorsdk.operator.Operator;
@@ -71,7 +72,12 @@ class RemediatorRealTest {
                     .withKubernetesClient(client(kubeconfig))
                     .withConcurrentReconciliationThreads(1));
     operator.register(
-        new Remediator(operator.getKubernetesClient(), false, Duration.ofMillis(200), guard));
+        new Remediator(
+            operator.getKubernetesClient(),
+            false,
+            Duration.ofMillis(200),
+            guard,
+            HeartbeatPolicy.DEFAULT));
     operator.start();
   }
 
@@ -118,7 +124,10 @@ class RemediatorRealTest {
     // No disruption is allowed now either, but evicting a pod that is not Ready is none.
     cluster.setReady("db-2", false);
     awaitReadyPods(2);
+    new Monitor(admin, "default", HOUR).poll(Monitor.FAILED, database.volumeHandle("db-2"));
     setMinAvailable(2);
+    cluster.await(() -> database.hasEvent("health is stale"));
+    admin.leases().inNamespace("default").withLabel(Heartbeat.LABEL).delete();
     cluster.await(() -> database.events().contains("VolumeReplaced") && database.isRunning("db-2"));
     assertThat(database.events())
         .containsSubsequence("ReplacingVolume", "DeletingClaim", "DeletingPod", "VolumeReplaced");

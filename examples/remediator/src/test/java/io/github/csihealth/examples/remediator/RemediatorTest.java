@@ -66,7 +66,12 @@ class RemediatorTest {
             options ->
                 options.withKubernetesClient(client()).withConcurrentReconciliationThreads(1));
     operator.register(
-        new Remediator(operator.getKubernetesClient(), isDryRun, Duration.ofMillis(20), guard));
+        new Remediator(
+            operator.getKubernetesClient(),
+            isDryRun,
+            Duration.ofMillis(20),
+            guard,
+            HeartbeatPolicy.DEFAULT));
     operator.start();
   }
 

@@ -1,0 +1,30 @@
+package io.github.csihealth.examples.remediator;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.util.Set;
+
+/**
+ * Which heartbeats count.
+ *
+ * @param trustedNamespaces if empty, a Lease in any namespace can block a replacement
+ * @param isRequired whether health without a heartbeat blocks it too
+ */
+record HeartbeatPolicy(Set<String> trustedNamespaces, boolean isRequired) {
+
+  static final HeartbeatPolicy DEFAULT = new HeartbeatPolicy(Set.of(), false);
+
+  HeartbeatPolicy {
+    trustedNamespaces = Set.copyOf(trustedNamespaces);
+    for (String namespace : trustedNamespaces) {
+      checkArgument(
+          namespace.matches("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"),
+          "--heartbeat-namespace must name one namespace, not \"%s\"",
+          namespace);
+    }
+    checkArgument(
+        !isRequired || !trustedNamespaces.isEmpty(),
+        "--require-heartbeat needs --heartbeat-namespace=<namespace of the health monitor>,"
+            + " because tenants can create Leases in their own namespaces");
+  }
+}

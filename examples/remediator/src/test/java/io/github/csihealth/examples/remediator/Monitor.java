@@ -1,0 +1,61 @@
+package io.github.csihealth.examples.remediator;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.reconcile.ControllerRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+
+/** A health monitor that runs only during {@link #poll}, on a clock that skips its delays. */
+final class Monitor {
+
+  /** What {@link Database#failDisk} stores. */
+  static final VolumeHealthReport FAILED =
+      VolumeHealthReport.of(new VolumeHealthCondition(INACCESSIBLE, "DiskFailure", ""));
+
+  private final KubernetesClient client;
+  private final ClaimHealthController controller;
+  private Instant now;
+
+  Monitor(KubernetesClient client, String namespace, Duration ago) {
+    this.client = client;
+    String driver =
+        client.persistentVolumes().list().getItems().get(0).getSpec().getCsi().getDriver();
+    controller =
+        ClaimHealthController.builder(driver).heartbeat(namespace, Duration.ofMinutes(1)).build();
+    now = Instant.now().minus(ago);
+  }
+
+  void poll(VolumeHealthReport report, String handle) {
+    var json = client.getKubernetesSerialization();
+    for (var volume : client.persistentVolumes().list().getItems()) {
+      controller.observe(PersistentVolume.parse(json.asJson(volume)));
+    }
+    for (var claim : client.persistentVolumeClaims().inAnyNamespace().list().getItems()) {
+      controller.observe(Claim.parse(json.asJson(claim)));
+    }
+    now = now.plusSeconds(10);
+    controller.report(Map.of(handle, report), now);
+    controller.confirm(handle::equals, now);
+    controller.sendDue(this::send, () -> now);
+  }
+
+  private ApiAnswer send(ControllerRequest request) throws Exception {
+    var http = client.getHttpClient();
+    var builder =
+        http.newHttpRequestBuilder().uri(client.getMasterUrl() + request.path().substring(1));
+    if (!request.body().isEmpty()) {
+      builder.method(request.method(), request.contentType(), request.body());
+    }
+    var response = http.sendAsync(builder.build(), String.class).get();
+    return new ApiAnswer(response.code(), response.headers(), response.body());
+  }
+}

@@ -1,0 +1,196 @@
+package io.github.csihealth.examples.remediator;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.reconcile.ActionGuard;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.javaoperatorsdk.operator.Operator;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(60)
+class StaleHealthTest {
+
+  private static final Duration HOUR = Duration.ofHours(1);
+  private static final HeartbeatPolicy TRUSTING =
+      new HeartbeatPolicy(Set.of("storage", "other"), false);
+  private static final HeartbeatPolicy REQUIRING =
+      new HeartbeatPolicy(Set.of("storage", "other"), true);
+  private static final Predicate<ApiRequest> LIST_LEASES =
+      ApiRequest.matching("list", "leases", "");
+  private static final String STALE = "health is stale";
+
+  private final InMemoryApiServer server =
+      InMemoryApiServer.start(() -> Instant.now().minus(Duration.ofDays(1)));
+  private final KubernetesClient client = client();
+  private final Database database = new Database(client);
+  private final Operator operator =
+      new Operator(
+          options -> options.withKubernetesClient(client()).withConcurrentReconciliationThreads(1));
+  private Monitor monitor;
+  private String handle;
+
+  @BeforeEach
+  void failVolume() {
+    database.start("db-0", Map.of(Remediator.REPLACE_AFTER, "5m"));
+    database.failDisk("db-0", HOUR);
+    monitor = new Monitor(client, "storage", Duration.ZERO);
+    handle = database.volumeHandle("db-0");
+  }
+
+  @AfterEach
+  void stop() {
+    operator.stop();
+    operator.getKubernetesClient().close();
+    client.close();
+    server.close();
+  }
+
+  @Test
+  void aDeadMonitorBlocksUntilItIsBackWithoutWaitingForTheResync() throws Exception {
+    new Monitor(client, "storage", HOUR).poll(Monitor.FAILED, handle);
+    start(HeartbeatPolicy.DEFAULT, HOUR);
+    expectBlocked(STALE);
+    monitor.poll(Monitor.FAILED, handle);
+    expectDeletion();
+  }
+
+  @Test
+  void aRejectedRecoveryBlocks() throws Exception {
+    monitor.poll(Monitor.FAILED, handle);
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("patch", "persistentvolumeclaims", "status"),
+        Fault.status(422, "Invalid"));
+    monitor.poll(VolumeHealthReport.HEALTHY, handle);
+    start(REQUIRING);
+    expectBlocked(STALE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aTenantCannotVouchForADeadMonitor(boolean hasTrustedNamespace) throws Exception {
+    new Monitor(client, "storage", HOUR).poll(Monitor.FAILED, handle);
+    new Monitor(client, "shop", Duration.ZERO).poll(Monitor.FAILED, handle);
+    start(hasTrustedNamespace ? TRUSTING : HeartbeatPolicy.DEFAULT);
+    expectBlocked(STALE);
+  }
+
+  @Test
+  void withoutATrustedHeartbeatItActsAndATenantCannotBlock() throws Exception {
+    new Monitor(client, "shop", HOUR).poll(Monitor.FAILED, handle);
+    start(TRUSTING);
+    expectDeletion();
+  }
+
+  @Test
+  void aRequiredHeartbeatMustComeFromATrustedNamespace() throws Exception {
+    new Monitor(client, "shop", Duration.ZERO).poll(Monitor.FAILED, handle);
+    start(REQUIRING);
+    expectBlocked("--require-heartbeat");
+    monitor.poll(Monitor.FAILED, handle);
+    expectDeletion();
+  }
+
+  @Test
+  void missingRbacIsOneWarning() throws Exception {
+    server.failNext(Integer.MAX_VALUE, LIST_LEASES, Fault.status(403, "Forbidden"));
+    var log = new ByteArrayOutputStream();
+    PrintStream stderr = System.err;
+    System.setErr(new PrintStream(log, true, UTF_8));
+    try {
+      start(HeartbeatPolicy.DEFAULT);
+      expectDeletion();
+    } finally {
+      System.setErr(stderr);
+    }
+    assertThat(log.toString(UTF_8)).containsOnlyOnce("no permission to list Leases");
+  }
+
+  @Test
+  void missingRbacBlocksIfAHeartbeatIsRequired() throws Exception {
+    monitor.poll(Monitor.FAILED, handle);
+    server.failNext(Integer.MAX_VALUE, LIST_LEASES, Fault.status(403, "Forbidden"));
+    start(REQUIRING);
+    expectBlocked("RBAC");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {404, 500})
+  void unreadableLeasesBlock(int code) throws Exception {
+    server.failNext(Integer.MAX_VALUE, LIST_LEASES, Fault.status(code, "Failed"));
+    start(HeartbeatPolicy.DEFAULT);
+    expectBlocked("cannot be read");
+  }
+
+  @Test
+  void aChangeOfThePvcOnlyDelaysAReplacementInProgress() throws Exception {
+    monitor.poll(Monitor.FAILED, handle);
+    var claim = database.claim("db-0");
+    new Replacements(client).begin(database.volume(claim.getSpec().getVolumeName()), claim);
+    database.annotate("db-0", Map.of("team", "shop"));
+    start(REQUIRING);
+    expectBlocked(STALE);
+    monitor.poll(Monitor.FAILED, handle);
+    expectDeletion();
+    assertThat(database.events()).doesNotContain("KeepingVolume", "ReplacingVolume");
+  }
+
+  @Test
+  void aHeartbeatAfterARecoveryDoesNotVouchForTheEarlierCopy() {
+    var failed = database.claim("db-0");
+    database.repairDisk("db-0");
+    monitor.poll(VolumeHealthReport.HEALTHY, handle);
+    var volume = database.volume(failed.getSpec().getVolumeName());
+    var check = new FreshnessCheck(client, REQUIRING);
+    assertThat(check.blocking(database.claim("db-0"), volume)).isEmpty();
+    assertThat(check.blocking(failed, volume)).isPresent();
+  }
+
+  private KubernetesClient client() {
+    Config config = Config.fromKubeconfig(server.kubeconfig());
+    config.setRequestRetryBackoffLimit(0);
+    return new KubernetesClientBuilder().withConfig(config).build();
+  }
+
+  private void start(HeartbeatPolicy policy) {
+    start(policy, Duration.ofMillis(20));
+  }
+
+  private void start(HeartbeatPolicy policy, Duration pause) {
+    operator.register(
+        new Remediator(
+            operator.getKubernetesClient(), false, pause, new ActionGuard(Duration.ZERO), policy));
+    operator.start();
+  }
+
+  private void expectBlocked(String message) throws InterruptedException {
+    database.await(() -> database.hasEvent(message) || database.events().contains("DeletingClaim"));
+    long attempts = server.requestCount("create", "events", "");
+    database.await(() -> server.requestCount("create", "events", "") > attempts);
+    assertThat(database.events())
+        .doesNotContain("ReplacingVolume", "DeletingClaim", "KeepingVolume");
+  }
+
+  private void expectDeletion() throws InterruptedException {
+    database.await(() -> database.events().contains("VolumeReplaced"));
+  }
+}
