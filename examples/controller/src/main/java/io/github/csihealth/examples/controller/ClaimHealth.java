@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes reported health to claims, with any Kubernetes client. All controllers use it. */
+/** Writes reported health to one PVC at a time, for a framework that has its own work queue. */
 final class ClaimHealth {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClaimHealth.class);
@@ -32,7 +32,7 @@ final class ClaimHealth {
   /** Brings a claim up to date. Returns when to look at it again, if that is necessary. */
   Optional<Duration> reconcile(
       String claimJson, String volumeJson, Map<String, VolumeHealthReport> reports) {
-    Plan plan = writer.plan(claimJson, volumeJson, reports, Instant.now()).send(client);
+    Plan plan = writer.plan(claimJson, volumeJson, reports, Instant.now()).sendInline(client);
     boolean isNews = !plan.reason().concernsAllClaims() || known.get() != plan.reason();
     if (plan.problem().isPresent() && isNews) {
       LOG.warn("health is not written: {}", plan.problem().get());

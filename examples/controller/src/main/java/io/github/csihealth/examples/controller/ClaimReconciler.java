@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The same controller as a reconciler of the Java Operator SDK. */
+/** A reconciler of the Java Operator SDK. It writes health, and emits no Events. */
 @ControllerConfiguration(generationAwareEventProcessing = false) // Health is in the status.
 final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
 
@@ -36,7 +36,7 @@ final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
 
   ClaimReconciler(KubernetesClient client, String driver, VendorApi vendor, Duration interval) {
     this.json = client.getKubernetesSerialization();
-    this.health = new ClaimHealth(driver, PatchSenders.fabric8(client));
+    this.health = new ClaimHealth(driver, Senders.fabric8Patches(client));
     this.reports = Suppliers.memoizeWithExpiration(vendor::health, interval);
     this.interval = interval;
   }

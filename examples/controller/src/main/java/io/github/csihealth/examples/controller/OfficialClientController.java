@@ -1,8 +1,9 @@
 package io.github.csihealth.examples.controller;
 
-import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
+import io.kubernetes.client.informer.ResourceEventHandler;
 import io.kubernetes.client.informer.SharedInformerFactory;
-import io.kubernetes.client.informer.cache.Indexer;
 import io.kubernetes.client.openapi.ApiClient;
 import io.kubernetes.client.util.ClientBuilder;
 import io.kubernetes.client.util.generic.KubernetesApiResponse;
@@ -13,7 +14,7 @@ import io.kubernetes.client.util.generic.options.ListOptions;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * The same loop with the official Kubernetes client. Its {@code V1PersistentVolumeClaim} does not
@@ -25,42 +26,60 @@ final class OfficialClientController {
 
   public static void main(String[] args) throws IOException, InterruptedException {
     var vendor = new VendorApi(URI.create(args[0]).toURL());
-    run(ClientBuilder.standard().build(), "csi.vendor.com", vendor, Duration.ofSeconds(30));
+    run(
+        ClientBuilder.standard().build(),
+        HealthLoop.of("csi.vendor.com", vendor, Duration.ofSeconds(30)));
   }
 
-  /** Works until the thread is interrupted. */
-  static void run(ApiClient client, String driver, VendorApi vendor, Duration interval)
-      throws InterruptedException {
-    var health = new ClaimHealth(driver, PatchSenders.official(client));
+  /** Runs until the thread is interrupted. */
+  static void run(ApiClient client, HealthLoop loop) throws InterruptedException {
+    var controller = loop.controller();
     // A factory has one informer for each class, and these two have the same.
     var ofVolumes = new SharedInformerFactory(client);
     var ofClaims = new SharedInformerFactory(client);
     try {
-      var volumes = inform(ofVolumes, client, "persistentvolumes");
-      var claims = inform(ofClaims, client, "persistentvolumeclaims");
-      while (true) {
-        Map<String, VolumeHealthReport> reports = vendor.health();
-        for (DynamicKubernetesObject claim : claims.list()) {
-          var volumeName = claim.getRaw().getAsJsonObject("spec").get("volumeName");
-          var volume = volumeName == null ? null : volumes.getByKey(volumeName.getAsString());
-          if (volume != null) {
-            health.reconcile(claim.getRaw().toString(), volume.getRaw().toString(), reports);
-          }
-        }
-        Thread.sleep(interval.toMillis());
-      }
+      inform(
+          ofVolumes,
+          new ObjectsWithKind("persistentvolumes", client),
+          new Handler(
+              pv -> controller.observe(PersistentVolume.parse(pv)),
+              pv -> controller.forgetVolume(PersistentVolume.parse(pv).name())));
+      inform(
+          ofClaims,
+          new ObjectsWithKind("persistentvolumeclaims", client),
+          new Handler(
+              pvc -> controller.observe(Claim.parse(pvc)),
+              pvc -> controller.forgetClaim(Claim.parse(pvc).uid())));
+      loop.run(Senders.official(client));
     } finally {
       ofVolumes.stopAllRegisteredInformers();
       ofClaims.stopAllRegisteredInformers();
     }
   }
 
-  private static Indexer<DynamicKubernetesObject> inform(
-      SharedInformerFactory factory, ApiClient client, String resource) {
-    var api = new ObjectsWithKind(resource, client);
-    var informer = factory.sharedIndexInformerFor(api, DynamicKubernetesObject.class, 0);
+  private static void inform(
+      SharedInformerFactory factory, DynamicKubernetesApi api, Handler handler) {
+    factory.sharedIndexInformerFor(api, DynamicKubernetesObject.class, 0).addEventHandler(handler);
     factory.startAllRegisteredInformers();
-    return informer.getIndexer();
+  }
+
+  private record Handler(Consumer<String> observe, Consumer<String> forget)
+      implements ResourceEventHandler<DynamicKubernetesObject> {
+
+    @Override
+    public void onAdd(DynamicKubernetesObject object) {
+      observe.accept(object.getRaw().toString());
+    }
+
+    @Override
+    public void onUpdate(DynamicKubernetesObject before, DynamicKubernetesObject object) {
+      onAdd(object);
+    }
+
+    @Override
+    public void onDelete(DynamicKubernetesObject object, boolean isFinalStateUnknown) {
+      forget.accept(object.getRaw().toString());
+    }
   }
 
   /**

@@ -81,7 +81,8 @@ class ControllersTest {
   @Test
   void theControllerWithInformersBringsHealthToClaims() throws Exception {
     VendorApi api = api();
-    expectHealthFollowsTheVendor(() -> InformerController.run(client, DRIVER, api, INTERVAL));
+    expectHealthFollowsTheVendor(
+        () -> InformerController.run(client, HealthLoop.of(DRIVER, api, INTERVAL)));
   }
 
   @Test
@@ -90,7 +91,7 @@ class ControllersTest {
     var config = KubeConfig.loadKubeConfig(new StringReader(server.kubeconfig()));
     ApiClient official = ClientBuilder.kubeconfig(config).build();
     expectHealthFollowsTheVendor(
-        () -> OfficialClientController.run(official, DRIVER, api, INTERVAL));
+        () -> OfficialClientController.run(official, HealthLoop.of(DRIVER, api, INTERVAL)));
   }
 
   private interface Controller {
@@ -110,6 +111,10 @@ class ControllersTest {
     thread.start();
     try {
       expectHealthFollowsTheVendor();
+      while (!server.list("events").toString().contains("VolumeHealthRecovered")) {
+        Thread.sleep(5);
+      }
+      assertThat(server.requestCount("list", "events", "")).isEqualTo(1);
     } finally {
       thread.interrupt();
       thread.join();
