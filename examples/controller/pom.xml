@@ -18,6 +18,15 @@
       <groupId>io.github.csihealth</groupId>
       <artifactId>csi-health-reconcile</artifactId>
     </dependency>
+    <!-- These two are only for SelfMonitoringDriver. -->
+    <dependency>
+      <groupId>io.github.csihealth</groupId>
+      <artifactId>csi-health-proto</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.javaoperatorsdk</groupId>
       <artifactId>operator-framework-core</artifactId>

@@ -37,19 +37,24 @@ final class VendorApi {
   /** What the vendor says now, by volume handle; nothing if it does not answer. */
   Map<String, VolumeHealthReport> health() {
     try {
-      URLConnection connection = volumes.openConnection();
-      connection.setConnectTimeout(TIMEOUT_MILLIS);
-      connection.setReadTimeout(TIMEOUT_MILLIS);
-      try (InputStream answer = connection.getInputStream()) {
-        var reports = new HashMap<String, VolumeHealthReport>();
-        for (JsonNode volume : new ObjectMapper().readTree(answer)) {
-          reports.put(volume.path("id").asText(), report(volume));
-        }
-        return reports;
-      }
+      return fetch();
     } catch (IOException e) {
       LOG.warn("no answer from the vendor, so all health stays as it is: {}", e.toString());
       return Map.of();
+    }
+  }
+
+  /** The health of all volumes, by volume handle. */
+  Map<String, VolumeHealthReport> fetch() throws IOException {
+    URLConnection connection = volumes.openConnection();
+    connection.setConnectTimeout(TIMEOUT_MILLIS);
+    connection.setReadTimeout(TIMEOUT_MILLIS);
+    try (InputStream answer = connection.getInputStream()) {
+      var reports = new HashMap<String, VolumeHealthReport>();
+      for (JsonNode volume : new ObjectMapper().readTree(answer)) {
+        reports.put(volume.path("id").asText(), report(volume));
+      }
+      return reports;
     }
   }
 

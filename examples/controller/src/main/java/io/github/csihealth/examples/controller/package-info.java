@@ -1,4 +1,4 @@
-/** Three controllers that bring health from a storage vendor's REST API to claims. */
+/** Three controllers and a driver that bring health from a storage vendor's REST API to PVCs. */
 @NullMarked
 package io.github.csihealth.examples.controller;
 

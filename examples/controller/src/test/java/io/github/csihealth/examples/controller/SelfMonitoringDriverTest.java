@@ -1,0 +1,87 @@
+package io.github.csihealth.examples.controller;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.github.csihealth.csi.unix.UnixEndpoint;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.reconcile.Freshness;
+import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.junit.CsiHealthExtension;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+@ExtendWith(CsiHealthExtension.class)
+class SelfMonitoringDriverTest {
+
+  @Test
+  void itWritesHealthAndVouchesForItWhilePollsSucceed(
+      InMemoryApiServer server, @TempDir Path folder) throws Exception {
+    server.boundClaim("shop", "data", "csi.vendor.com", "vol-1");
+    server.boundClaim("shop", "healthy", "csi.vendor.com", "vol-2");
+    Path backend =
+        Files.writeString(
+            folder.resolve("volumes.json"), "[{\"id\": \"vol-1\", \"state\": \"offline\"}]");
+    var endpoint = UnixEndpoint.parse(folder.resolve("csi.sock").toString());
+    var config = Config.fromKubeconfig(server.kubeconfig());
+    try (var client = new KubernetesClientBuilder().withConfig(config).build();
+        var driver = SelfMonitoringDriver.serve(endpoint, new VendorApi(backend.toUri().toURL()))) {
+      var thread =
+          new Thread(
+              () -> {
+                try {
+                  SelfMonitoringDriver.monitor(
+                      driver.endpoint(), client, "storage", Duration.ofMillis(100));
+                } catch (InterruptedException e) {
+                  // This is how the test stops it.
+                }
+              });
+      thread.start();
+      try {
+        await(server, Freshness.FRESH);
+        while (server.claim("shop", "data").health().isHealthy()) {
+          Thread.sleep(10);
+        }
+
+        Files.delete(backend);
+        await(server, Freshness.STALE);
+        assertThat(server.claim("shop", "data").health().has(INACCESSIBLE)).isTrue();
+        assertThat(server.list("events")).singleElement().asString().contains("Offline");
+      } finally {
+        thread.interrupt();
+        thread.join();
+      }
+    }
+  }
+
+  private static void await(InMemoryApiServer server, Freshness expected)
+      throws InterruptedException {
+    while (freshness(server) != expected) {
+      Thread.sleep(10);
+    }
+  }
+
+  private static Freshness freshness(InMemoryApiServer server) {
+    var heartbeats =
+        server.list("leases").stream()
+            .flatMap(lease -> Heartbeat.parseList(lease).stream())
+            .toList();
+    Claim claim = server.claim("shop", "healthy");
+    var volume =
+        PersistentVolume.parse(
+            server.get("persistentvolumes", "", claim.volumeName()).orElseThrow());
+    return Freshness.of(claim, volume, heartbeats, Set.of("storage"), Instant.now());
+  }
+}
