@@ -10,6 +10,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -116,6 +117,16 @@ public final class ClaimHealthController {
     claims.observe(volume);
   }
 
+  /**
+   * Records all PVCs and PVs, and forgets the others. Instead of handling watch events, you can
+   * pass your informers' caches before each poll, at least once a minute: after that, a write that
+   * they do not show costs another request.
+   */
+  public synchronized void observeAll(
+      Collection<Claim> allClaims, Collection<PersistentVolume> allVolumes) {
+    claims.observeAll(allClaims, allVolumes);
+  }
+
   /** Records that a PVC was deleted, or no longer matches your selector. */
   public synchronized void forgetClaim(String uid) {
     claims.forgetClaim(uid);
@@ -170,6 +181,8 @@ public final class ClaimHealthController {
    * Records which volumes the last poll checked successfully. The {@linkplain Builder#heartbeat
    * heartbeat} vouches only for those. Call it after {@link #report(Map, Instant)}, also if the
    * poll failed.
+   *
+   * <p>All existing PVCs and PVs must have been observed before the first call.
    *
    * @param isConfirmed takes a volume handle: {@code poller::isConfirmed}, or {@code
    *     reports::containsKey} if your source never repeats old reports

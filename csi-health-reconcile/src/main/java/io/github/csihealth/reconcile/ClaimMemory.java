@@ -77,6 +77,9 @@ final class ClaimMemory {
   void observed(Claim claim, boolean mayLackHealth, Instant now) {
     answerKept =
         isBehind(claim) || mayLackHealth || lacksHealth(claim) ? now.plus(MAX_IDLE) : Instant.MIN;
+    if (isSameVersion(claim) && !lacksHealth(claim)) {
+      answer = claim; // Saves the memory of a second copy.
+    }
   }
 
   private boolean isSameVersion(Claim claim) {

@@ -6,10 +6,9 @@ import java.time.Instant;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +24,6 @@ final class HeartbeatPublisher implements RequestQueue.Task {
   /** The same if it must stop vouching for one. */
   private static final Duration WITHDRAWAL = Duration.ofSeconds(1);
 
-  private static final int[] NO_BITS = {};
-
   private final String namespace;
   private final String driver;
   private final String name;
@@ -35,7 +32,7 @@ final class HeartbeatPublisher implements RequestQueue.Task {
   private final Timeline time;
   private final ControllerLog log;
 
-  private final Map<String, int[]> bitsByUid = new HashMap<>();
+  private final Map<String, List<Boolean>> halvesByUid = new HashMap<>();
   private final int[] claimsPerBit = new int[Heartbeat.FILTER_BITS];
   private final BitSet exceptions = new BitSet();
   private String upToVersion = "";
@@ -90,34 +87,34 @@ final class HeartbeatPublisher implements RequestQueue.Task {
     if (raiseVersion(claim) && claim.isMonitored()) {
       sendWithin(EXTENSION);
     }
-    int[] bits = exceptionBits(claim);
-    int[] before =
-        bits.length == 0 ? bitsByUid.remove(claim.uid()) : bitsByUid.put(claim.uid(), bits);
-    for (int bit : bits) {
-      if (claimsPerBit[bit]++ == 0) {
-        exceptions.set(bit);
-        sendWithin(WITHDRAWAL);
-      }
-    }
-    for (int bit : Objects.requireNonNullElse(before, NO_BITS)) {
-      if (--claimsPerBit[bit] == 0) {
-        exceptions.clear(bit);
-        sendWithin(EXTENSION);
-      }
+    List<Boolean> halves = exceptedAs(claim);
+    List<Boolean> before = halvesByUid.getOrDefault(claim.uid(), List.of());
+    if (!halves.equals(before)) {
+      halvesByUid.compute(claim.uid(), (uid, old) -> halves.isEmpty() ? null : halves);
+      halves.forEach(
+          isHealthy -> Heartbeat.filterBits(claim.uid(), isHealthy).forEach(bit -> count(bit, 1)));
+      before.forEach(
+          isHealthy -> Heartbeat.filterBits(claim.uid(), isHealthy).forEach(bit -> count(bit, -1)));
     }
   }
 
-  private static int[] exceptionBits(TrackedClaim claim) {
+  private void count(int bit, int change) {
+    claimsPerBit[bit] += change;
+    if (exceptions.get(bit) != (claimsPerBit[bit] > 0)) {
+      exceptions.flip(bit);
+      sendWithin(change > 0 ? WITHDRAWAL : EXTENSION);
+    }
+  }
+
+  /** The halves of the filter that must hold the PVC: true for that of healthy PVCs. */
+  private static List<Boolean> exceptedAs(TrackedClaim claim) {
     return switch (claim.binding()) {
       case MONITORED, BROKEN ->
           claim.isCurrent() || !claim.observed().isBound()
-              ? NO_BITS
-              : Heartbeat.filterBits(claim.uid(), claim.observed().health().isHealthy()).toArray();
-      case UNOBSERVED ->
-          IntStream.concat(
-                  Heartbeat.filterBits(claim.uid(), true), Heartbeat.filterBits(claim.uid(), false))
-              .toArray();
-      case FOREIGN, GONE -> NO_BITS;
+              ? List.of()
+              : List.of(claim.observed().health().isHealthy());
+      case UNOBSERVED -> List.of(true, false);
+      case FOREIGN, GONE -> List.of();
     };
   }
 

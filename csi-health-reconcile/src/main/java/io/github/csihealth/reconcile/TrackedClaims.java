@@ -14,9 +14,11 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -60,6 +62,21 @@ final class TrackedClaims {
     this.time = time;
     this.log = log;
     this.onChange = onChange;
+  }
+
+  void observeAll(Collection<Claim> claims, Collection<PersistentVolume> allVolumes) {
+    Set<String> missingVolumes = new LinkedHashSet<>(volumes.keySet());
+    Set<String> missingClaims = new LinkedHashSet<>(byUid.keySet());
+    for (PersistentVolume volume : allVolumes) {
+      observe(volume);
+      missingVolumes.remove(volume.name());
+    }
+    for (Claim claim : claims) {
+      observe(claim);
+      missingClaims.remove(claim.uid());
+    }
+    missingClaims.forEach(this::forgetClaim);
+    missingVolumes.forEach(this::forgetVolume);
   }
 
   void observe(Claim claim) {

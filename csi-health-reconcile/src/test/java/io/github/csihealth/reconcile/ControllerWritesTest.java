@@ -77,6 +77,15 @@ class ControllerWritesTest {
   }
 
   @Test
+  void observeAllForgetsWhatIsMissing() {
+    rig.create("kept");
+    store(SLOW);
+    rig.controller.observeAll(List.of(rig.api.claim("kept")), List.of(rig.api.volume("kept")));
+    assertThat(rig.controller.volumes()).containsExactly("kept");
+    assertThat(rig.controller.nextWakeUp()).isEmpty();
+  }
+
+  @Test
   void nothingStarves() {
     rig.reportMany(200, LOST);
     store(SLOW);

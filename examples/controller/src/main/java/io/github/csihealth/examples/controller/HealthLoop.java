@@ -1,10 +1,13 @@
 package io.github.csihealth.examples.controller;
 
-import com.google.common.collect.Comparators;
+import com.google.common.base.Stopwatch;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.RequestSender;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Supplier;
 
 /**
  * Polls and sends requests on one thread, with any Kubernetes client.
@@ -13,9 +16,6 @@ import java.time.Instant;
  */
 record HealthLoop(ClaimHealthController controller, Runnable poll, Duration interval) {
 
-  /** Informers can make a request due at any time. */
-  private static final Duration TICK = Duration.ofMillis(100);
-
   static HealthLoop of(String driver, VendorApi vendor, Duration interval) {
     var controller =
         ClaimHealthController.builder(driver).log(System.getLogger("health")::log).build();
@@ -23,16 +23,19 @@ record HealthLoop(ClaimHealthController controller, Runnable poll, Duration inte
         controller, () -> controller.report(vendor.health(), Instant.now()), interval);
   }
 
-  /** Runs until the thread is interrupted. */
-  void run(RequestSender sender) throws InterruptedException {
-    long nextPoll = System.nanoTime();
+  /** Runs until the thread is interrupted. The suppliers return the JSON of all cached objects. */
+  void run(Supplier<String> claims, Supplier<String> volumes, RequestSender sender)
+      throws InterruptedException {
+    controller.sendDue(sender, Instant::now); // Lists earlier Events.
     while (true) {
-      if (controller.isReadyToPoll() && System.nanoTime() - nextPoll >= 0) {
-        poll.run();
-        nextPoll = System.nanoTime() + interval.toNanos();
-      }
-      controller.sendDue(sender, Instant::now);
-      Thread.sleep(Comparators.min(TICK, interval).toMillis());
+      controller.observeAll(
+          Claim.parseList(claims.get()), PersistentVolume.parseList(volumes.get()));
+      poll.run();
+      var sincePoll = Stopwatch.createStarted();
+      do {
+        controller.sendDue(sender, Instant::now);
+        Thread.sleep(20);
+      } while (sincePoll.elapsed().compareTo(interval) < 0);
     }
   }
 }

@@ -1,8 +1,5 @@
 package io.github.csihealth.examples.controller;
 
-import io.github.csihealth.model.Claim;
-import io.github.csihealth.model.PersistentVolume;
-import io.kubernetes.client.informer.ResourceEventHandler;
 import io.kubernetes.client.informer.SharedInformerFactory;
 import io.kubernetes.client.openapi.ApiClient;
 import io.kubernetes.client.util.ClientBuilder;
@@ -14,7 +11,7 @@ import io.kubernetes.client.util.generic.options.ListOptions;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The same loop with the official Kubernetes client. Its {@code V1PersistentVolumeClaim} does not
@@ -33,53 +30,27 @@ final class OfficialClientController {
 
   /** Runs until the thread is interrupted. */
   static void run(ApiClient client, HealthLoop loop) throws InterruptedException {
-    var controller = loop.controller();
+
     // A factory has one informer for each class, and these two have the same.
     var ofVolumes = new SharedInformerFactory(client);
     var ofClaims = new SharedInformerFactory(client);
     try {
-      inform(
-          ofVolumes,
-          new ObjectsWithKind("persistentvolumes", client),
-          new Handler(
-              pv -> controller.observe(PersistentVolume.parse(pv)),
-              pv -> controller.forgetVolume(PersistentVolume.parse(pv).name())));
-      inform(
-          ofClaims,
-          new ObjectsWithKind("persistentvolumeclaims", client),
-          new Handler(
-              pvc -> controller.observe(Claim.parse(pvc)),
-              pvc -> controller.forgetClaim(Claim.parse(pvc).uid())));
-      loop.run(Senders.official(client));
+      loop.run(
+          inform(ofClaims, client, "persistentvolumeclaims"),
+          inform(ofVolumes, client, "persistentvolumes"),
+          Senders.official(client));
     } finally {
       ofVolumes.stopAllRegisteredInformers();
       ofClaims.stopAllRegisteredInformers();
     }
   }
 
-  private static void inform(
-      SharedInformerFactory factory, DynamicKubernetesApi api, Handler handler) {
-    factory.sharedIndexInformerFor(api, DynamicKubernetesObject.class, 0).addEventHandler(handler);
+  private static Supplier<String> inform(
+      SharedInformerFactory factory, ApiClient client, String resource) {
+    var api = new ObjectsWithKind(resource, client);
+    var cache = factory.sharedIndexInformerFor(api, DynamicKubernetesObject.class, 0).getIndexer();
     factory.startAllRegisteredInformers();
-  }
-
-  private record Handler(Consumer<String> observe, Consumer<String> forget)
-      implements ResourceEventHandler<DynamicKubernetesObject> {
-
-    @Override
-    public void onAdd(DynamicKubernetesObject object) {
-      observe.accept(object.getRaw().toString());
-    }
-
-    @Override
-    public void onUpdate(DynamicKubernetesObject before, DynamicKubernetesObject object) {
-      onAdd(object);
-    }
-
-    @Override
-    public void onDelete(DynamicKubernetesObject object, boolean isFinalStateUnknown) {
-      forget.accept(object.getRaw().toString());
-    }
+    return () -> cache.list().stream().map(DynamicKubernetesObject::getRaw).toList().toString();
   }
 
   /**
