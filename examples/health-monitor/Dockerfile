@@ -10,11 +10,12 @@ LABEL org.opencontainers.image.title="health-monitor" \
 ADD target/health-monitor.tar.gz /
 WORKDIR /health-monitor
 ENV PATH="/health-monitor/bin:$PATH"
-# The demo loads what the monitor needs. With these classes at hand it needs half the CPU to start.
+# The demo loads what the monitor needs. With these classes at hand it starts faster.
 # Adapters are left out: Java 25 mixes some up, and warns of it at each start (JDK-8364929).
-RUN echo "-XX:+UseCompactObjectHeaders" >>jvm.options \
+# Linked classes and method profiles are left out to save memory.
+RUN echo "-XX:+UseCompactObjectHeaders -XX:TrimNativeHeapInterval=10000" >>jvm.options \
   && JAVA_OPTS="-XX:AOTCacheOutput=/health-monitor/health-monitor.aot -Xlog:aot=error \
-    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching" health-monitor demo \
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTClassLinking -XX:-AOTRecordTraining" health-monitor demo \
   && echo "-XX:AOTCache=/health-monitor/health-monitor.aot" >>jvm.options
 # No user: the pod says which one may use the driver's socket.
 # "run" is here, so that the image takes the arguments of the upstream sidecar.

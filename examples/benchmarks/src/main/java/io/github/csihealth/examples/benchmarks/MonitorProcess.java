@@ -49,7 +49,9 @@ final class MonitorProcess implements AutoCloseable {
             "-XX:AOTCacheOutput=" + cache,
             "-Xlog:aot=error",
             "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-AOTAdapterCaching");
+            "-XX:-AOTAdapterCaching",
+            "-XX:-AOTClassLinking",
+            "-XX:-AOTRecordTraining");
     // By default, the JVM ignores a cache that it cannot use.
     List<String> check = java("--version", "-XX:AOTCache=" + cache, "-XX:AOTMode=on");
     for (List<String> command : List.of(training, check)) {
@@ -66,7 +68,11 @@ final class MonitorProcess implements AutoCloseable {
       throw new IllegalStateException("set JAVA_HOME_25: the image runs on Java 25");
     }
     return ImmutableList.<String>builder()
-        .add(home + "/bin/java", "@" + MONITOR + "jvm.options", "-XX:+UseCompactObjectHeaders")
+        .add(
+            home + "/bin/java",
+            "@" + MONITOR + "jvm.options",
+            "-XX:+UseCompactObjectHeaders",
+            "-XX:TrimNativeHeapInterval=10000")
         .add(options)
         .add("-jar", MONITOR + "target/health-monitor.jar", command)
         .build();

@@ -2,10 +2,12 @@ package io.github.csihealth.examples.monitor.kubernetes;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
+import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.github.csihealth.examples.monitor.telemetry.Errors;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.ObjectMapper;
 
 /** The connection to the API server, and what can be wrong with it. */
 public final class Cluster {
@@ -66,7 +69,10 @@ public final class Cluster {
     config.setRequestRetryBackoffLimit(0); // What fails is tried again with newer content.
     config.setHttp2Disable(true); // Over HTTP/2 the JDK's client loses the answer 401.
     var builder =
-        new KubernetesClientBuilder().withConfig(config).withHttpClientFactory(new CheapTls());
+        new KubernetesClientBuilder()
+            .withConfig(config)
+            .withKubernetesSerialization(serialization())
+            .withHttpClientFactory(new Connections());
     if (config.getClientKeyAlgo() != null) {
       return builder.build();
     }
@@ -118,5 +124,15 @@ public final class Cluster {
         "the API server at %s cannot be used (%s): %s"
             .formatted(client.getMasterUrl(), Errors.describe(error), hint),
         error);
+  }
+
+  /**
+   * By default, fabric8 loads the classes of all 600 kinds. Those of typed requests register
+   * themselves.
+   */
+  private static KubernetesSerialization serialization() {
+    var json = new KubernetesSerialization(new ObjectMapper(), false);
+    json.registerKubernetesResource(Status.class);
+    return json;
   }
 }

@@ -12,12 +12,14 @@ import javax.net.ssl.SSLSocketFactory;
  * first JIT compiler only, which has no machine instructions for AES: that takes four times the
  * CPU.
  */
-final class CheapTls extends JdkHttpClientFactory {
+final class Connections extends JdkHttpClientFactory {
 
   @Override
   protected void additionalConfig(HttpClient.Builder builder) {
     String[] ciphers = ((SSLSocketFactory) SSLSocketFactory.getDefault()).getDefaultCipherSuites();
     Arrays.sort(ciphers, Comparator.comparing(cipher -> !cipher.contains("CHACHA20")));
     builder.sslParameters(new SSLParameters(ciphers));
+    // Handing each step of a request to another thread costs more than the step.
+    builder.executor(Runnable::run);
   }
 }
