@@ -7,17 +7,23 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.base.Ascii;
+import com.google.common.io.Closeables;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.http.AsyncBody;
 import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.github.csihealth.examples.monitor.telemetry.Errors;
 import io.github.csihealth.reconcile.ApiAnswer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -88,56 +94,56 @@ public final class ApiClient {
 
   private void exchange(HttpRequest request, CompletableFuture<ApiAnswer> result) {
     var bytes = new ByteArrayOutputStream();
+    AsyncBody.Consumer<List<ByteBuffer>> collect =
+        (buffers, body) -> {
+          for (ByteBuffer buffer : buffers) {
+            Channels.newChannel(bytes).write(buffer);
+          }
+          body.consume();
+        };
     var unused =
         client
             .getHttpClient()
-            .consumeBytes(
-                request,
-                (buffers, body) -> {
-                  bytes.writeBytes(ResponseStream.concat(buffers));
-                  body.consume();
-                })
-            .thenCompose(
-                response -> {
-                  // After a timeout, this closes the connection.
-                  var unusedToo =
-                      result.whenComplete((answer, error) -> ResponseStream.abort(response.body()));
-                  response.body().consume();
-                  return response
-                      .body()
-                      .done()
-                      .thenApply(
-                          done ->
-                              result.complete(
-                                  new ApiAnswer(
-                                      response.code(), response.headers(), bytes.toString(UTF_8))));
-                })
+            .consumeBytes(request, collect)
+            .thenCompose(head -> awaitBody(head, bytes, result))
+            .thenApply(result::complete)
             .exceptionally(result::completeExceptionally);
+  }
+
+  private static CompletableFuture<ApiAnswer> awaitBody(
+      HttpResponse<AsyncBody> head, ByteArrayOutputStream bytes, CompletableFuture<?> result) {
+    AsyncBody body = head.body();
+    // After a timeout, this closes the connection.
+    var unused =
+        result.whenComplete(
+            (answer, error) -> {
+              if (error != null) {
+                body.cancel();
+              }
+            });
+    body.consume();
+    return body.done()
+        .thenApply(done -> new ApiAnswer(head.code(), head.headers(), bytes.toString(UTF_8)));
   }
 
   /**
    * Sends a GET request, and returns when the response begins.
    *
-   * @param timeout the total time to wait for the body
+   * @param timeout after which the stream is closed, even if its connection is dead
    * @throws KubernetesClientException if the status is not 2xx
    */
   InputStream stream(String pathWithQuery, Duration timeout)
       throws IOException, ExecutionException, InterruptedException {
-    var stream = new ResponseStream(timeout);
     var request = request(pathWithQuery, Math.min(timeout.toMillis(), 30_000)).build();
-    var pending = client.getHttpClient().consumeBytes(request, stream);
-    try {
-      var response = pending.get();
-      stream.open(response.body());
-      if (response.isSuccessful()) {
-        return stream;
-      }
-      try (stream) {
-        throw rejection(response.code(), new String(stream.readNBytes(1 << 16), UTF_8));
-      }
-    } catch (InterruptedException e) {
-      var unused = pending.thenAccept(response -> response.body().cancel());
-      throw e;
+    var response = client.getHttpClient().sendAsync(request, InputStream.class).get();
+    InputStream body = response.body();
+    CompletableFuture.delayedExecutor(timeout.toMillis(), MILLISECONDS)
+        .execute(() -> Closeables.closeQuietly(body));
+    if (response.isSuccessful()) {
+      return body;
+    }
+    try (body) {
+      throw rejection(response.code(), new String(body.readNBytes(1 << 16), UTF_8));
     }
   }
 

@@ -16,14 +16,17 @@ import io.fabric8.kubernetes.client.dsl.Listable;
 import io.github.csihealth.examples.monitor.telemetry.Errors;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 
 /** The claims, pods and CSINodes of a cluster, as far as they may be read. */
-public final class ClusterObjects {
+public final class ClusterObjects implements AutoCloseable {
 
   private static final long PAGE = 500;
   private static final JsonMapper JSON = new JsonMapper();
@@ -31,8 +34,8 @@ public final class ClusterObjects {
   private final KubernetesClient client;
   private final String namespace;
   private final boolean isWatching;
-  private final Map<String, Supplier<? extends List<? extends HasMetadata>>> byKind =
-      new LinkedHashMap<>();
+  private final Map<String, Collection<JsonNode>> byKind = new LinkedHashMap<>();
+  private final List<Informer> informers = new ArrayList<>();
   private final List<String> refusals = new ArrayList<>();
 
   /**
@@ -42,7 +45,7 @@ public final class ClusterObjects {
    * @param isWatching whether to follow their changes
    */
   public ClusterObjects(KubernetesClient client, String namespace, boolean isWatching)
-      throws ExitException {
+      throws ExitException, InterruptedException {
     this.client = client;
     this.namespace = namespace;
     this.isWatching = isWatching;
@@ -59,18 +62,15 @@ public final class ClusterObjects {
     }
   }
 
-  private <T extends HasMetadata> void add(Class<T> type) throws ExitException {
+  private <T extends HasMetadata> void add(Class<T> type)
+      throws ExitException, InterruptedException {
     var all = client.resources(type);
     var some = namespace.isEmpty() ? all.inAnyNamespace() : all.inNamespace(namespace);
     try {
-      if (isWatching) {
-        var store = some.withLimit(PAGE).inform().getStore();
-        byKind.put(HasMetadata.getKind(type), store::list);
-      } else {
-        List<T> listed = list(some);
-        byKind.put(HasMetadata.getKind(type), () -> listed);
-      }
-    } catch (KubernetesClientException e) {
+      byKind.put(
+          HasMetadata.getKind(type),
+          isWatching ? watch(type) : list(some).stream().map(this::toJson).toList());
+    } catch (KubernetesClientException | IOException | ExecutionException e) {
       ExitException failure = Cluster.failure(client, e);
       if (failure.code != Code.NO_PERMISSION) {
         throw failure;
@@ -82,6 +82,38 @@ public final class ClusterObjects {
                   HasMetadata.getFullResourceName(type),
                   Errors.describe(e)));
     }
+  }
+
+  /** A live view of the objects. */
+  private Collection<JsonNode> watch(Class<? extends HasMetadata> type)
+      throws IOException, ExecutionException, InterruptedException {
+    String version = HasMetadata.getApiVersion(type);
+    String path =
+        (version.contains("/") ? "/apis/" : "/api/")
+            + version
+            + (namespace.isEmpty() ? "" : "/namespaces/" + namespace)
+            + "/"
+            + HasMetadata.getPlural(type);
+    // Fails at once where the informer would retry.
+    new ApiClient(client)
+        .stream(path + "?watch=true&timeoutSeconds=1", Informer.WATCH_LIMIT).close();
+    var byUid = new ConcurrentHashMap<String, JsonNode>();
+    var informer =
+        new Informer(
+            client,
+            path,
+            "",
+            Informer.WATCH_LIMIT,
+            json -> byUid.put(json.at("/metadata/uid").asText(), json),
+            id -> byUid.remove(id.uid()));
+    informers.add(informer);
+    informer.start();
+    return byUid.values();
+  }
+
+  @Override
+  public void close() {
+    informers.forEach(Informer::close);
   }
 
   /** All of them, page by page. */
@@ -104,7 +136,7 @@ public final class ClusterObjects {
   /** The objects as they are now, by their kind. */
   public Map<String, List<JsonNode>> now() {
     var objects = new LinkedHashMap<String, List<JsonNode>>();
-    byKind.forEach((kind, all) -> objects.put(kind, all.get().stream().map(this::toJson).toList()));
+    byKind.forEach((kind, all) -> objects.put(kind, List.copyOf(all)));
     return objects;
   }
 

@@ -10,7 +10,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.google.common.base.Ascii;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.github.csihealth.examples.monitor.telemetry.Errors;
@@ -46,7 +45,7 @@ public final class Informer implements AutoCloseable {
   private static final int MAX_BACKOFF_DOUBLINGS = 5;
 
   /** A load balancer may drop a connection silently, so no watch is trusted for long. */
-  private static final Duration WATCH_LIMIT = Duration.ofMinutes(1);
+  static final Duration WATCH_LIMIT = Duration.ofMinutes(1);
 
   /** The identity of an object. A PV has an empty namespace. */
   public record ObjectId(String namespace, String name, String uid) {}
@@ -78,7 +77,7 @@ public final class Informer implements AutoCloseable {
   /** An informer of all PVs. */
   public static Informer ofVolumes(
       KubernetesClient client, Consumer<JsonNode> changed, Consumer<ObjectId> deleted) {
-    return new Informer(client, "PersistentVolumes", "", WATCH_LIMIT, changed, deleted);
+    return new Informer(client, "/api/v1/persistentvolumes", "", WATCH_LIMIT, changed, deleted);
   }
 
   /**
@@ -92,22 +91,23 @@ public final class Informer implements AutoCloseable {
       String selector,
       Consumer<JsonNode> changed,
       Consumer<ObjectId> deleted) {
-    return new Informer(client, "PersistentVolumeClaims", selector, WATCH_LIMIT, changed, deleted);
+    return new Informer(
+        client, "/api/v1/persistentvolumeclaims", selector, WATCH_LIMIT, changed, deleted);
   }
 
   Informer(
       KubernetesClient client,
-      String resource,
+      String collectionPath,
       String selector,
       Duration watchLimit,
       Consumer<JsonNode> changed,
       Consumer<ObjectId> deleted) {
-    this.resource = resource;
+    this.resource = collectionPath.substring(collectionPath.lastIndexOf('/') + 1);
     this.watchLimit = watchLimit;
     this.changed = changed;
     this.deleted = deleted;
     api = new ApiClient(client);
-    path = "/api/v1/" + Ascii.toLowerCase(resource) + "?" + parameter("labelSelector", selector);
+    path = collectionPath + "?" + parameter("labelSelector", selector);
     retryNanos = MILLISECONDS.toNanos(client.getConfiguration().getWatchReconnectInterval());
     thread = new Thread(this::run, "informer-" + resource);
     thread.setDaemon(true);

@@ -88,8 +88,8 @@ public final class StatusCommand implements Callable<Integer> {
       print(saved, conditions(saved));
       return 0;
     }
-    try (var client = Cluster.client(kubeconfig)) {
-      var cluster = new ClusterObjects(client, namespace, watch);
+    try (var client = Cluster.client(kubeconfig);
+        var cluster = new ClusterObjects(client, namespace, watch)) {
       List<Map<String, String>> printed = null;
       do {
         var objects = cluster.now();

@@ -52,7 +52,7 @@ class WatchesTest {
     claims =
         new Informer(
             client,
-            CLAIMS,
+            "/api/v1/" + CLAIMS,
             "",
             Duration.ofMillis(500),
             this::changed,
