@@ -127,4 +127,15 @@ class ControllerEventsTest {
     assertThat(event.at("/metadata/name").asText()).matches("a{199}\\.[0-9a-f]+");
     assertThat(event.path("message").asText()).hasSizeLessThanOrEqualTo(1024).endsWith("😀...");
   }
+
+  @Test
+  void aWarningThatMayHaveArrivedIsFollowedByItsRecovery() {
+    rig.network = request -> ApiAnswer.none(rig.api.handle(request).status());
+    announce(SLOW);
+    rig.fail(EVENTS, SimulatedApi.status(403));
+    announce(HEALTHY);
+    rig.heal();
+    rig.run(60);
+    assertThat(rig.events("data")).containsExactly("Abnormal 1", "Recovered 1");
+  }
 }

@@ -16,6 +16,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -139,5 +140,12 @@ class FreshnessTest {
     assertThat(rig.freshness("data")).isEqualTo(STALE);
     assertThatThrownBy(() -> Heartbeat.parseList("{\"kind\": \"Status\", \"metadata\": {}}"))
         .hasMessageContaining("not a Status");
+  }
+
+  @Test
+  void absenceFromAListDoesNotConfirmAFault() {
+    rig.controller.report(Map.of(), rig.now);
+    rig.controller.confirm(volume -> true, rig.now);
+    assertOnlyDataIsStale();
   }
 }
