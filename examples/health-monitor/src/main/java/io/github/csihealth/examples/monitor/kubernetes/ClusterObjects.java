@@ -3,6 +3,7 @@ package io.github.csihealth.examples.monitor.kubernetes;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Strings;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.KubernetesResourceList;
@@ -97,6 +98,7 @@ public final class ClusterObjects implements AutoCloseable {
     // Fails at once where the informer would retry.
     new ApiClient(client)
         .stream(path + "?watch=true&timeoutSeconds=1", Informer.WATCH_LIMIT).close();
+    String kind = HasMetadata.getKind(type); // The items of a list lack it.
     var byUid = new ConcurrentHashMap<String, JsonNode>();
     var informer =
         new Informer(
@@ -104,7 +106,8 @@ public final class ClusterObjects implements AutoCloseable {
             path,
             "",
             Informer.WATCH_LIMIT,
-            json -> byUid.put(json.at("/metadata/uid").asText(), json),
+            json ->
+                byUid.put(json.at("/metadata/uid").asText(), ((ObjectNode) json).put("kind", kind)),
             id -> byUid.remove(id.uid()));
     informers.add(informer);
     informer.start();

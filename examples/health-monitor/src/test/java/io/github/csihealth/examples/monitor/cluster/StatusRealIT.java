@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.examples.monitor.kubernetes.ClusterObjects;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.StorageHealthStatusType;
@@ -61,6 +62,22 @@ class StatusRealIT {
             line ->
                 assertThat(line)
                     .matches("CSINode .* StorageUnreachable +PathLost +status +\\d+d .*"));
+  }
+
+  @Test
+  void aWatchStartsWithWhatIsAlreadyStored() throws Exception {
+    String own = cluster.newNamespace();
+    cluster
+        .admin
+        .resource(
+            "{\"apiVersion\": \"v1\", \"kind\": \"Pod\", \"metadata\": {\"namespace\": \"%s\", \"name\": \"web\"}, \"spec\": {\"containers\": [{\"name\": \"web\", \"image\": \"web\"}]}}"
+                .formatted(own))
+        .create();
+    try (var objects = new ClusterObjects(cluster.admin, own, true)) {
+      assertThat(objects.now().get("Pod"))
+          .extracting(pod -> pod.path("kind").asText())
+          .containsExactly("Pod");
+    }
   }
 
   private void store(String object, String field, String health) {
