@@ -259,6 +259,15 @@ public final class ClaimHealthController {
     }
   }
 
+  /**
+   * A last request to send when you stop the controller, after all others have ended. Without it,
+   * the heartbeat vouches for up to another minute. It cannot overwrite the heartbeat of a
+   * successor.
+   */
+  public synchronized Optional<ControllerRequest> withdrawHeartbeat() {
+    return heartbeat.flatMap(HeartbeatPublisher::withdrawal);
+  }
+
   /** The current state, for metrics. It visits every PVC. */
   public synchronized ControllerSnapshot snapshot() {
     var unhealthy = new LinkedHashMap<String, VolumeHealthStatus>();

@@ -129,7 +129,7 @@ final class ClaimMemory {
       answerKept = hasHealth(answer) ? write.planned().plus(MAX_IDLE) : Instant.MIN;
     }
     answered(write);
-    if (write.change() == HealthChange.MESSAGES) {
+    if (write.change() == HealthChange.MESSAGES && write.isKept(answer)) {
       nextMessages = write.planned().plus(BETWEEN_MESSAGES);
     }
     nextTry = Instant.MIN;

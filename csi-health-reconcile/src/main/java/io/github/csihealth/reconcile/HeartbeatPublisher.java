@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.Comparators;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,6 +73,11 @@ final class HeartbeatPublisher implements RequestQueue.Task {
     upToVersion = ""; // Versions go back when a cluster is restored from a backup.
     claims.forEach(this::raiseVersion);
     claims.forEach(this::update);
+  }
+
+  Optional<ControllerRequest> withdrawal() {
+    pollExpires = Instant.MIN;
+    return Strings.isNullOrEmpty(resourceVersion) ? Optional.empty() : nextRequest();
   }
 
   private boolean raiseVersion(TrackedClaim claim) {

@@ -5,6 +5,7 @@ import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -156,6 +157,7 @@ final class TrackedClaim {
   /** Whether the PVC stores the reported conditions. Messages may lag. */
   boolean isStored() {
     return sameConditions(stored, health)
+        && (isUnknown() || !stored.has(VolumeHealthStatusType.UNKNOWN))
         && !(hasUnstoredTransition && TimedReport.isOlder(stored, since()));
   }
 

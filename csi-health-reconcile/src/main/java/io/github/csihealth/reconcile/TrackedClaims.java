@@ -2,6 +2,7 @@ package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Preconditions;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
@@ -17,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -121,6 +121,10 @@ final class TrackedClaims {
   }
 
   void observe(PersistentVolume volume) {
+    checkArgument(
+        !volume.name().isEmpty(),
+        "a PV has no metadata.name; pass it as the API server sent it %s",
+        volume.problems());
     PersistentVolume before = volumes.put(volume.name(), volume);
     if (reserves(volume)) {
       reserved.add(volume.claimUid());
@@ -212,7 +216,12 @@ final class TrackedClaims {
   }
 
   void report(String handle, VolumeHealthReport report, Instant now) {
-    lastPoll.put(handle, new Arrival(Objects.requireNonNull(report, handle), now));
+    lastPoll.put(
+        handle,
+        new Arrival(
+            Preconditions.checkNotNull(
+                report, "the report for volume %s is null; omit the volume instead", handle),
+            now));
     byHandle.get(handle).forEach(claim -> apply(claim, report, now));
   }
 

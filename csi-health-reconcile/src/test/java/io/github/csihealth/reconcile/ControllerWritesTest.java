@@ -2,6 +2,7 @@ package io.github.csihealth.reconcile;
 
 import static io.github.csihealth.reconcile.Conditions.HEALTHY;
 import static io.github.csihealth.reconcile.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.Conditions.degraded;
 import static io.github.csihealth.reconcile.ControllerRig.EVENTS;
 import static io.github.csihealth.reconcile.ControllerRig.LOST;
 import static io.github.csihealth.reconcile.ControllerRig.OFFLINE;
@@ -9,7 +10,9 @@ import static io.github.csihealth.reconcile.ControllerRig.PATCHES;
 import static io.github.csihealth.reconcile.ControllerRig.SLOW;
 import static io.github.csihealth.reconcile.ControllerRig.T0;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import java.time.Duration;
@@ -198,5 +201,24 @@ class ControllerWritesTest {
     rig.controller.sendDue(rig.api::handle, () -> T0.plusSeconds(2));
     assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
     assertThat(rig.events("data")).containsExactly("Abnormal 1");
+  }
+
+  @Test
+  void aDroppedProbeOfTheFeatureGateDoesNotHoldBackANewMessage() {
+    rig.options.annotations(true);
+    rig.api.gateEnabled = false;
+    rig.restart();
+    store(SLOW);
+    rig.restart();
+    store(degraded("Slow:new"));
+    assertThat(rig.stored("data").conditions()).isEqualTo(degraded("Slow:new").conditions());
+  }
+
+  @Test
+  void anErrorResponseIsNoListOfVolumes() {
+    var volumes = PersistentVolume.parseList("{\"kind\": \"Status\", \"code\": 503}");
+    assertThatThrownBy(() -> rig.controller.observeAll(List.of(), volumes))
+        .hasMessageContaining("but a Status");
+    assertThat(rig.controller.volumes()).containsExactly("data");
   }
 }

@@ -148,4 +148,15 @@ class FreshnessTest {
     rig.controller.confirm(volume -> true, rig.now);
     assertOnlyDataIsStale();
   }
+
+  @Test
+  void anOutdatedUnknownIsNotVouchedFor() {
+    rig.fail(PATCHES, SimulatedApi.status(422));
+    rig.report("data", HEALTHY);
+    rig.api.patch(
+        "data",
+        "{'status': {'healthStatus': {'healthConditions': [{'status': 'Unknown', 'reason': 'New'}]}}}");
+    rig.run(30);
+    assertOnlyDataIsStale();
+  }
 }

@@ -3,11 +3,13 @@ package io.github.csihealth.examples.monitor.controller;
 import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.examples.monitor.kubernetes.ApiClient;
+import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.ControllerRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -83,7 +85,7 @@ final class Dispatcher implements AutoCloseable {
     }
     inFlight.register();
     var unused =
-        api.send(request.method(), request.path(), request.contentType(), request.body())
+        call(request)
             .whenComplete(
                 (response, error) -> {
                   try {
@@ -101,11 +103,21 @@ final class Dispatcher implements AutoCloseable {
                 });
   }
 
-  /** Waits for the requests in flight, each of which has a timeout. */
+  private CompletableFuture<ApiAnswer> call(ControllerRequest request) {
+    return api.send(request.method(), request.path(), request.contentType(), request.body());
+  }
+
+  /** Waits for the requests in flight, each of which has a timeout, and withdraws the heartbeat. */
   @Override
   public void close() {
     thread.interrupt();
     Uninterruptibles.joinUninterruptibly(thread);
     inFlight.arriveAndAwaitAdvance();
+    // If this fails, the heartbeat expires by itself.
+    controller
+        .withdrawHeartbeat()
+        .ifPresent(
+            last ->
+                call(last).orTimeout(2, TimeUnit.SECONDS).handle((response, error) -> true).join());
   }
 }

@@ -78,6 +78,15 @@ class MonitorTest {
     assertThat(rig.successfulPolls).hasValue(counted);
   }
 
+  @Test
+  void aMonitorThatStopsVouchesForNothing() {
+    rig.claim("data", SLOW);
+    rig.start();
+    eventually("fresh", () -> freshness() == Freshness.FRESH);
+    rig.monitor().close();
+    assertThat(freshness()).isEqualTo(Freshness.STALE);
+  }
+
   private Freshness freshness() {
     var heartbeats = Heartbeat.parseList("{\"items\": " + rig.server.list("leases") + "}");
     var volume = PersistentVolume.parse(rig.server.list("persistentvolumes").get(0));
