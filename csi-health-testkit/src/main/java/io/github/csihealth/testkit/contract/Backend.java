@@ -1,0 +1,172 @@
+package io.github.csihealth.testkit.contract;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Multiset;
+import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
+import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
+import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.testkit.driver.CsiMethods;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import io.grpc.Status;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The true health of volumes, served by CSI and as a vendor API, with one fault at a time. */
+final class Backend {
+  /**
+   * A volume that is always healthy. Calls for it count the polls of a controller that does not
+   * list.
+   */
+  static final String IDLE_VOLUME = "vol-idle";
+
+  enum Mode {
+    NORMAL,
+    PAGED,
+    LAST_PAGE_FAILS,
+    UNAVAILABLE,
+    NOT_FOUND,
+    /** The next list omits all volumes, and Get fails until the list after it. */
+    GAP,
+    IN_GAP
+  }
+
+  final FakeDriver driver;
+  private final Map<String, List<VolumeHealthCondition>> volumes = new TreeMap<>();
+  private Mode mode = Mode.NORMAL;
+  private boolean offersList;
+  private final Multiset<String> polls = HashMultiset.create();
+  private boolean isVendorApiUsed;
+
+  Backend(String driverName) {
+    driver =
+        FakeDriver.start()
+            .named(driverName)
+            .answer(CsiMethods.LIST_VOLUME_HEALTH, this::list)
+            .answer(CsiMethods.GET_VOLUME_HEALTH, this::get);
+    reset();
+  }
+
+  synchronized void reset() {
+    volumes.clear();
+    volumes.put(IDLE_VOLUME, List.of());
+    mode = Mode.NORMAL;
+    offersList = true;
+    driver.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH, RPC.Type.LIST_VOLUME_HEALTH);
+  }
+
+  synchronized void removeList() {
+    offersList = false;
+    driver.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
+  }
+
+  synchronized boolean offersList() {
+    return offersList;
+  }
+
+  synchronized void set(String handle, List<VolumeHealthCondition> conditions) {
+    volumes.put(handle, conditions);
+  }
+
+  synchronized void set(Mode next) {
+    mode = next;
+  }
+
+  synchronized void resetPolls() {
+    polls.clear();
+  }
+
+  synchronized int polls() {
+    return polls.elementSet().stream().mapToInt(polls::count).max().orElse(0);
+  }
+
+  synchronized boolean isVendorApiUsed() {
+    return isVendorApiUsed;
+  }
+
+  synchronized Map<String, List<VolumeHealthCondition>> vendorHealth() throws IOException {
+    isVendorApiUsed = true;
+    polls.add("vendor");
+    if (mode == Mode.UNAVAILABLE) {
+      throw new IOException("the vendor API is unavailable");
+    }
+    return ImmutableMap.copyOf(volumes);
+  }
+
+  private synchronized ControllerGetVolumeHealthResponse get(
+      ControllerGetVolumeHealthRequest request) {
+    String handle = request.getVolumeId();
+    if (handle.equals(IDLE_VOLUME)) {
+      polls.add("get");
+    }
+    failIf(mode == Mode.UNAVAILABLE || mode == Mode.IN_GAP, Status.UNAVAILABLE);
+    failIf(mode == Mode.NOT_FOUND || !volumes.containsKey(handle), Status.NOT_FOUND);
+    return ControllerGetVolumeHealthResponse.newBuilder().setVolumeHealth(health(handle)).build();
+  }
+
+  private synchronized ControllerListVolumeHealthResponse list(
+      ControllerListVolumeHealthRequest request) {
+    failIf(!offersList, Status.UNIMPLEMENTED);
+    String token = request.getStartingToken();
+    if (token.isEmpty()) {
+      polls.add("list");
+      mode =
+          switch (mode) {
+            case GAP -> Mode.IN_GAP;
+            case IN_GAP -> Mode.NORMAL;
+            default -> mode;
+          };
+    }
+    failIf(mode == Mode.UNAVAILABLE || mode == Mode.NOT_FOUND, Status.UNAVAILABLE);
+    if (mode == Mode.IN_GAP) {
+      return FakeDriver.page("");
+    }
+    // A token is the last handle of its page. These two sort before all handles.
+    if (token.isEmpty() && (mode == Mode.PAGED || mode == Mode.LAST_PAGE_FAILS)) {
+      return FakeDriver.page(
+          "page-2",
+          FakeDriver.health(
+              "without-pv", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "Slow", "")));
+    }
+    if (token.equals("page-2")) {
+      return FakeDriver.page("page-3");
+    }
+    failIf(mode == Mode.LAST_PAGE_FAILS, Status.INTERNAL);
+    List<VolumeHealth> rest =
+        volumes.keySet().stream()
+            .filter(handle -> handle.compareTo(token) > 0)
+            .map(this::health)
+            .filter(health -> health.getHealthStatusesCount() > 0)
+            .toList();
+    int size =
+        request.getMaxEntries() > 0 ? Math.min(request.getMaxEntries(), rest.size()) : rest.size();
+    return FakeDriver.page(
+        size < rest.size() ? rest.get(size - 1).getVolumeId() : "",
+        rest.subList(0, size).toArray(VolumeHealth[]::new));
+  }
+
+  private VolumeHealth health(String handle) {
+    var health = VolumeHealth.newBuilder().setVolumeId(handle);
+    for (VolumeHealthCondition condition : volumes.getOrDefault(handle, List.of())) {
+      int status =
+          condition.isKnown()
+              ? VolumeHealthErrorType.valueOf(condition.status().name()).getNumber()
+              : 99;
+      health.addHealthStatuses(FakeDriver.entry(status, condition.reason(), condition.message()));
+    }
+    return health.build();
+  }
+
+  private static void failIf(boolean fails, Status status) {
+    if (fails) {
+      throw status.asRuntimeException();
+    }
+  }
+}

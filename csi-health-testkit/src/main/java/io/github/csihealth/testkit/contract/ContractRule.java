@@ -1,0 +1,91 @@
+package io.github.csihealth.testkit.contract;
+
+import java.util.function.Supplier;
+
+/**
+ * A rule of {@link ControllerContract} or {@link ReconcilerContract}. Later versions may add rules.
+ */
+public enum ContractRule {
+  /** Reported conditions reach the PVC. */
+  REPORTS_ARE_STORED(Source.RECONCILIATION),
+  /** A report replaces the stored list, keyed by status and reason. It is not merged. */
+  REPORTS_REPLACE_CONDITIONS(Source.RECONCILIATION),
+  /** A healthy report clears the conditions. */
+  RECOVERY_CLEARS_CONDITIONS(Source.RECONCILIATION),
+  /** A PVC is written only if the report differs from what it stores. */
+  UNCHANGED_HEALTH_IS_NOT_WRITTEN(Source.RECONCILIATION),
+  /** The same conditions in another order are no change. */
+  ORDER_IS_NO_CHANGE(Source.TYPES),
+  /** When a condition comes or goes, {@code lastTransitionTime} becomes the current time. */
+  TRANSITIONS_MOVE_THE_TIME(Source.TYPES),
+  /** Nothing else moves it, not even a new message. */
+  ONLY_TRANSITIONS_MOVE_THE_TIME(Source.TYPES),
+  /**
+   * A new message is stored. It may be rate-limited, so a controller is checked only on a simulated
+   * clock.
+   */
+  NEW_MESSAGES_ARE_STORED(Source.TYPES),
+  /** An error, also in the middle of a list, leaves the stored conditions in place. */
+  FAILED_RPCS_CLEAR_NOTHING(Source.RECONCILIATION),
+  /** A list ends only with an empty {@code next_token}. */
+  ALL_PAGES_ARE_READ("CSI v1.13, ControllerListVolumeHealth"),
+  /**
+   * A recovery needs two consecutive complete lists without the volume, or a healthy Get response.
+   */
+  ONE_ABSENCE_IS_NO_RECOVERY(Source.RECONCILIATION),
+  /** A driver that only has {@code GET_VOLUME_HEALTH} is called for each volume. */
+  DRIVERS_WITHOUT_LIST_ARE_POLLED("KEP-1432, Test Plan: list-vs-get fallback"),
+  /** An unrecognized status is not taken for a recovery. */
+  UNKNOWN_IS_NOT_HEALTHY("KEP-1432, Goals"),
+  /** An unrecognized status does not keep known ones from being stored. */
+  UNKNOWN_STATUSES_ARE_TOLERATED("KEP-1432, Goals"),
+  /** A Pending PVC that names the PV gets no health, nor does one of another driver. */
+  ONLY_THE_BOUND_PVC_GETS_HEALTH("Kubernetes API, PersistentVolume spec.claimRef and spec.csi"),
+  /** A PVC that is recreated under its name ends up with the health of its own volume. */
+  RECREATED_PVCS_GET_THEIR_OWN_HEALTH("Kubernetes API, metadata.uid"),
+  /** Health is stored despite a conflict, a server error or a lost response. */
+  FAILED_WRITES_ARE_RETRIED(Source.RECONCILIATION),
+  /** A write does not undo a concurrent change to the rest of the status. */
+  OTHER_FIELDS_ARE_KEPT("Kubernetes API conventions, Concurrency Control and Consistency"),
+  /** Reports are compared with the PVC, also after a restart or an edit by hand. */
+  STORED_HEALTH_IS_THE_BASELINE(Source.RECONCILIATION),
+  /**
+   * While the feature gate is disabled, at most every second poll causes a write. Writes resume
+   * afterwards.
+   */
+  DROPPED_WRITES_SLOW_DOWN("KEP-1432, Feature gate"),
+  /** Optional: messages that change with each poll cause few writes. */
+  MESSAGES_ARE_RATE_LIMITED(Source.SDK),
+  /** Optional: an invalid reason, a duplicate or a long message does not hide a fault. */
+  INVALID_REPORTS_ARE_REPAIRED(Source.SDK),
+  /** Optional: a write in flight cannot land on a recreated PVC, not even briefly. */
+  WRITES_HAVE_A_PRECONDITION(Source.SDK);
+
+  private static final class Source {
+    static final String RECONCILIATION = "KEP-1432, Reconciliation contract";
+    static final String TYPES = "KEP-1432, VolumeHealthStatus";
+    static final String SDK = "a choice of the CSI health SDK";
+  }
+
+  private final String source;
+
+  ContractRule(String source) {
+    this.source = source;
+  }
+
+  /** Where the rule comes from. */
+  public String source() {
+    return source;
+  }
+
+  /** Whether it is only checked after {@link ContractOptions#enable}. */
+  public boolean isOptional() {
+    return source.equals(Source.SDK);
+  }
+
+  void require(boolean holds, Supplier<String> otherwise) {
+    if (!holds) {
+      throw new Violation(this, otherwise.get());
+    }
+  }
+}

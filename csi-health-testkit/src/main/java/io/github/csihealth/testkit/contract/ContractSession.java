@@ -1,0 +1,149 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.ContractRule.NEW_MESSAGES_ARE_STORED;
+import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
+
+import io.github.csihealth.testkit.contract.Step.Kind;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Assumptions;
+
+/**
+ * Runs the tests of one {@link ControllerContract}, one at a time, on one API server and driver.
+ */
+final class ContractSession {
+  private final ContractOptions options;
+  private final ContractEnvironment environment;
+  private final ControllerRunner controller;
+  private @Nullable Violation failedStart;
+  private int histories;
+  private int stepsBegun;
+
+  ContractSession(ControllerContract contract, ContractOptions options) throws IOException {
+    this.options = options;
+    environment = new ContractEnvironment(options.driverName);
+    environment.server.boundClaim("default", "idle", options.driverName, Backend.IDLE_VOLUME);
+    controller =
+        new ControllerRunner(environment, () -> contract.start(environment), options.timeout);
+  }
+
+  synchronized void check(ContractRule rule) throws Exception {
+    Assumptions.assumeTrue(options.rules.contains(rule), "the rule is disabled");
+    start();
+    assumeApplicable(rule);
+    var history =
+        new History(
+            Scenarios.of(rule, options).steps().stream()
+                .filter(step -> isPlayable(step.kind()))
+                .toList());
+    try {
+      play(history);
+    } catch (Violation violation) {
+      Assumptions.assumeTrue(
+          options.rules.contains(violation.rule),
+          "it depends on the disabled rule " + violation.rule);
+      throw playedPartOf(history).failure(violation, "History");
+    }
+    Assumptions.assumeTrue(
+        rule != NEW_MESSAGES_ARE_STORED || environment.isTimeSimulated(),
+        "it needs a stepped controller on the environment's clock");
+  }
+
+  private void assumeApplicable(ContractRule rule) {
+    switch (rule) {
+      case ALL_PAGES_ARE_READ,
+          ONE_ABSENCE_IS_NO_RECOVERY,
+          DRIVERS_WITHOUT_LIST_ARE_POLLED,
+          INVALID_REPORTS_ARE_REPAIRED,
+          NEW_MESSAGES_ARE_STORED ->
+          Assumptions.assumeFalse(
+              environment.backend.isVendorApiUsed(), "it does not apply to a vendor API");
+      case ORDER_IS_NO_CHANGE, UNKNOWN_STATUSES_ARE_TOLERATED ->
+          Assumptions.assumeTrue(options.maxConditions > 1, "a volume has only one condition");
+      default -> {}
+    }
+  }
+
+  private boolean isPlayable(Kind kind) {
+    return !(kind.needsCsi() && environment.backend.isVendorApiUsed())
+        && (kind != Kind.MIXED || options.maxConditions > 1);
+  }
+
+  synchronized void checkRandomHistories() throws Exception {
+    start();
+    // Restarting a process takes seconds, so only its named tests do that.
+    List<Kind> kinds =
+        Stream.of(Kind.values())
+            .filter(
+                kind ->
+                    kind == Kind.REPORT
+                        || (isPlayable(kind)
+                            && options.rules.contains(kind.rule)
+                            && (controller.isStepped() || !kind.restarts())))
+            .toList();
+    int passed = 0;
+    for (int i = 0;
+        i < Objects.requireNonNullElse(options.histories, environment.isTimeSimulated() ? 25 : 3);
+        i++) {
+      History history = History.random(options.seed + i, kinds, List.of("a", "a", "b"), options);
+      try {
+        play(history);
+        passed++;
+      } catch (Violation violation) {
+        if (options.rules.contains(violation.rule)) {
+          throw playedPartOf(history).shrink(violation, options.seed + i, this::play);
+        }
+      }
+    }
+    Assumptions.assumeTrue(passed > 0, "every history ran into a disabled rule");
+  }
+
+  private History playedPartOf(History history) {
+    return new History(history.steps().subList(0, stepsBegun));
+  }
+
+  /** A controller that never polls fails all tests, but is waited for only once. */
+  private void start() throws Exception {
+    if (failedStart != null) {
+      throw failedStart;
+    }
+    try {
+      controller.start(REPORTS_ARE_STORED);
+    } catch (Violation violation) {
+      failedStart = violation;
+      throw violation;
+    }
+  }
+
+  private void play(History history) throws Exception {
+    var claims = new TestClaims(environment, "test-" + ++histories);
+    boolean isReusable = false;
+    stepsBegun = 0;
+    try {
+      start();
+      for (Step step : history.steps()) {
+        stepsBegun++;
+        new StepPlayer(environment, controller, claims, step, options).play();
+      }
+      isReusable = !controller.isStepped() && environment.backend.offersList();
+    } finally {
+      if (!isReusable) {
+        controller.stop();
+      }
+      claims.deleteAll();
+      environment.backend.reset();
+      environment.server.setVolumeHealthEnabled(true);
+    }
+  }
+
+  synchronized void close() throws Exception {
+    try {
+      controller.stop();
+    } finally {
+      environment.close();
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package io.github.csihealth.testkit.contract;
+
+import java.io.IOException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/**
+ * JUnit tests of KEP-1432's reconciliation contract for your controller: one for each {@link
+ * ContractRule}, and random histories. They observe only RPCs and API requests.
+ *
+ * <pre>{@code
+ * class MyControllerTest extends ControllerContract {
+ *   protected ControllerUnderTest start(ContractEnvironment env) {
+ *     var controller = new MyController(env.apiServerUrl(), env.driverChannel(), env.clock());
+ *     return ControllerUnderTest.stepped(controller::pollOnce);
+ *   }
+ * }
+ * }</pre>
+ */
+public abstract class ControllerContract {
+  private @Nullable ContractSession session;
+
+  /** For subclasses. */
+  protected ControllerContract() {}
+
+  /**
+   * Starts a new controller, without the state of an earlier one. It is called again for each
+   * restart.
+   */
+  protected abstract ControllerUnderTest start(ContractEnvironment environment) throws Exception;
+
+  /** Override this to change the defaults. */
+  protected void configure(ContractOptions options) {}
+
+  @TestFactory
+  @Execution(ExecutionMode.SAME_THREAD)
+  final Stream<DynamicTest> contract() throws IOException {
+    var options = new ContractOptions();
+    configure(options);
+    var tests = new ContractSession(this, options);
+    session = tests;
+    return Stream.concat(
+        Stream.of(ContractRule.values())
+            .filter(rule -> !rule.isOptional() || options.rules.contains(rule))
+            .map(rule -> DynamicTest.dynamicTest(rule.name(), () -> tests.check(rule))),
+        Stream.of(DynamicTest.dynamicTest("random histories", tests::checkRandomHistories)));
+  }
+
+  @AfterEach
+  final void closeContract() throws Exception {
+    if (session != null) {
+      session.close();
+      session = null;
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package io.github.csihealth.testkit.contract;
+
+import com.google.common.base.Stopwatch;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Starts and stops the controller under test, and lets it work until something has happened. */
+final class ControllerRunner {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+
+  /** Their intervals grow to more than two hours in all, which outlasts any sensible backoff. */
+  private static final int MAX_SIMULATED_POLLS = 20;
+
+  private final ContractEnvironment environment;
+  private final Callable<ControllerUnderTest> starter;
+  private final Duration timeout;
+  private @Nullable ControllerUnderTest controller;
+  private boolean hasWatched;
+
+  ControllerRunner(
+      ContractEnvironment environment, Callable<ControllerUnderTest> starter, Duration timeout) {
+    this.environment = environment;
+    this.starter = starter;
+    this.timeout = timeout;
+  }
+
+  /** Returns once the controller polls. Does nothing if it is running. */
+  void start(ContractRule rule) throws Exception {
+    if (controller == null) {
+      environment.backend.resetPolls();
+      controller = Objects.requireNonNull(starter.call(), "start returned null");
+      rule.require(
+          await(
+              rule,
+              () -> environment.backend.polls() > 0,
+              timeout.multipliedBy(isStepped() ? 1 : 4)),
+          () ->
+              "the controller never polled the driver or vendorHealth(). Does it use the environment's addresses and driver name?"
+                  + lastException());
+    }
+  }
+
+  void stop() throws Exception {
+    ControllerUnderTest stopping = controller;
+    controller = null;
+    if (stopping != null) {
+      stopping.close();
+    }
+  }
+
+  boolean isStepped() {
+    return controller != null && controller.isStepped();
+  }
+
+  String lastException() {
+    return controller == null ? "" : controller.lastException();
+  }
+
+  /** Lets this many polls begin. */
+  void polls(ContractRule rule, int count) throws Exception {
+    for (int i = 0; i < count; i++) {
+      rule.require(
+          poll(rule, timeout),
+          () ->
+              "the controller stopped polling. In real time, it should poll several times a second"
+                  + lastException());
+    }
+  }
+
+  /** Lets a few polls fail; fewer if the controller backs off. */
+  void failingPolls(ContractRule rule) throws Exception {
+    int failed = 0;
+    while (failed < 3 && poll(rule, Duration.ofSeconds(2))) {
+      failed++;
+    }
+  }
+
+  private boolean poll(ContractRule rule, Duration limit) throws Exception {
+    environment.backend.resetPolls();
+    return await(rule, () -> environment.backend.polls() > 0, limit);
+  }
+
+  /** Whether the condition came true in time. If the controller exits, that breaks the rule. */
+  boolean await(ContractRule rule, BooleanSupplier condition) throws Exception {
+    return await(rule, condition, timeout);
+  }
+
+  private boolean await(ContractRule rule, BooleanSupplier condition, Duration limit)
+      throws Exception {
+    ControllerUnderTest running = Objects.requireNonNull(controller);
+    var elapsed = Stopwatch.createStarted();
+    for (int round = 0; !condition.getAsBoolean(); round++) {
+      Optional<String> exit = running.exit();
+      rule.require(exit.isEmpty(), () -> "the controller ended: " + exit.orElseThrow());
+      // An informer needs real time, even in a stepped controller.
+      hasWatched =
+          hasWatched
+              || environment.server.requests().stream()
+                  .anyMatch(request -> request.verb().equals("watch"));
+      boolean needsRealTime = hasWatched || !environment.isTimeSimulated();
+      if (round >= MAX_SIMULATED_POLLS
+          && (!needsRealTime || elapsed.elapsed().compareTo(limit) > 0)) {
+        return false;
+      }
+      if (needsRealTime) {
+        Thread.sleep(5);
+      }
+      if (running.isStepped()) {
+        environment.advance(POLL_INTERVAL.multipliedBy(1L << Math.min(round, 6)));
+        running.step();
+      }
+    }
+    return true;
+  }
+}

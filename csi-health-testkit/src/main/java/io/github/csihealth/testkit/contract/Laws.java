@@ -1,0 +1,83 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.ContractRule.NEW_MESSAGES_ARE_STORED;
+import static io.github.csihealth.testkit.contract.ContractRule.ONLY_TRANSITIONS_MOVE_THE_TIME;
+import static io.github.csihealth.testkit.contract.ContractRule.ORDER_IS_NO_CHANGE;
+import static io.github.csihealth.testkit.contract.ContractRule.RECOVERY_CLEARS_CONDITIONS;
+import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
+import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_REPLACE_CONDITIONS;
+import static io.github.csihealth.testkit.contract.ContractRule.TRANSITIONS_MOVE_THE_TIME;
+import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
+
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatus;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The rules about one change of stored health, for both contracts. They do not use the SDK's own
+ * reconciler, which they also test.
+ */
+final class Laws {
+  private Laws() {}
+
+  static Set<String> keys(List<VolumeHealthCondition> conditions) {
+    return conditions.stream()
+        .map(condition -> condition.status() + "/" + condition.reason())
+        .collect(Collectors.toSet());
+  }
+
+  static boolean sameKeys(List<VolumeHealthCondition> one, List<VolumeHealthCondition> other) {
+    return keys(one).equals(keys(other));
+  }
+
+  static boolean sameContent(List<VolumeHealthCondition> one, List<VolumeHealthCondition> other) {
+    return Set.copyOf(one).equals(Set.copyOf(other));
+  }
+
+  /** The rule that says what must happen when one report follows another. */
+  static ContractRule ruleFor(
+      List<VolumeHealthCondition> before, List<VolumeHealthCondition> after) {
+    if (sameContent(before, after)) {
+      return before.equals(after) ? UNCHANGED_HEALTH_IS_NOT_WRITTEN : ORDER_IS_NO_CHANGE;
+    }
+    if (sameKeys(before, after)) {
+      return NEW_MESSAGES_ARE_STORED;
+    }
+    if (after.isEmpty()) {
+      return RECOVERY_CLEARS_CONDITIONS;
+    }
+    return before.isEmpty() ? REPORTS_ARE_STORED : REPORTS_REPLACE_CONDITIONS;
+  }
+
+  /**
+   * Checks the time of a change that happened between the two instants. Without conditions, any
+   * time is fine.
+   */
+  static void checkTime(
+      VolumeHealthStatus before, VolumeHealthStatus after, Instant earliest, Instant latest) {
+    if (after.conditions().isEmpty()) {
+      return;
+    }
+    Instant time = after.lastTransitionTime();
+    if (sameKeys(before.conditions(), after.conditions())) {
+      ONLY_TRANSITIONS_MOVE_THE_TIME.require(
+          Objects.equals(before.lastTransitionTime(), time),
+          () ->
+              "lastTransitionTime moved from %s to %s"
+                  .formatted(before.lastTransitionTime(), time));
+    } else {
+      TRANSITIONS_MOVE_THE_TIME.require(
+          time != null
+              && time.getEpochSecond() >= earliest.getEpochSecond()
+              && !time.isAfter(latest.plusSeconds(1)),
+          () ->
+              "the conditions changed at about %s, but lastTransitionTime is %s"
+                  .formatted(latest.truncatedTo(ChronoUnit.SECONDS), time));
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.ContractRule.NEW_MESSAGES_ARE_STORED;
+import static io.github.csihealth.testkit.contract.ContractRule.ONLY_TRANSITIONS_MOVE_THE_TIME;
+import static io.github.csihealth.testkit.contract.ContractRule.RECOVERY_CLEARS_CONDITIONS;
+import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
+import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_REPLACE_CONDITIONS;
+import static io.github.csihealth.testkit.contract.ContractRule.TRANSITIONS_MOVE_THE_TIME;
+import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
+import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_IS_NOT_HEALTHY;
+import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_STATUSES_ARE_TOLERATED;
+
+import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.contract.Step.Kind;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+
+/**
+ * The rules of {@link ControllerContract} that apply to a pure function, as JUnit tests. Each runs
+ * on 300 random histories.
+ *
+ * <pre>{@code
+ * class MyReconcilerTest extends ReconcilerContract {
+ *   protected VolumeHealthStatus reconcile(VolumeHealthStatus stored, VolumeHealthReport report, Instant now) {
+ *     return MyReconciler.next(stored, report, now);
+ *   }
+ * }
+ * }</pre>
+ */
+public abstract class ReconcilerContract {
+  static final List<ContractRule> RULES =
+      List.of(
+          REPORTS_ARE_STORED,
+          REPORTS_REPLACE_CONDITIONS,
+          RECOVERY_CLEARS_CONDITIONS,
+          UNCHANGED_HEALTH_IS_NOT_WRITTEN,
+          TRANSITIONS_MOVE_THE_TIME,
+          ONLY_TRANSITIONS_MOVE_THE_TIME,
+          NEW_MESSAGES_ARE_STORED,
+          UNKNOWN_IS_NOT_HEALTHY,
+          UNKNOWN_STATUSES_ARE_TOLERATED);
+
+  private static final int HISTORIES = 300;
+
+  /** For subclasses. */
+  protected ReconcilerContract() {}
+
+  /**
+   * Returns the health to store, or a status equal to {@code stored} if there is nothing to write.
+   */
+  protected abstract VolumeHealthStatus reconcile(
+      VolumeHealthStatus stored, VolumeHealthReport report, Instant now);
+
+  @TestFactory
+  final Stream<DynamicTest> contract() {
+    return RULES.stream().map(rule -> DynamicTest.dynamicTest(rule.name(), () -> checkRule(rule)));
+  }
+
+  final void checkRule(ContractRule rule) throws Exception {
+    var options = new ContractOptions();
+    for (long seed = options.seed; seed < options.seed + HISTORIES; seed++) {
+      History history =
+          History.random(
+              seed, List.of(Kind.REPORT, Kind.UNKNOWN, Kind.MIXED), List.of("a"), options);
+      try {
+        play(history, rule);
+      } catch (Violation violation) {
+        throw history.shrink(violation, seed, smaller -> play(smaller, rule));
+      }
+    }
+  }
+
+  private void play(History history, ContractRule tested) {
+    VolumeHealthStatus stored = VolumeHealthStatus.ABSENT;
+    Instant now = Instant.parse("2026-01-01T00:00:00Z");
+    for (Step step : history.steps()) {
+      now = now.plusMillis(600_250);
+      try {
+        stored = play(step, stored, now);
+      } catch (Violation violation) {
+        if (violation.rule == tested) {
+          throw violation;
+        }
+        // The test of that rule reports it. This one goes on from a valid status.
+        stored = new VolumeHealthStatus(step.report(), now);
+      }
+    }
+  }
+
+  private VolumeHealthStatus play(Step step, VolumeHealthStatus stored, Instant now) {
+    var conditions = new ArrayList<>(step.kind() == Kind.UNKNOWN ? List.of() : step.report());
+    if (step.kind() != Kind.REPORT) {
+      conditions.add(Step.UNKNOWN_CONDITION);
+    }
+    var report = VolumeHealthReport.of(conditions);
+    ContractRule rule =
+        report.isUnknown()
+            ? UNKNOWN_IS_NOT_HEALTHY
+            : step.kind() == Kind.MIXED
+                ? UNKNOWN_STATUSES_ARE_TOLERATED
+                : Laws.ruleFor(stored.conditions(), report.conditions());
+    VolumeHealthStatus next = call(rule, stored, report, now);
+    boolean holds =
+        switch (rule) {
+          case UNKNOWN_IS_NOT_HEALTHY ->
+              !next.isReportedHealthy() && (stored.isHealthy() || !next.isHealthy());
+          case UNKNOWN_STATUSES_ARE_TOLERATED ->
+              Laws.keys(next.conditions()).containsAll(Laws.keys(report.conditions()));
+          // The first healthy report may be stored, to mark the volume as checked.
+          case UNCHANGED_HEALTH_IS_NOT_WRITTEN ->
+              next.equals(stored)
+                  || (stored.state() == HealthState.NOT_REPORTED
+                      && next.isHealthy()
+                      && call(rule, next, report, now.plusSeconds(60)).equals(next));
+          default -> Laws.sameContent(next.conditions(), report.conditions());
+        };
+    rule.require(
+        holds,
+        () -> "the report %s turned %s into %s".formatted(report, stored.toJson(), next.toJson()));
+    Laws.checkTime(stored, next, now, now);
+    return next;
+  }
+
+  private VolumeHealthStatus call(
+      ContractRule rule, VolumeHealthStatus stored, VolumeHealthReport report, Instant now) {
+    try {
+      return Objects.requireNonNull(
+          reconcile(stored, report, now),
+          "reconcile returned null; for no health, return VolumeHealthStatus.ABSENT");
+    } catch (RuntimeException e) {
+      throw new Violation(rule, e.toString());
+    }
+  }
+}

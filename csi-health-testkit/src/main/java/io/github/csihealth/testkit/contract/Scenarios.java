@@ -1,0 +1,87 @@
+package io.github.csihealth.testkit.contract;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.testkit.contract.Step.Kind;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The history of each named test of a {@link ControllerContract}. */
+final class Scenarios {
+  private Scenarios() {}
+
+  static History of(ContractRule rule, ContractOptions options) {
+    List<VolumeHealthCondition> none = List.of();
+    var one = options.conditions.subList(0, 1);
+    var other = options.conditions.subList(1, 2);
+    var several = options.conditions.stream().limit(options.maxConditions).toList();
+    Step fails = step(Kind.REPORT, one);
+    Step old = step(Kind.EXISTING, one);
+    return new History(
+        switch (rule) {
+          case REPORTS_ARE_STORED ->
+              List.of(
+                  step(Kind.REPORT, several),
+                  new Step(Kind.REPORT, "b", List.of(Iterables.getLast(options.conditions))));
+          case REPORTS_REPLACE_CONDITIONS ->
+              Stream.concat(
+                      Stream.of(step(Kind.REPORT, several)),
+                      options.conditions.stream().map(each -> step(Kind.REPORT, List.of(each))))
+                  .toList();
+          case RECOVERY_CLEARS_CONDITIONS -> List.of(fails, step(Kind.REPORT, none), fails);
+          case UNCHANGED_HEALTH_IS_NOT_WRITTEN -> List.of(fails, fails);
+          case ORDER_IS_NO_CHANGE ->
+              List.of(step(Kind.REPORT, several), step(Kind.REPORT, Lists.reverse(several)));
+          case TRANSITIONS_MOVE_THE_TIME ->
+              List.of(
+                  old,
+                  step(Kind.REPORT, several),
+                  new Step(Kind.EXISTING, "b", several),
+                  new Step(Kind.REPORT, "b", other));
+          case ONLY_TRANSITIONS_MOVE_THE_TIME, NEW_MESSAGES_ARE_STORED ->
+              List.of(old, step(Kind.REPORT, History.withMessage(one, "m2")));
+          case FAILED_RPCS_CLEAR_NOTHING ->
+              List.of(
+                  fails,
+                  step(Kind.OUTAGE, one),
+                  step(Kind.NOT_FOUND, one),
+                  step(Kind.BROKEN_LIST, one));
+          case ALL_PAGES_ARE_READ -> List.of(step(Kind.PAGED, one));
+          case ONE_ABSENCE_IS_NO_RECOVERY ->
+              List.of(fails, step(Kind.GAP, one), step(Kind.GAP, one));
+          case DRIVERS_WITHOUT_LIST_ARE_POLLED ->
+              List.of(step(Kind.GET_ONLY, one), step(Kind.NOT_FOUND, one), step(Kind.REPORT, none));
+          case UNKNOWN_IS_NOT_HEALTHY -> List.of(fails, step(Kind.UNKNOWN, one));
+          case UNKNOWN_STATUSES_ARE_TOLERATED -> List.of(step(Kind.MIXED, one));
+          case ONLY_THE_BOUND_PVC_GETS_HEALTH -> List.of(fails, step(Kind.LOOKALIKES, one));
+          case RECREATED_PVCS_GET_THEIR_OWN_HEALTH ->
+              List.of(
+                  fails,
+                  step(Kind.RECREATE, none),
+                  fails,
+                  step(Kind.RECREATE, one),
+                  step(Kind.RECREATE_IN_WRITE, other));
+          case FAILED_WRITES_ARE_RETRIED ->
+              List.of(
+                  step(Kind.CONFLICT, one),
+                  step(Kind.LOST_RESPONSE, other),
+                  step(Kind.SERVER_ERROR, none));
+          case OTHER_FIELDS_ARE_KEPT -> List.of(step(Kind.RESIZE, one));
+          case STORED_HEALTH_IS_THE_BASELINE ->
+              List.of(
+                  old,
+                  step(Kind.ERASE, one),
+                  new Step(Kind.EXISTING, "b", one),
+                  step(Kind.RESTART, none));
+          case DROPPED_WRITES_SLOW_DOWN -> List.of(step(Kind.GATE, one));
+          case MESSAGES_ARE_RATE_LIMITED -> List.of(fails, step(Kind.CHATTER, one));
+          case INVALID_REPORTS_ARE_REPAIRED -> List.of(step(Kind.INVALID, one));
+          case WRITES_HAVE_A_PRECONDITION -> List.of(step(Kind.RECREATE_IN_WRITE, one));
+        });
+  }
+
+  private static Step step(Kind kind, List<VolumeHealthCondition> report) {
+    return new Step(kind, "a", report);
+  }
+}

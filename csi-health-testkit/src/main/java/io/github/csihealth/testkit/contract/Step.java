@@ -1,0 +1,108 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.ContractRule.ALL_PAGES_ARE_READ;
+import static io.github.csihealth.testkit.contract.ContractRule.DRIVERS_WITHOUT_LIST_ARE_POLLED;
+import static io.github.csihealth.testkit.contract.ContractRule.DROPPED_WRITES_SLOW_DOWN;
+import static io.github.csihealth.testkit.contract.ContractRule.FAILED_RPCS_CLEAR_NOTHING;
+import static io.github.csihealth.testkit.contract.ContractRule.FAILED_WRITES_ARE_RETRIED;
+import static io.github.csihealth.testkit.contract.ContractRule.INVALID_REPORTS_ARE_REPAIRED;
+import static io.github.csihealth.testkit.contract.ContractRule.MESSAGES_ARE_RATE_LIMITED;
+import static io.github.csihealth.testkit.contract.ContractRule.ONE_ABSENCE_IS_NO_RECOVERY;
+import static io.github.csihealth.testkit.contract.ContractRule.ONLY_THE_BOUND_PVC_GETS_HEALTH;
+import static io.github.csihealth.testkit.contract.ContractRule.OTHER_FIELDS_ARE_KEPT;
+import static io.github.csihealth.testkit.contract.ContractRule.RECREATED_PVCS_GET_THEIR_OWN_HEALTH;
+import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
+import static io.github.csihealth.testkit.contract.ContractRule.STORED_HEALTH_IS_THE_BASELINE;
+import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_IS_NOT_HEALTHY;
+import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_STATUSES_ARE_TOLERATED;
+
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * One line of a history. Any sequence of steps is valid, so that shrinking can drop any of them.
+ *
+ * @param pvc created healthy when it is first used
+ * @param report in the driver's order; ignored by kinds whose text does not show it
+ */
+record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
+  static final VolumeHealthCondition UNKNOWN_CONDITION =
+      new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "NewThing", "");
+
+  enum Kind {
+    REPORT(REPORTS_ARE_STORED, "the driver reports %2$s for PVC %1$s"),
+    EXISTING(
+        STORED_HEALTH_IS_THE_BASELINE,
+        "PVC %s appears, with %s stored an hour ago and still reported"),
+    PAGED(
+        ALL_PAGES_ARE_READ,
+        "lists have three pages, the second empty; the last reports %2$s for PVC %1$s"),
+    OUTAGE(FAILED_RPCS_CLEAR_NOTHING, "all calls fail with UNAVAILABLE for a few polls"),
+    NOT_FOUND(FAILED_RPCS_CLEAR_NOTHING, "lists fail, and Get returns NOT_FOUND, for a few polls"),
+    BROKEN_LIST(FAILED_RPCS_CLEAR_NOTHING, "the last page of a few lists fails"),
+    GAP(
+        ONE_ABSENCE_IS_NO_RECOVERY,
+        "one complete list omits the volumes, and Get fails until the next"),
+    GET_ONLY(
+        DRIVERS_WITHOUT_LIST_ARE_POLLED,
+        "the controller restarts on a driver without LIST_VOLUME_HEALTH, which reports %2$s for PVC %1$s"),
+    UNKNOWN(
+        UNKNOWN_IS_NOT_HEALTHY,
+        "for a few polls, the driver reports only an unknown status for PVC %s"),
+    MIXED(
+        UNKNOWN_STATUSES_ARE_TOLERATED,
+        "the driver reports %2$s and an unknown status for PVC %1$s"),
+    LOOKALIKES(
+        ONLY_THE_BOUND_PVC_GETS_HEALTH,
+        "a Pending PVC names the PV of PVC %s, and another driver's PV has its volume handle"),
+    RECREATE(
+        RECREATED_PVCS_GET_THEIR_OWN_HEALTH,
+        "PVC %s is recreated on a new volume with %s; the old PV stays"),
+    RECREATE_IN_WRITE(
+        RECREATED_PVCS_GET_THEIR_OWN_HEALTH,
+        "while %2$s is being written, PVC %1$s is recreated on a healthy volume"),
+    CONFLICT(
+        FAILED_WRITES_ARE_RETRIED,
+        "the driver reports %2$s for PVC %1$s, and the write gets 409 Conflict"),
+    SERVER_ERROR(
+        FAILED_WRITES_ARE_RETRIED, "the driver reports %2$s for PVC %1$s, and the write gets 500"),
+    LOST_RESPONSE(
+        FAILED_WRITES_ARE_RETRIED,
+        "the driver reports %2$s for PVC %1$s, and the response to the write is lost"),
+    RESIZE(OTHER_FIELDS_ARE_KEPT, "while %2$s is being written, the capacity of PVC %1$s changes"),
+    ERASE(STORED_HEALTH_IS_THE_BASELINE, "an admin removes the health of PVC %s"),
+    RESTART(
+        STORED_HEALTH_IS_THE_BASELINE,
+        "the controller restarts, and the driver then reports %2$s for PVC %1$s"),
+    GATE(
+        DROPPED_WRITES_SLOW_DOWN,
+        "the feature gate is disabled for 20 polls, in which the driver reports %2$s for PVC %1$s"),
+    CHATTER(MESSAGES_ARE_RATE_LIMITED, "the messages for PVC %s change with each of 8 polls"),
+    INVALID(
+        INVALID_REPORTS_ARE_REPAIRED,
+        "the driver reports the reason path-down twice, with a long message, for PVC %s");
+
+    final ContractRule rule;
+    private final String text;
+
+    Kind(ContractRule rule, String text) {
+      this.rule = rule;
+      this.text = text;
+    }
+
+    boolean restarts() {
+      return this == RESTART || this == GET_ONLY || this == GATE;
+    }
+
+    boolean needsCsi() {
+      return Set.of(PAGED, NOT_FOUND, BROKEN_LIST, GAP, GET_ONLY, INVALID).contains(this);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return kind.text.formatted(pvc, report.isEmpty() ? "no conditions" : report);
+  }
+}

@@ -1,0 +1,215 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.ContractRule.ORDER_IS_NO_CHANGE;
+import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
+import static io.github.csihealth.testkit.contract.ContractRule.WRITES_HAVE_A_PRECONDITION;
+
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.contract.Backend.Mode;
+import io.github.csihealth.testkit.contract.Step.Kind;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Makes one step happen, and waits until the controller has stored the truth and stopped writing.
+ */
+final class StepPlayer {
+  private static final int GATE_POLLS = 20;
+
+  private final ContractEnvironment environment;
+  private final ControllerRunner controller;
+  private final TestClaims claims;
+  private final Step step;
+  private final ContractRule rule;
+
+  StepPlayer(
+      ContractEnvironment environment,
+      ControllerRunner controller,
+      TestClaims claims,
+      Step step,
+      ContractOptions options) {
+    this.environment = environment;
+    this.controller = controller;
+    this.claims = claims;
+    this.step = step;
+    rule =
+        switch (step.kind()) {
+          case REPORT -> Laws.ruleFor(claim().truth(), step.report());
+          case RECREATE_IN_WRITE ->
+              options.rules.contains(WRITES_HAVE_A_PRECONDITION)
+                  ? WRITES_HAVE_A_PRECONDITION
+                  : step.kind().rule;
+          default -> step.kind().rule;
+        };
+  }
+
+  private TestClaim claim() {
+    return claims.get(step.pvc());
+  }
+
+  void play() throws Exception {
+    claims.beginStep(rule);
+    act();
+    awaitTruth();
+    awaitSilence();
+    awaitTruth();
+    environment.backend.set(Mode.NORMAL);
+  }
+
+  private void act() throws Exception {
+    switch (step.kind()) {
+      case REPORT -> claim().report(step.report());
+      case EXISTING ->
+          claims.recreate(
+              step.pvc(),
+              step.report(),
+              new VolumeHealthStatus(step.report(), Instant.now().minus(Duration.ofHours(1))));
+      case PAGED -> {
+        environment.backend.set(Mode.PAGED);
+        claim().report(step.report());
+      }
+      case OUTAGE -> failPolls(Mode.UNAVAILABLE);
+      case NOT_FOUND -> failPolls(Mode.NOT_FOUND);
+      case BROKEN_LIST -> failPolls(Mode.LAST_PAGE_FAILS);
+      case GAP -> failPolls(Mode.GAP);
+      case RESTART, GET_ONLY -> restart();
+      case UNKNOWN -> reportUnknown();
+      case MIXED -> reportMixed();
+      case INVALID -> reportInvalid();
+      case LOOKALIKES -> claims.addLookalikes(claim());
+      case RECREATE -> claims.recreate(step.pvc(), step.report(), VolumeHealthStatus.ABSENT);
+      case RECREATE_IN_WRITE -> duringWrite(this::recreateHealthy);
+      case RESIZE -> duringWrite(claim()::resize);
+      case CONFLICT -> failWrite(Fault.status(409, "Conflict"));
+      case SERVER_ERROR -> failWrite(Fault.status(500, "InternalError"));
+      case LOST_RESPONSE -> failWrite(Fault.answerLost());
+      case ERASE -> claim().erase();
+      case GATE -> disableGate();
+      case CHATTER -> chatter();
+    }
+  }
+
+  private void failPolls(Mode mode) throws Exception {
+    environment.backend.set(mode);
+    controller.failingPolls(rule);
+    environment.backend.set(Mode.NORMAL);
+  }
+
+  private void restart() throws Exception {
+    controller.stop();
+    if (step.kind() == Kind.GET_ONLY) {
+      environment.backend.removeList();
+    }
+    claim().report(step.report());
+    controller.start(rule);
+  }
+
+  private void reportUnknown() throws Exception {
+    boolean wasHealthy = claim().truth().isEmpty();
+    claim().tolerate(stored -> wasHealthy || !stored.isHealthy());
+    claim().serve(List.of(Step.UNKNOWN_CONDITION));
+    controller.polls(rule, 4);
+    claims.check();
+    claim().serve(claim().truth());
+  }
+
+  private void reportMixed() throws Exception {
+    serveUntil(
+        Stream.concat(Stream.of(Step.UNKNOWN_CONDITION), step.report().stream()).toList(),
+        stored -> Laws.keys(stored.conditions()).containsAll(Laws.keys(step.report())));
+    claim().report(step.report());
+  }
+
+  private void reportInvalid() throws Exception {
+    var invalid =
+        new VolumeHealthCondition(
+            VolumeHealthStatusType.INACCESSIBLE, "path-down", "€".repeat(400));
+    serveUntil(List.of(invalid, invalid), stored -> stored.has(invalid.status()));
+    claim().serve(claim().truth());
+  }
+
+  private void serveUntil(List<VolumeHealthCondition> report, Predicate<VolumeHealthStatus> wanted)
+      throws Exception {
+    claim().tolerate(stored -> true);
+    claim().serve(report);
+    rule.require(
+        controller.await(rule, () -> wanted.test(claim().stored())), () -> describe(claim()));
+  }
+
+  private void duringWrite(Runnable action) {
+    var isDone = new AtomicBoolean();
+    TestClaim target = claim();
+    // A write of messages alone may come in a later step, or never.
+    if (!Laws.sameKeys(target.truth(), step.report())) {
+      claims.before(request -> target.isWrittenBy(request) && !isDone.getAndSet(true), action);
+    }
+    target.report(step.report());
+  }
+
+  private void recreateHealthy() {
+    TestClaim successor = claims.recreate(step.pvc(), List.of(), VolumeHealthStatus.ABSENT);
+    if (rule != WRITES_HAVE_A_PRECONDITION) {
+      successor.tolerate(stored -> true);
+    }
+  }
+
+  private void failWrite(Fault fault) {
+    environment.server.failNext(1, claim()::isWrittenBy, fault);
+    claim().report(step.report());
+  }
+
+  private void disableGate() throws Exception {
+    environment.server.setVolumeHealthEnabled(false);
+    claim().report(step.report());
+    controller.polls(rule, GATE_POLLS);
+    rule.require(
+        claim().writes() <= GATE_POLLS / 2,
+        () ->
+            "%d writes in %d polls, although the API server drops them"
+                .formatted(claim().writes(), GATE_POLLS));
+    environment.server.setVolumeHealthEnabled(true);
+    if (!environment.isTimeSimulated()) {
+      restart(); // Its next attempt may be minutes away.
+    }
+  }
+
+  private void chatter() throws Exception {
+    for (int i = 0; i < 8; i++) {
+      claim().report(History.withMessage(claim().truth(), i + " retries"));
+      controller.polls(rule, 1);
+    }
+    rule.require(claim().writes() <= 3, () -> claim().writes() + " writes for 8 messages");
+  }
+
+  private void awaitTruth() throws Exception {
+    if (!controller.await(rule, () -> claims.outdated().isEmpty())) {
+      throw new Violation(rule, describe(claims.outdated().orElseGet(this::claim)));
+    }
+  }
+
+  /** A controller whose cache lags may repeat a write a few times. */
+  private void awaitSilence() throws Exception {
+    ContractRule noOp = rule == ORDER_IS_NO_CHANGE ? rule : UNCHANGED_HEALTH_IS_NOT_WRITTEN;
+    long before = -1;
+    for (int round = 0; before != claims.writes(); round++) {
+      noOp.require(
+          round < 6,
+          () -> "the controller keeps writing, although the PVCs store what is reported");
+      before = claims.writes();
+      controller.polls(rule, controller.isStepped() ? 3 : 4); claims.check(); }
+    noOp.require(
+        claims.needlessWrites() == 0,
+        () -> "a PVC was written, although it already stored these conditions");
+  }
+
+  private String describe(TestClaim claim) {
+    return claim.describe(claim.stored()) + controller.lastException();
+  }
+}

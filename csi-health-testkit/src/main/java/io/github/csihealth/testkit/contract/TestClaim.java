@@ -1,0 +1,195 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.ContractRule.OTHER_FIELDS_ARE_KEPT;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.Streams;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** A PVC of a history: what its volume reports, and what it may store meanwhile. */
+final class TestClaim {
+  static final String RESOURCE = "persistentvolumeclaims";
+
+  final String name;
+  final String handle;
+  private final ContractEnvironment environment;
+  private final String namespace;
+  private final String uid = UUID.randomUUID().toString();
+  private int capacity = 1;
+  private List<VolumeHealthCondition> truth = List.of();
+  private List<VolumeHealthCondition> reported = List.of();
+
+  /** What it stored when the step began. */
+  private VolumeHealthStatus baseline = VolumeHealthStatus.ABSENT;
+
+  private Instant stepStart;
+  private boolean mayLagInMessages;
+
+  /** If set, it replaces the usual checks of conditions and time until the step ends. */
+  private @Nullable Predicate<VolumeHealthStatus> tolerated;
+
+  TestClaim(ContractEnvironment environment, String namespace, String name, String handle) {
+    this.environment = environment;
+    this.namespace = namespace;
+    this.name = name;
+    this.handle = handle;
+    stepStart = environment.now();
+  }
+
+  String volumeName() {
+    return "pvc-" + uid;
+  }
+
+  void createBound(String driver, VolumeHealthStatus health) {
+    environment.server.create(
+        """
+        {"kind": "PersistentVolume", "metadata": {"name": "%s"},
+         "spec": {"accessModes": ["ReadWriteOnce"], "volumeMode": "Filesystem", "capacity": {"storage": "9Gi"},
+           "csi": {"driver": "%s", "volumeHandle": "%s"},
+           "claimRef": {"kind": "PersistentVolumeClaim", "namespace": "%s", "name": "%s", "uid": "%s"}},
+         "status": {"phase": "Bound"}}
+        """
+            .formatted(volumeName(), driver, handle, namespace, name, uid));
+    create(volumeName(), "Bound", health);
+  }
+
+  /** With its health from the start, so that a running controller never sees it without. */
+  synchronized void create(String volumeName, String phase, VolumeHealthStatus health) {
+    baseline = health;
+    environment.server.create(
+        """
+        {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "%s", "name": "%s", "uid": "%s"},
+         "spec": {"accessModes": ["ReadWriteOnce"], "volumeMode": "Filesystem", "volumeName": "%s",
+           "resources": {"requests": {"storage": "1Gi"}}},
+         "status": {"phase": "%s", "capacity": {"storage": "1Gi"}%s}}
+        """
+            .formatted(
+                namespace,
+                name,
+                uid,
+                volumeName,
+                phase,
+                health.isHealthy() ? "" : ", \"healthStatus\": " + health.toJson()));
+  }
+
+  void delete() {
+    environment.server.delete(RESOURCE, namespace, name);
+  }
+
+  synchronized void resize() {
+    patchStatus("\"capacity\": {\"storage\": \"" + ++capacity + "Gi\"}");
+  }
+
+  void erase() {
+    tolerate(stored -> true);
+    patchStatus("\"healthStatus\": null");
+  }
+
+  private void patchStatus(String field) {
+    environment.server.patchStatus(RESOURCE, namespace, name, "{\"status\": {" + field + "}}");
+  }
+
+  synchronized List<VolumeHealthCondition> truth() {
+    return truth;
+  }
+
+  synchronized void report(List<VolumeHealthCondition> conditions) {
+    mayLagInMessages =
+        Laws.sameKeys(truth, conditions)
+            && (mayLagInMessages || !Laws.sameContent(truth, conditions));
+    truth = conditions;
+    serve(conditions);
+  }
+
+  /** Reports something that need not be stored as it is. */
+  synchronized void serve(List<VolumeHealthCondition> conditions) {
+    reported = conditions;
+    environment.backend.set(handle, conditions);
+  }
+
+  synchronized void tolerate(Predicate<VolumeHealthStatus> states) {
+    tolerated = states;
+  }
+
+  synchronized void beginStep() {
+    baseline = stored();
+    stepStart = environment.now();
+    tolerated = null;
+  }
+
+  VolumeHealthStatus stored() {
+    return environment.server.claim(namespace, name).healthIn(HealthPlace.STATUS);
+  }
+
+  /** Checks that it stores the old or the new health, with the right time. */
+  synchronized void check(ContractRule rule) {
+    String json = environment.server.get(RESOURCE, namespace, name).orElse("");
+    OTHER_FIELDS_ARE_KEPT.require(
+        json.contains("\"capacity\":{\"storage\":\"" + capacity + "Gi\"}"),
+        () -> "PVC " + name + " lost its status.capacity of " + capacity + "Gi");
+    VolumeHealthStatus stored = Claim.parse(json).healthIn(HealthPlace.STATUS);
+    if (tolerated != null) {
+      rule.require(tolerated.test(stored), () -> describe(stored));
+      return;
+    }
+    rule.require(
+        Laws.sameKeys(stored.conditions(), baseline.conditions())
+            || Laws.sameKeys(stored.conditions(), truth),
+        () -> describe(stored));
+    Laws.checkTime(baseline, stored, stepStart, environment.now());
+  }
+
+  /** A controller words the messages of a vendor API itself, and may delay new ones for minutes. */
+  synchronized boolean isUpToDate() {
+    boolean ignoresMessages =
+        environment.backend.isVendorApiUsed()
+            || (mayLagInMessages && !environment.isTimeSimulated());
+    return ignoresMessages
+        ? Laws.sameKeys(stored().conditions(), truth)
+        : Laws.sameContent(stored().conditions(), truth);
+  }
+
+  /**
+   * Whether this step gives no reason to write it. A healthy PVC may get one write that marks it
+   * so.
+   */
+  synchronized boolean needsNoWrite() {
+    return tolerated == null
+        && !mayLagInMessages
+        && !truth.isEmpty()
+        && Laws.sameKeys(baseline.conditions(), truth)
+        && stored().conditions().equals(baseline.conditions());
+  }
+
+  boolean isWrittenBy(ApiRequest request) {
+    return request.resource().equals(RESOURCE)
+        && request.namespace().equals(namespace)
+        && request.name().equals(name)
+        && (request.verb().equals("update") || request.body().contains("healthStatus"));
+  }
+
+  /** The accepted writes in this step. */
+  long writes() {
+    return environment.server.requests().stream()
+        .filter(this::isWrittenBy)
+        .filter(request -> request.code() == 200)
+        .count();
+  }
+
+  synchronized String describe(VolumeHealthStatus stored) {
+    return "PVC %s stores %s, but its volume has %s"
+            .formatted(name, stored.conditions(), Ascii.truncate(reported.toString(), 200, "..."))
+        + Streams.findLast(environment.server.requests().stream().filter(this::isWrittenBy))
+            .map(last -> "\nLast write: " + last + " " + Ascii.truncate(last.body(), 400, "..."))
+            .orElse("");
+  }
+}

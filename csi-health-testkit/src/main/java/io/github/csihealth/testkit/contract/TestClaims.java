@@ -1,0 +1,121 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
+
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.Fault;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The PVCs of one history, in a namespace of their own. They are checked before each write, so a
+ * wrong state is caught however briefly it lasts.
+ */
+final class TestClaims {
+  private final ContractEnvironment environment;
+  private final String namespace;
+  private final Map<String, TestClaim> byName = new LinkedHashMap<>();
+  private final List<TestClaim> created = new ArrayList<>();
+  private ContractRule rule = REPORTS_ARE_STORED;
+  private @Nullable Violation violation;
+
+  TestClaims(ContractEnvironment environment, String namespace) {
+    this.environment = environment;
+    this.namespace = namespace;
+  }
+
+  synchronized void beginStep(ContractRule stepRule) {
+    check();
+    rule = stepRule;
+    environment.server.clearRequests();
+    environment.server.clearFaults();
+    byName.values().forEach(TestClaim::beginStep);
+    before(request -> !request.method().equals("GET"), this::inspect);
+  }
+
+  /** Runs the action before the API server handles each matching request of this step. */
+  void before(Predicate<ApiRequest> requests, Runnable action) {
+    environment.server.failNext(
+        1,
+        request -> {
+          if (requests.test(request)) {
+            action.run();
+          }
+          return false;
+        },
+        Fault.cut());
+  }
+
+  synchronized TestClaim get(String name) {
+    TestClaim claim = byName.get(name);
+    return claim == null ? recreate(name, List.of(), VolumeHealthStatus.ABSENT) : claim;
+  }
+
+  synchronized TestClaim recreate(
+      String name, List<VolumeHealthCondition> report, VolumeHealthStatus stored) {
+    TestClaim claim = replace(name, "vol-" + namespace + "-" + created.size());
+    claim.report(report);
+    claim.createBound(environment.driverName(), stored);
+    return claim;
+  }
+
+  synchronized void addLookalikes(TestClaim original) {
+    replace("pending", original.handle)
+        .create(original.volumeName(), "Pending", VolumeHealthStatus.ABSENT);
+    replace("of-another-driver", original.handle)
+        .createBound("other." + environment.driverName(), VolumeHealthStatus.ABSENT);
+  }
+
+  private TestClaim replace(String name, String handle) {
+    var claim = new TestClaim(environment, namespace, name, handle);
+    Optional.ofNullable(byName.put(name, claim)).ifPresent(TestClaim::delete);
+    created.add(claim);
+    return claim;
+  }
+
+  private synchronized void inspect() {
+    try {
+      check();
+    } catch (Violation e) {
+      violation = e; // This is a thread of the API server.
+    }
+  }
+
+  synchronized void check() {
+    if (violation != null) {
+      throw violation;
+    }
+    byName.values().forEach(claim -> claim.check(rule));
+  }
+
+  synchronized Optional<TestClaim> outdated() {
+    check();
+    return byName.values().stream().filter(claim -> !claim.isUpToDate()).findFirst();
+  }
+
+  synchronized long writes() {
+    return byName.values().stream().mapToLong(TestClaim::writes).sum();
+  }
+
+  synchronized long needlessWrites() {
+    return byName.values().stream()
+        .filter(TestClaim::needsNoWrite)
+        .mapToLong(TestClaim::writes)
+        .sum();
+  }
+
+  synchronized void deleteAll() {
+    environment.server.clearFaults();
+    byName.values().forEach(TestClaim::delete);
+    byName.clear();
+    created.forEach(
+        claim -> environment.server.delete("persistentvolumes", "", claim.volumeName()));
+  }
+}

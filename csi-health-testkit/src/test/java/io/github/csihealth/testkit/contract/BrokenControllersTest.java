@@ -1,0 +1,123 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.ContractRule.ONE_ABSENCE_IS_NO_RECOVERY;
+import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
+import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.csihealth.testkit.contract.PlainController.Bug;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.opentest4j.TestAbortedException;
+
+class BrokenControllersTest {
+  private final ContractOptions options = new ContractOptions().seed(1);
+  private ContractSession session;
+
+  private interface Starter {
+    ControllerUnderTest start(ContractEnvironment env) throws Exception;
+  }
+
+  private void open(Starter starter) throws IOException {
+    session =
+        new ContractSession(
+            new ControllerContract() {
+              @Override
+              protected ControllerUnderTest start(ContractEnvironment env) throws Exception {
+                return starter.start(env);
+              }
+            },
+            options);
+  }
+
+  private void openWith(Bug bug) throws IOException {
+    open(env -> ControllerUnderTest.stepped(new PlainController(env, bug)::poll));
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    if (session != null) {
+      session.close();
+    }
+  }
+
+  private void assertViolates(ContractRule rule) {
+    assertThatThrownBy(() -> session.check(rule))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageStartingWith(rule + " is violated (" + rule.source());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void eachBugFailsTheTestOfItsRule(Bug bug) throws Exception {
+    openWith(bug);
+    assertViolates(bug.rule);
+  }
+
+  @Test
+  void eachRequiredRuleHasABug() {
+    assertThat(Stream.of(Bug.values()).map(bug -> bug.rule)).hasSameElementsAs(options.rules);
+  }
+
+  @Test
+  void thePlainControllerBreaksEachOptionalRule() throws Exception {
+    options.enable(ContractRule.values());
+    openWith(null);
+    Stream.of(ContractRule.values()).filter(ContractRule::isOptional).forEach(this::assertViolates);
+  }
+
+  @Test
+  void aRandomFailureIsShrunkAndItsSeedReplaysIt() throws Exception {
+    openWith(Bug.NEVER_CLEARS);
+    String failure =
+        Assertions.assertThrows(AssertionError.class, session::checkRandomHistories).getMessage();
+    String history = failure.substring(failure.indexOf("Shrunk history"));
+    assertThat(history.lines()).hasSizeBetween(2, 3);
+    options.seed(Long.parseLong(history.replaceAll("(?s).*seed=(\\d+).*", "$1"))).histories(1);
+    assertThatThrownBy(session::checkRandomHistories).hasMessageEndingWith(history);
+  }
+
+  @Test
+  void aBriefWrongStateOfAThreadedControllerIsCaught() throws Exception {
+    open(
+        env ->
+            ControllerUnderTest.loop(
+                () -> {
+                  var controller = new PlainController(env, Bug.CLEARS_AT_ONCE);
+                  while (!Thread.interrupted()) {
+                    controller.poll();
+                  }
+                }));
+    assertViolates(ONE_ABSENCE_IS_NO_RECOVERY);
+  }
+
+  @Test
+  void aControllerThatDoesNothingFailsEveryTest() throws Exception {
+    options.timeout(Duration.ofMillis(1));
+    open(env -> ControllerUnderTest.running(() -> {}));
+    options.rules.forEach(
+        rule -> assertThatThrownBy(() -> session.check(rule)).hasMessageContaining("never polled"));
+  }
+
+  @Test
+  void aProcessThatExitsShowsItsOutput() throws Exception {
+    open(env -> ControllerUnderTest.process("sh", "-c", "echo unknown flag; exit 2"));
+    assertThatThrownBy(session::checkRandomHistories)
+        .hasMessageContainingAll("code 2", "unknown flag");
+  }
+
+  @Test
+  void aDisabledRuleIsSkippedNotPassed() throws Exception {
+    options.disable(UNCHANGED_HEALTH_IS_NOT_WRITTEN);
+    openWith(Bug.ALWAYS_WRITES);
+    assertThatThrownBy(() -> session.check(REPORTS_ARE_STORED))
+        .isInstanceOf(TestAbortedException.class);
+  }
+}

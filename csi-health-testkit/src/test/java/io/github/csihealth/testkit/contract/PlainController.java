@@ -1,0 +1,266 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.ContractRule.ALL_PAGES_ARE_READ;
+import static io.github.csihealth.testkit.contract.ContractRule.DRIVERS_WITHOUT_LIST_ARE_POLLED;
+import static io.github.csihealth.testkit.contract.ContractRule.DROPPED_WRITES_SLOW_DOWN;
+import static io.github.csihealth.testkit.contract.ContractRule.FAILED_RPCS_CLEAR_NOTHING;
+import static io.github.csihealth.testkit.contract.ContractRule.FAILED_WRITES_ARE_RETRIED;
+import static io.github.csihealth.testkit.contract.ContractRule.NEW_MESSAGES_ARE_STORED;
+import static io.github.csihealth.testkit.contract.ContractRule.ONE_ABSENCE_IS_NO_RECOVERY;
+import static io.github.csihealth.testkit.contract.ContractRule.ONLY_THE_BOUND_PVC_GETS_HEALTH;
+import static io.github.csihealth.testkit.contract.ContractRule.ONLY_TRANSITIONS_MOVE_THE_TIME;
+import static io.github.csihealth.testkit.contract.ContractRule.ORDER_IS_NO_CHANGE;
+import static io.github.csihealth.testkit.contract.ContractRule.OTHER_FIELDS_ARE_KEPT;
+import static io.github.csihealth.testkit.contract.ContractRule.RECOVERY_CLEARS_CONDITIONS;
+import static io.github.csihealth.testkit.contract.ContractRule.RECREATED_PVCS_GET_THEIR_OWN_HEALTH;
+import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
+import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_REPLACE_CONDITIONS;
+import static io.github.csihealth.testkit.contract.ContractRule.STORED_HEALTH_IS_THE_BASELINE;
+import static io.github.csihealth.testkit.contract.ContractRule.TRANSITIONS_MOVE_THE_TIME;
+import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
+import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_IS_NOT_HEALTHY;
+import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_STATUSES_ARE_TOLERATED;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.ImmutableList;
+import io.github.csihealth.csi.v1.ControllerGetCapabilitiesRequest;
+import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
+import io.github.csihealth.csi.v1.ControllerGrpc;
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
+import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.csi.v1.VolumeHealth;
+import io.grpc.StatusRuntimeException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** A controller written from the KEP on gRPC, HTTP and Jackson alone, with one bug at most. */
+final class PlainController {
+  enum Bug {
+    NEVER_WRITES(REPORTS_ARE_STORED),
+    MERGES(REPORTS_REPLACE_CONDITIONS),
+    KEYS_BY_STATUS(REPORTS_ARE_STORED),
+    NEVER_CLEARS(RECOVERY_CLEARS_CONDITIONS),
+    ALWAYS_WRITES(UNCHANGED_HEALTH_IS_NOT_WRITTEN),
+    COMPARES_ORDER(ORDER_IS_NO_CHANGE),
+    KEEPS_TIME(TRANSITIONS_MOVE_THE_TIME),
+    RESETS_TIME(ONLY_TRANSITIONS_MOVE_THE_TIME),
+    IGNORES_MESSAGES(NEW_MESSAGES_ARE_STORED),
+    ERROR_IS_EMPTY(FAILED_RPCS_CLEAR_NOTHING),
+    USES_PARTIAL_LIST(FAILED_RPCS_CLEAR_NOTHING),
+    STOPS_AT_EMPTY_PAGE(ALL_PAGES_ARE_READ),
+    CLEARS_AT_ONCE(ONE_ABSENCE_IS_NO_RECOVERY),
+    ADDS_UP_ABSENCES(ONE_ABSENCE_IS_NO_RECOVERY),
+    ONLY_LISTS(DRIVERS_WITHOUT_LIST_ARE_POLLED),
+    DROPS_UNKNOWN(UNKNOWN_IS_NOT_HEALTHY),
+    WRITES_UNKNOWN(UNKNOWN_STATUSES_ARE_TOLERATED),
+    IGNORES_DRIVER(ONLY_THE_BOUND_PVC_GETS_HEALTH),
+    JOINS_BY_NAME(RECREATED_PVCS_GET_THEIR_OWN_HEALTH),
+    WRITES_ONCE(FAILED_WRITES_ARE_RETRIED),
+    SENDS_WHOLE_STATUS(OTHER_FIELDS_ARE_KEPT),
+    CLEARS_ONLY_ITS_OWN(STORED_HEALTH_IS_THE_BASELINE),
+    IGNORES_GATE(DROPPED_WRITES_SLOW_DOWN),
+    GIVES_UP_ON_GATE(DROPPED_WRITES_SLOW_DOWN);
+
+    final ContractRule rule;
+
+    Bug(ContractRule rule) {
+      this.rule = rule;
+    }
+  }
+
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final Map<Integer, String> STATUSES =
+      Map.of(1, "Degraded", 2, "Inaccessible", 3, "DataLoss");
+
+  private final ContractEnvironment env;
+  private final Bug bug;
+  private final ControllerGrpc.ControllerBlockingStub driver;
+  private final boolean lists;
+  private final Map<String, Integer> absences = new HashMap<>();
+  private final Map<String, List<JsonNode>> sent = new HashMap<>();
+  private Instant pausedUntil = Instant.MIN;
+
+  PlainController(ContractEnvironment env, Bug bug) {
+    this.env = env;
+    this.bug = bug;
+    driver = ControllerGrpc.newBlockingStub(env.driverChannel());
+    lists =
+        bug == Bug.ONLY_LISTS
+            || driver
+                .controllerGetCapabilities(ControllerGetCapabilitiesRequest.getDefaultInstance())
+                .getCapabilitiesList()
+                .stream()
+                .anyMatch(each -> each.getRpc().getType() == RPC.Type.LIST_VOLUME_HEALTH);
+  }
+
+  void poll() throws Exception {
+    Instant now = env.clock().instant();
+    Map<String, VolumeHealth> listed = lists ? list() : Map.of();
+    JsonNode claims = request("GET", "/api/v1/persistentvolumeclaims", "").path("items");
+    for (JsonNode volume : request("GET", "/api/v1/persistentvolumes", "").path("items")) {
+      String key = bug == Bug.JOINS_BY_NAME ? "name" : "uid";
+      for (JsonNode claim : claims) {
+        if (volume.at("/spec/claimRef/" + key).equals(claim.at("/metadata/" + key))
+            && (bug == Bug.IGNORES_DRIVER
+                || volume.at("/spec/csi/driver").asText().equals(env.driverName()))) {
+          VolumeHealth health = health(volume.at("/spec/csi/volumeHandle").asText(), listed);
+          if (health != null && !now.isBefore(pausedUntil)) {
+            reconcile(claim, health);
+          }
+        }
+      }
+    }
+  }
+
+  private Map<String, VolumeHealth> list() {
+    var listed = new HashMap<String, VolumeHealth>();
+    String token = "";
+    try {
+      do {
+        var page =
+            driver.controllerListVolumeHealth(
+                ControllerListVolumeHealthRequest.newBuilder()
+                    .setMaxEntries(2)
+                    .setStartingToken(token)
+                    .build());
+        page.getEntriesList().forEach(entry -> listed.put(entry.getVolumeId(), entry));
+        token =
+            bug == Bug.STOPS_AT_EMPTY_PAGE && page.getEntriesCount() == 0
+                ? ""
+                : page.getNextToken();
+      } while (!token.isEmpty());
+    } catch (StatusRuntimeException e) {
+      if (bug != (token.isEmpty() ? Bug.ERROR_IS_EMPTY : Bug.USES_PARTIAL_LIST)) {
+        throw e;
+      }
+    }
+    return listed;
+  }
+
+  private VolumeHealth health(String handle, Map<String, VolumeHealth> listed) {
+    if (!lists) {
+      return driver
+          .controllerGetVolumeHealth(
+              ControllerGetVolumeHealthRequest.newBuilder().setVolumeId(handle).build())
+          .getVolumeHealth();
+    }
+    if (listed.containsKey(handle)) {
+      if (bug != Bug.ADDS_UP_ABSENCES) {
+        absences.remove(handle);
+      }
+      return listed.get(handle);
+    }
+    return absences.merge(handle, 1, Integer::sum) >= 2 || bug == Bug.CLEARS_AT_ONCE
+        ? VolumeHealth.getDefaultInstance()
+        : null;
+  }
+
+  private void reconcile(JsonNode claim, VolumeHealth health) throws Exception {
+    List<JsonNode> stored = ImmutableList.copyOf(claim.at("/status/healthStatus/healthConditions"));
+    var byKey = new LinkedHashMap<String, JsonNode>();
+    if (bug == Bug.MERGES) {
+      stored.forEach(condition -> byKey.put(key(condition), condition));
+    }
+    for (var entry : health.getHealthStatusesList()) {
+      if (STATUSES.containsKey(entry.getStatusValue()) || bug == Bug.WRITES_UNKNOWN) {
+        ObjectNode condition =
+            JSON.createObjectNode()
+                .put("status", STATUSES.getOrDefault(entry.getStatusValue(), "Unknown"))
+                .put("reason", entry.getReason());
+        byKey.put(
+            key(condition),
+            entry.getMessage().isEmpty()
+                ? condition
+                : condition.put("message", entry.getMessage()));
+      }
+    }
+    List<JsonNode> wanted = List.copyOf(byKey.values());
+    String uid = claim.at("/metadata/uid").asText();
+    boolean isUnknown = health.getHealthStatusesCount() > 0 && bug != Bug.DROPS_UNKNOWN;
+    if (wanted.isEmpty()
+        && (isUnknown
+            || bug == Bug.NEVER_CLEARS
+            || (bug == Bug.CLEARS_ONLY_ITS_OWN && !sent.containsKey(uid)))) {
+      return;
+    }
+    boolean hasSameKeys =
+        byKey.keySet().equals(stored.stream().map(this::key).collect(Collectors.toSet()));
+    boolean isSame =
+        bug == Bug.COMPARES_ORDER
+            ? stored.equals(wanted)
+            : Set.copyOf(stored).equals(Set.copyOf(wanted));
+    if ((isSame && bug != Bug.ALWAYS_WRITES)
+        || bug == Bug.NEVER_WRITES
+        || (bug == Bug.IGNORES_MESSAGES && hasSameKeys)
+        || (bug == Bug.WRITES_ONCE && wanted.equals(sent.get(uid)))) {
+      return;
+    }
+    sent.put(uid, wanted);
+    write(claim, wanted, bug == Bug.KEEPS_TIME || (hasSameKeys && bug != Bug.RESETS_TIME));
+  }
+
+  private String key(JsonNode condition) {
+    return condition.get("status")
+        + (bug == Bug.KEYS_BY_STATUS ? "" : condition.get("reason").asText());
+  }
+
+  private void write(JsonNode claim, List<JsonNode> conditions, boolean keepsTime)
+      throws Exception {
+    Instant now = env.clock().instant();
+    ObjectNode status =
+        bug == Bug.SENDS_WHOLE_STATUS ? claim.get("status").deepCopy() : JSON.createObjectNode();
+    status.putNull("healthStatus");
+    if (!conditions.isEmpty()) {
+      status
+          .putObject("healthStatus")
+          .put(
+              "lastTransitionTime",
+              keepsTime
+                  ? claim.at("/status/healthStatus/lastTransitionTime").asText(now.toString())
+                  : now.toString())
+          .putArray("healthConditions")
+          .addAll(conditions);
+    }
+    JsonNode response =
+        request(
+            "PATCH",
+            "/api/v1/namespaces/%s/persistentvolumeclaims/%s/status"
+                .formatted(
+                    claim.at("/metadata/namespace").asText(), claim.at("/metadata/name").asText()),
+            "{\"status\": " + status + "}");
+    if (!conditions.isEmpty()
+        && response.has("spec")
+        && !response.get("status").has("healthStatus")
+        && bug != Bug.IGNORES_GATE) {
+      pausedUntil = bug == Bug.GIVES_UP_ON_GATE ? Instant.MAX : now.plusSeconds(600);
+    }
+  }
+
+  private JsonNode request(String method, String path, String body) throws Exception {
+    return JSON.readTree(send(env, method, path, "application/merge-patch+json", body).body());
+  }
+
+  static HttpResponse<String> send(
+      ContractEnvironment env, String method, String path, String contentType, String body)
+      throws Exception {
+    return HTTP.send(
+        HttpRequest.newBuilder(URI.create(env.apiServerUrl() + path))
+            .header("Content-Type", contentType)
+            .method(method, HttpRequest.BodyPublishers.ofString(body))
+            .build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+}
