@@ -1,0 +1,33 @@
+package io.github.csihealth.examples.monitor.conformance;
+
+import io.github.csihealth.testkit.contract.ContractEnvironment;
+import io.github.csihealth.testkit.contract.ContractOptions;
+import io.github.csihealth.testkit.contract.ContractRule;
+import io.github.csihealth.testkit.contract.ControllerContract;
+import io.github.csihealth.testkit.contract.ControllerUnderTest;
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.Order;
+
+/** The packaged monitor keeps the whole contract, optional rules included. */
+@Order(1)
+class ContractIT extends ControllerContract {
+  @Override
+  protected ControllerUnderTest start(ContractEnvironment env) throws IOException {
+    return ControllerUnderTest.process(
+        "java",
+        "@jvm.options",
+        "-jar",
+        "target/health-monitor.jar",
+        "run",
+        "--kubeconfig=" + env.kubeconfig(),
+        "--csi-address=" + env.driverEndpoint(),
+        "--list-volumes-interval=50ms",
+        "--monitor-interval=50ms");
+  }
+
+  @Override
+  protected void configure(ContractOptions options) {
+    options.enable(ContractRule.values()).timeout(Duration.ofSeconds(30));
+  }
+}
