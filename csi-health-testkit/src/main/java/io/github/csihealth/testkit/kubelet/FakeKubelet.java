@@ -1,15 +1,19 @@
 package io.github.csihealth.testkit.kubelet;
 
 import io.github.csihealth.model.Alpha;
+import io.github.csihealth.model.Pod;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * Stores in pods and in a CSINode what a CSI driver says about health, by the rules of a kubelet of
@@ -25,8 +29,8 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>It asks about the volumes of the driver in all pods that the API server has for its node, and
- * takes them for mounted. Since nothing is, it sends no paths. It has no threads: call {@link
- * #poll} as often as a minute passes in the test.
+ * takes them for mounted. It sends paths only if you set them with {@link #withPaths}. It has no
+ * threads: call {@link #poll} as often as a minute passes in the test.
  */
 @Alpha("the kubelet of v1.37 does this only behind the alpha feature gate CSIVolumeHealth")
 public final class FakeKubelet {
@@ -39,21 +43,28 @@ public final class FakeKubelet {
   private final ApiServer server;
   private final Duration timeout;
   private final InstantSource clock;
+  private final VolumePaths paths;
   private final NodeCalls calls;
   private final Pods pods;
   private final CsiNodeStatus csiNode;
   private Optional<String> driverName = Optional.empty();
 
   private FakeKubelet(
-      String node, Channel driver, ApiServer server, Duration timeout, InstantSource clock) {
+      String node,
+      Channel driver,
+      ApiServer server,
+      Duration timeout,
+      InstantSource clock,
+      VolumePaths paths) {
     this.node = node;
     this.driver = driver;
     this.server = server;
     this.timeout = timeout;
     this.clock = clock;
+    this.paths = paths;
     var api = new ApiCalls(server);
     this.calls = new NodeCalls(driver, timeout);
-    this.pods = new Pods(node, api, clock);
+    this.pods = new Pods(node, api, clock, paths);
     this.csiNode = new CsiNodeStatus(node, api, clock);
   }
 
@@ -67,12 +78,13 @@ public final class FakeKubelet {
    * once, and plays v1.37 if that is forbidden or not found.
    */
   public static FakeKubelet of(String node, Channel driver, ApiServer server) {
-    return new FakeKubelet(node, driver, server, CSI_TIMEOUT, InstantSource.system());
+    return new FakeKubelet(
+        node, driver, server, CSI_TIMEOUT, InstantSource.system(), VolumePaths.NONE);
   }
 
   /** Another kubelet, which knows nothing yet and takes the times of transitions from a clock. */
   public FakeKubelet withClock(InstantSource clock) {
-    return new FakeKubelet(node, driver, server, timeout, clock);
+    return new FakeKubelet(node, driver, server, timeout, clock, paths);
   }
 
   /**
@@ -80,7 +92,21 @@ public final class FakeKubelet {
    * default these are two minutes.
    */
   public FakeKubelet withTimeout(Duration timeout) {
-    return new FakeKubelet(node, driver, server, timeout, clock);
+    return new FakeKubelet(node, driver, server, timeout, clock, paths);
+  }
+
+  /**
+   * A new kubelet that sends these paths in NodeGetVolumeHealth. It calls the functions for each
+   * request and makes their results absolute, except that an empty path is omitted. It creates no
+   * directories, so you can also test a missing one.
+   *
+   * @param publish the {@code volume_publish_path} for a pod and a volume ID
+   * @param staging the {@code staging_target_path} for a volume ID, shared by all pods. Like a real
+   *     kubelet, it sends this even if the driver does not stage volumes
+   */
+  public FakeKubelet withPaths(
+      BiFunction<Pod, String, Path> publish, Function<String, Path> staging) {
+    return new FakeKubelet(node, driver, server, timeout, clock, new VolumePaths(publish, staging));
   }
 
   /** The name of its node. */

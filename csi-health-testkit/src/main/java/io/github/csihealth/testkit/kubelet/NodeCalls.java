@@ -42,7 +42,7 @@ record NodeCalls(Channel driver, Duration timeout) {
 
   /** What the kubelet concludes about a volume. */
   Optional<List<VolumeHealthCondition>> volumeHealth(
-      String volumeId, KubernetesVersion version, Consumer<String> problems) {
+      NodeGetVolumeHealthRequest request, KubernetesVersion version, Consumer<String> problems) {
     VolumeHealth health;
     try {
       if (!offers(NodeServiceCapability.RPC.Type.GET_VOLUME_HEALTH)) {
@@ -50,13 +50,10 @@ record NodeCalls(Channel driver, Duration timeout) {
             "the kubelet does not ask: let NodeGetCapabilities offer GET_VOLUME_HEALTH");
         return Optional.empty();
       }
-      var answer =
-          node()
-              .nodeGetVolumeHealth(
-                  NodeGetVolumeHealthRequest.newBuilder().setVolumeId(volumeId).build());
+      var answer = node().nodeGetVolumeHealth(request);
       if (!answer.hasVolumeHealth()) {
         problems.accept("an answer without volume_health counts as healthy: set it");
-      } else if (!answer.getVolumeHealth().getVolumeId().equals(volumeId)) {
+      } else if (!answer.getVolumeHealth().getVolumeId().equals(request.getVolumeId())) {
         problems.accept(
             "the answer is about \"%s\", but counts for this volume: set its volume_id"
                 .formatted(answer.getVolumeHealth().getVolumeId()));

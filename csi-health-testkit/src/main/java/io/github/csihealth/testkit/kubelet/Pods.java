@@ -31,12 +31,14 @@ final class Pods {
   private final String node;
   private final ApiCalls api;
   private final InstantSource clock;
+  private final VolumePaths paths;
   private final Map<String, State> pods = new HashMap<>();
 
-  Pods(String node, ApiCalls api, InstantSource clock) {
+  Pods(String node, ApiCalls api, InstantSource clock, VolumePaths paths) {
     this.node = node;
     this.api = api;
     this.clock = clock;
+    this.paths = paths;
   }
 
   /**
@@ -88,7 +90,7 @@ final class Pods {
     Consumer<String> problem = text -> problems.add(new Problem(mounted.volumeHandle(), text));
     KubernetesVersion version = api.version();
     calls
-        .volumeHealth(mounted.volumeHandle(), version, problem)
+        .volumeHealth(paths.request(pod, mounted.volumeHandle()), version, problem)
         .ifPresent(conditions -> remember(state.health, name, conditions, version, problem));
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
+import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.model.StorageHealthCondition;
@@ -22,6 +23,8 @@ import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.junit.CsiHealthExtension;
 import io.github.csihealth.testkit.kubelet.FakeKubelet.Problem;
 import io.grpc.Status;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 @ExtendWith(CsiHealthExtension.class)
 @Timeout(60)
@@ -252,5 +256,41 @@ class FakeKubeletTest {
             });
     assertThat(silent.poll())
         .containsExactly(new Problem("", "the API server answered 401: Unauthorized"));
+  }
+
+  @Test
+  void sendsNoPathsByDefault() {
+    kubelet.poll();
+    assertThat(driver.requests(CsiMethods.NODE_GET_VOLUME_HEALTH))
+        .extracting(request -> request.getVolumePublishPath() + request.getStagingTargetPath())
+        .containsExactly("", "");
+  }
+
+  @Test
+  void aDriverCanCheckThePathOfEachPod(@TempDir Path root, ManualClock clock) throws Exception {
+    server.runPod("shop", "backup", kubelet.node(), "data");
+    Files.createDirectories(root.resolve("web/vol-1"));
+    driver.answer(
+        CsiMethods.NODE_GET_VOLUME_HEALTH,
+        request -> {
+          boolean exists = Files.exists(Path.of(request.getVolumePublishPath()));
+          String id = request.getVolumeId();
+          return NodeGetVolumeHealthResponse.newBuilder()
+              .setVolumeHealth(exists ? FakeDriver.health(id) : FakeDriver.health(id, SLOW))
+              .build();
+        });
+
+    kubelet
+        .withPaths((pod, id) -> root.resolve(pod.name()).resolve(id), id -> Path.of("staging", id))
+        .withClock(clock)
+        .withTimeout(Duration.ofSeconds(30))
+        .poll();
+
+    assertThat(health()).containsOnlyKeys("logs");
+    assertThat(server.pod("shop", "backup").volumeHealth()).containsOnlyKeys("data");
+    String staging = Path.of("staging").toAbsolutePath().toString();
+    assertThat(driver.requests(CsiMethods.NODE_GET_VOLUME_HEALTH))
+        .extracting(request -> request.getStagingTargetPath())
+        .containsExactlyInAnyOrder(staging + "/vol-1", staging + "/vol-1", staging + "/vol-2");
   }
 }
