@@ -73,7 +73,7 @@ public final class InMemoryApiServer implements AutoCloseable {
 
   private InMemoryApiServer(InstantSource clock, KubernetesVersion version) throws IOException {
     writes = new Writes(store, types, clock, version);
-    health = new StoredHealth(writes, clock);
+    health = new StoredHealth(store, writes, clock);
     endpoint = new HttpEndpoint(store, new Api(store, types, writes), faults, requests::add);
   }
 
@@ -297,6 +297,9 @@ public final class InMemoryApiServer implements AutoCloseable {
    * Stores the health of a driver's storage on a node, as the kubelet does, and returns the
    * CSINode. On v1.38, no conditions are stored as {@code StorageHealthy}, and a condition without
    * a time gets the current one.
+   *
+   * <p>If the CSINode is missing, this method creates it and from then on registers each given
+   * driver in it. Any other CSINode keeps its spec, so you can test a deregistered driver.
    *
    * @see #setHealth
    */

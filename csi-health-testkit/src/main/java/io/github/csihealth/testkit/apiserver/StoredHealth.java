@@ -22,8 +22,10 @@ final class StoredHealth {
   private final Writes writes;
   private final InstantSource clock;
   private final KubernetesVersion version;
+  private final DriverRegistrar registrar;
 
-  StoredHealth(Writes writes, InstantSource clock) {
+  StoredHealth(ObjectStore store, Writes writes, InstantSource clock) {
+    this.registrar = new DriverRegistrar(store, writes);
     this.writes = writes;
     this.clock = clock;
     this.version = writes.version();
@@ -57,6 +59,8 @@ final class StoredHealth {
         health.state() == HealthState.NOT_REPORTED
             ? Json.object()
             : withDuplicates(health.toJson(driver), conditions);
+    requireFeatureGate();
+    registrar.register(csiNode, driver);
     write(csiNode, status -> replaceEntry(status, "storageHealth", driver, entry));
   }
 
@@ -92,11 +96,15 @@ final class StoredHealth {
     }
   }
 
-  private void write(ObjectKey key, Consumer<ObjectNode> change) {
+  private void requireFeatureGate() {
     if (!writes.isHealthEnabled()) {
       throw new IllegalStateException(
           "the API server stores no health while its feature gate is off: set the health before");
     }
+  }
+
+  private void write(ObjectKey key, Consumer<ObjectNode> change) {
+    requireFeatureGate();
     writes.patch(
         new WriteTarget(key, WriteTarget.STATUS, "test"),
         old -> {

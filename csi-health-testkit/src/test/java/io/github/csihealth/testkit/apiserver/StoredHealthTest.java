@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.model.CsiNode;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
@@ -16,6 +17,8 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class StoredHealthTest {
   private static final Instant SINCE = Instant.parse("2026-01-01T00:00:00Z");
@@ -103,5 +106,33 @@ class StoredHealthTest {
         .hasMessageContaining("Duplicate value");
     assertThatThrownBy(() -> server.setPodHealth("shop", "web", "data", SINCE, SLOW, SLOW))
         .hasMessageContaining("Duplicate value");
+  }
+
+  @ParameterizedTest
+  @EnumSource(KubernetesVersion.class)
+  void storageHealthCreatesTheCsiNodeAndRegistersEachDriverOnce(KubernetesVersion version) {
+    var busy = new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "");
+    try (var empty = InMemoryApiServer.start(version)) {
+      assertThat(empty.setStorageHealth("n-1", "disk").drivers()).containsExactly("disk");
+      empty.setStorageHealth("n-1", "nfs", busy);
+      assertThat(empty.setStorageHealth("n-1", "disk", busy).storageHealth())
+          .containsOnlyKeys("disk", "nfs");
+      var spec = Json.parse(empty.get("csinodes", "", "n-1").orElseThrow()).path("spec");
+      assertThat(spec.findValuesAsText("name")).containsExactly("disk", "nfs");
+    }
+  }
+
+  @Test
+  void aHandWrittenCsiNodeKeepsItsDrivers() {
+    server.create("{\"kind\": \"CSINode\", \"metadata\": {\"name\": \"n-1\"}}");
+    assertThat(server.setStorageHealth("n-1", "disk").drivers()).isEmpty();
+  }
+
+  @Test
+  void noCsiNodeIsCreatedWhileTheFeatureGateIsDisabled() {
+    server.setVolumeHealthEnabled(false);
+    assertThatThrownBy(() -> server.setStorageHealth("n-1", "disk"))
+        .isInstanceOf(IllegalStateException.class);
+    assertThat(server.list("csinodes")).isEmpty();
   }
 }
