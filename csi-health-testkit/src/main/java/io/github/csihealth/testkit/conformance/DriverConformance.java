@@ -1,6 +1,9 @@
 package io.github.csihealth.testkit.conformance;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.grpc.Channel;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +42,10 @@ public final class DriverConformance {
   final Channel channel;
   @Nullable FaultInjector faults;
   List<String> volumes = List.of();
+  Map<String, String> volumePaths = Map.of();
   Map<String, String> secrets = Map.of();
   Duration timeout = Duration.ofSeconds(15);
+  private boolean checksVolumeConditions;
 
   private DriverConformance(Channel channel) {
     this.channel = channel;
@@ -76,6 +81,30 @@ public final class DriverConformance {
     return this;
   }
 
+  /**
+   * Also checks the legacy {@code VolumeCondition} of CSI v1.12 in ListVolumes, ControllerGetVolume
+   * and NodeGetVolumeStats. These rules run last, and are skipped for a service without the
+   * VOLUME_CONDITION capability.
+   */
+  public DriverConformance volumeConditions() {
+    this.checksVolumeConditions = true;
+    return this;
+  }
+
+  /**
+   * Sets the absolute paths at which existing {@link #volumes} are published, by volume ID. Only
+   * the NodeGetVolumeStats rules of {@link #volumeConditions} use them.
+   *
+   * @throws IllegalArgumentException if a path is not absolute
+   */
+  public DriverConformance volumePaths(Map<String, String> paths) {
+    for (String path : paths.values()) {
+      checkArgument(Path.of(path).isAbsolute(), "the volume path is not absolute: %s", path);
+    }
+    this.volumePaths = Map.copyOf(paths);
+    return this;
+  }
+
   /** Sets how long a call may take. The default is 15 seconds. */
   public DriverConformance timeout(Duration timeout) {
     this.timeout = timeout;
@@ -89,11 +118,17 @@ public final class DriverConformance {
 
   /** Tries all rules, one after the other, and passes on each result at once. */
   public List<RuleResult> run(Consumer<RuleResult> progress) {
-    return RULES.stream().map(this::check).peek(progress).toList();
+    return selectedRules().map(this::check).peek(progress).toList();
   }
 
   static List<Rule> rules() {
     return RULES;
+  }
+
+  Stream<Rule> selectedRules() {
+    return checksVolumeConditions
+        ? Stream.concat(RULES.stream(), LegacyRules.RULES.stream())
+        : RULES.stream();
   }
 
   RuleResult check(Rule rule) {

@@ -32,7 +32,8 @@ public abstract class DriverConformanceTest {
   @TestFactory
   final Stream<DynamicTest> rules(TestReporter reporter) throws Exception {
     DriverConformance driver = driver();
-    return DriverConformance.rules().stream()
+    return driver
+        .selectedRules()
         .map(
             rule ->
                 DynamicTest.dynamicTest(rule.name(), () -> report(driver.check(rule), reporter)));

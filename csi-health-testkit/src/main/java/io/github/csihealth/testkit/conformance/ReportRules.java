@@ -113,7 +113,7 @@ final class ReportRules {
         });
   }
 
-  private static boolean isTooLong(String text) {
+  static boolean isTooLong(String text) {
     return text.getBytes(UTF_8).length > MAX_TEXT_BYTES;
   }
 

@@ -9,10 +9,12 @@ import io.github.csihealth.csi.v1.ControllerGetCapabilitiesRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
+import io.github.csihealth.csi.v1.ControllerServiceCapability;
 import io.github.csihealth.csi.v1.NodeGetCapabilitiesRequest;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
+import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.grpc.MethodDescriptor;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -35,7 +38,7 @@ final class Trial {
 
   static final String UNKNOWN_VOLUME = "csi-health-conformance-no-such-volume";
 
-  private static final int MAX_PAGES = 10_000;
+  static final int MAX_PAGES = 10_000;
 
   /** Removes or ends something that the trial made. */
   interface Undo {
@@ -115,10 +118,11 @@ final class Trial {
   // What the driver offers
 
   boolean offers(Enum<?> capability) throws RuleEndedException {
-    return controllerCapabilities().contains(capability) || nodeCapabilities().contains(capability);
+    return controllerCapabilities().stream().anyMatch(rpc -> capability.equals(rpc.getType()))
+        || nodeCapabilities().stream().anyMatch(rpc -> capability.equals(rpc.getType()));
   }
 
-  private Set<Enum<?>> controllerCapabilities() throws RuleEndedException {
+  Set<ControllerServiceCapability.RPC> controllerCapabilities() throws RuleEndedException {
     var answer =
         ask(
             CsiMethods.CONTROLLER_GET_CAPABILITIES,
@@ -126,17 +130,17 @@ final class Trial {
     return answer.code() == Status.Code.UNIMPLEMENTED
         ? Set.of()
         : answer.orInconclusive().getCapabilitiesList().stream()
-            .map(capability -> capability.getRpc().getType())
+            .map(capability -> capability.getRpc())
             .collect(Collectors.toSet());
   }
 
-  private Set<Enum<?>> nodeCapabilities() throws RuleEndedException {
+  Set<NodeServiceCapability.RPC> nodeCapabilities() throws RuleEndedException {
     var answer =
         ask(CsiMethods.NODE_GET_CAPABILITIES, NodeGetCapabilitiesRequest.getDefaultInstance());
     return answer.code() == Status.Code.UNIMPLEMENTED
         ? Set.of()
         : answer.orInconclusive().getCapabilitiesList().stream()
-            .map(capability -> capability.getRpc().getType())
+            .map(capability -> capability.getRpc())
             .collect(Collectors.toSet());
   }
 
@@ -217,13 +221,18 @@ final class Trial {
 
   /** The pages of a list up to its end, or until it is clear that it has none. */
   List<ControllerListVolumeHealthResponse> pages(int maxEntries) throws RuleEndedException {
-    var pages = new ArrayList<ControllerListVolumeHealthResponse>();
+    return pages(token -> askList(maxEntries, token), page -> page.getNextToken());
+  }
+
+  static <P> List<P> pages(Function<String, Answer<P>> call, Function<P, String> nextToken)
+      throws RuleEndedException {
+    var pages = new ArrayList<P>();
     Set<String> tokens = new HashSet<>();
     String token = "";
     do {
-      var page = askList(maxEntries, token).withoutSecrets();
+      var page = call.apply(token).withoutSecrets();
       pages.add(page);
-      token = page.getNextToken();
+      token = nextToken.apply(page);
     } while (!token.isEmpty() && tokens.add(token) && pages.size() < MAX_PAGES);
     return pages;
   }
@@ -276,6 +285,18 @@ final class Trial {
       volumes.publish(volumeId);
     }
     return volumeId;
+  }
+
+  /** Whether the user supplied this volume, so that it may not exist. */
+  boolean isGiven(String volumeId) {
+    return driver.volumes.contains(volumeId);
+  }
+
+  /** Where a volume is published and staged; a path is empty if it is unknown. */
+  NodeGetVolumeHealthRequest paths(String volumeId) {
+    var request = volumes.request(volumeId);
+    String given = driver.volumePaths.get(volumeId);
+    return given == null ? request : request.toBuilder().setVolumePublishPath(given).build();
   }
 
   /** A fault until it is ended, or until the end of the trial. */

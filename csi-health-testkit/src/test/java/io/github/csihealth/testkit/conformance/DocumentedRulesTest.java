@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DocumentedRulesTest {
@@ -12,7 +13,7 @@ class DocumentedRulesTest {
   @Test
   void theDocumentationListsTheRules() throws Exception {
     List<String> table =
-        DriverConformance.rules().stream()
+        Stream.concat(DriverConformance.rules().stream(), LegacyRules.RULES.stream())
             .map(
                 rule ->
                     "| %s%s | %s |"

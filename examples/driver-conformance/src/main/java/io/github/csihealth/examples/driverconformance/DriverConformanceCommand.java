@@ -72,6 +72,17 @@ final class DriverConformanceCommand implements Callable<Integer> {
   private List<String> volumeIds = List.of();
 
   @Option(
+      names = "--volume-conditions",
+      description = "Also check the legacy VolumeCondition of CSI v1.12.")
+  private boolean volumeConditions;
+
+  @Option(
+      names = "--volume-path",
+      paramLabel = "<id>=<path>",
+      description = "With --volume-conditions: where a --volume-id is published on the node.")
+  private Map<String, String> volumePaths = Map.of();
+
+  @Option(
       names = "--secrets",
       scope = ScopeType.INHERIT,
       paramLabel = "<file>",
@@ -108,6 +119,9 @@ final class DriverConformanceCommand implements Callable<Integer> {
     Duration limit = limit();
     try (UnixChannel channel = dial()) {
       var conformance = DriverConformance.of(channel.channel()).timeout(limit).volumes(volumeIds);
+      if (volumeConditions) {
+        conformance.volumeConditions().volumePaths(volumePaths);
+      }
       if (inject != null) {
         conformance.faults(new FaultCommand(inject, limit));
       }
@@ -117,7 +131,11 @@ final class DriverConformanceCommand implements Callable<Integer> {
       err.println(
           new FirstCalls(channel, limit)
               .driver()
-              .introduction("It is not checked here.", "there is hardly anything to check."));
+              .introduction(
+                  volumeConditions
+                      ? "It is checked against CSI v1.12."
+                      : "It is not checked here. Add --volume-conditions to check it.",
+                  "there is hardly anything to check."));
       var results =
           conformance.run(
               result -> {

@@ -155,4 +155,16 @@ class DriverConformanceCommandTest {
     assertThat(console.run()).isEqualTo(2);
     assertThat(console.err.toString()).contains("--endpoint");
   }
+
+  @Test
+  void volumeConditionsAreCheckedOnRequest() {
+    driver.playVolumeConditions().nodeCapabilities().fail(CsiMethods.LIST_VOLUMES, Status.INTERNAL);
+    assertThat(console.run(endpoint, "--volume-conditions", "--volume-id=a", "--volume-path=a=/a"))
+        .isEqualTo(1);
+    assertThat(console.err.toString()).contains("checked against CSI v1.12");
+    assertThat(console.out.toString())
+        .contains("PASS          ControllerGetVolume returns a volume_condition")
+        .contains("FAIL          ListVolumes returns a volume_condition");
+    assertThat(console.run(endpoint, "--volume-conditions", "--volume-path=a=b")).isEqualTo(2);
+  }
 }
