@@ -18,6 +18,9 @@ class ArchitectureTest {
   private static final String RECONCILE = "io.github.csihealth.reconcile..";
   private static final String CSI = "io.github.csihealth.csi..";
   private static final String TESTKIT = "io.github.csihealth.testkit..";
+  private static final String CLUSTER = "io.github.csihealth.testkit.cluster..";
+  private static final String ARBITRARIES = "io.github.csihealth.testkit.arbitraries..";
+  private static final String ASSERTIONS = "io.github.csihealth.testkit.assertions..";
 
   private static final Pattern IMPURE =
       Pattern.compile(
@@ -112,12 +115,37 @@ class ArchitectureTest {
     noClasses()
         .that()
         .resideOutsideOfPackages(
-            "io.github.csihealth.testkit.junit..", "io.github.csihealth.testkit.cluster..")
+            "io.github.csihealth.testkit.junit..", CLUSTER, ARBITRARIES, ASSERTIONS)
         .and()
         .haveSimpleNameNotEndingWith("DriverConformanceTest")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("org.junit..", "org.assertj..", "net.jqwik..")
+        .check(CLASSES);
+  }
+
+  @Test
+  void generatorsAndAssertionsAreOptionalAndIndependent() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(CLUSTER, ARBITRARIES)
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("net.jqwik..", CLUSTER, ARBITRARIES)
+        .check(CLASSES);
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(ASSERTIONS)
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("org.assertj..", ASSERTIONS)
+        .check(CLASSES);
+    noClasses()
+        .that()
+        .resideInAnyPackage(ARBITRARIES, ASSERTIONS)
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("org.junit..", "io.github.csihealth.testkit.junit..", CLUSTER)
         .check(CLASSES);
   }
 

@@ -2,11 +2,8 @@ package io.github.csihealth.testkit.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
-import io.github.csihealth.csi.v1.VolumeCapability.AccessMode.Mode;
-import io.github.csihealth.csi.v1.VolumeHealth;
-import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -24,7 +21,9 @@ import java.util.stream.Stream;
 /** Writes the objects of a cluster as the API server sends them. */
 record ClusterObjects(String driver, Instant now) {
 
-  TestCluster cluster(List<Clusters.Volume> volumes, List<Health> nodes) {
+  TestCluster cluster(
+      List<Clusters.Volume> volumes,
+      List<Health<StorageHealthCondition, NodeGetStorageHealthResponse>> nodes) {
     return new TestCluster(
         driver,
         now,
@@ -40,7 +39,7 @@ record ClusterObjects(String driver, Instant now) {
 
   private TestCluster.Volume volume(int number, Clusters.Volume random, String node) {
     Binding binding = random.binding();
-    Health health = random.health();
+    var health = random.health();
     String handle = "pool-1/vol-" + number;
     UUID uid = new UUID(1, number);
     VolumeHealthStatus stored = stored(random);
@@ -54,13 +53,12 @@ record ClusterObjects(String driver, Instant now) {
             handle,
             binding == Binding.RECREATED ? new UUID(2, number) : uid),
         pod("web-" + number, number, node, stored),
-        message(handle, health.reported()));
+        health.reported().toBuilder().setVolumeId(handle).build());
   }
 
   private VolumeHealthStatus stored(Clusters.Volume random) {
-    Health health = random.health();
-    var conditions =
-        new ArrayList<>(HealthMapping.toReport(message("", health.stored())).conditions());
+    var health = random.health();
+    var conditions = new ArrayList<>(health.stored());
     if (random.oddities().contains(Oddity.UNKNOWN_STATUS)) {
       conditions.add(new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "Unplugged", ""));
     }
@@ -81,10 +79,6 @@ record ClusterObjects(String driver, Instant now) {
       others.add(persistentVolume(volume, "bank", number, driver, "pool-2/vol-" + number, uid));
     }
     return others.build();
-  }
-
-  private static VolumeHealth message(String handle, List<VolumeHealthEntry> conditions) {
-    return VolumeHealth.newBuilder().setVolumeId(handle).addAllHealthStatuses(conditions).build();
   }
 
   /** A claim with the name that a StatefulSet {@code web} gives it. */
@@ -140,10 +134,11 @@ record ClusterObjects(String driver, Instant now) {
     return UUID.nameUUIDFromBytes(name.getBytes(UTF_8));
   }
 
-  private TestCluster.Node node(String name, Health health) {
+  private TestCluster.Node node(
+      String name, Health<StorageHealthCondition, NodeGetStorageHealthResponse> health) {
     var stored =
         new StorageHealthStatus(
-            HealthMapping.toReport(storage(health.stored())).conditions().stream()
+            health.stored().stream()
                 .map(condition -> condition.since(now.minus(health.age())))
                 .toList());
     String csiNode =
@@ -160,25 +155,6 @@ record ClusterObjects(String driver, Instant now) {
                 driver,
                 name,
                 stored.conditions().isEmpty() ? "" : stored.toJson(driver));
-    return new TestCluster.Node(csiNode, storage(health.reported()));
-  }
-
-  /** The same conditions, but of storage. Some affect only volumes that are used in one way. */
-  private static NodeGetStorageHealthResponse storage(List<VolumeHealthEntry> conditions) {
-    var response = NodeGetStorageHealthResponse.newBuilder();
-    for (VolumeHealthEntry condition : conditions) {
-      var backend =
-          response
-              .addBackendHealthBuilder()
-              .setStatusValue(condition.getStatusValue())
-              .setReason(condition.getReason())
-              .setMessage(condition.getMessage());
-      if (condition.getReason().equals("PathsLost")) {
-        var affected = backend.getVolumeCapabilityBuilder();
-        affected.getBlockBuilder();
-        affected.getAccessModeBuilder().setMode(Mode.MULTI_NODE_MULTI_WRITER);
-      }
-    }
-    return response.build();
+    return new TestCluster.Node(csiNode, health.reported());
   }
 }

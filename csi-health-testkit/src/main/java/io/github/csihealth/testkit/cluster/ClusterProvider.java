@@ -1,10 +1,5 @@
 package io.github.csihealth.testkit.cluster;
 
-import io.github.csihealth.csi.v1.VolumeHealth;
-import io.github.csihealth.model.StorageHealthReport;
-import io.github.csihealth.model.StorageHealthStatus;
-import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.VolumeHealthStatus;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -29,18 +24,7 @@ public final class ClusterProvider implements ArbitraryProvider {
           TestCluster.class, CLUSTERS,
           TestCluster.Volume.class, VOLUMES,
           TestCluster.Node.class, NODES,
-          ClusterHistory.class, Histories.histories(),
-          VolumeHealth.class, VOLUMES.map(TestCluster.Volume::health),
-          VolumeHealthReport.class, VOLUMES.map(TestCluster.Volume::report),
-          VolumeHealthStatus.class, VOLUMES.map(volume -> volume.claim().health()),
-          StorageHealthReport.class, NODES.map(TestCluster.Node::report),
-          StorageHealthStatus.class, NODES.map(ClusterProvider::stored));
-
-  private static StorageHealthStatus stored(TestCluster.Node node) {
-    return node.csiNode().storageHealth().values().stream()
-        .findFirst()
-        .orElse(StorageHealthStatus.ABSENT);
-  }
+          ClusterHistory.class, Histories.histories());
 
   @Override
   public boolean canProvideFor(TypeUsage type) {

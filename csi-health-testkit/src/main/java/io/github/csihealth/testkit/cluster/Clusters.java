@@ -1,13 +1,17 @@
 package io.github.csihealth.testkit.cluster;
 
-import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
-import io.github.csihealth.csi.v1.VolumeHealthErrorType;
-import io.github.csihealth.testkit.driver.FakeDriver;
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
+import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.arbitraries.HealthArbitraries;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Function;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -37,7 +41,7 @@ final class Clusters {
    * @param reported what the driver sends now, valid or not
    * @param age how long the stored conditions hold; negative if the clock that wrote them is ahead
    */
-  record Health(List<VolumeHealthEntry> stored, List<VolumeHealthEntry> reported, Duration age) {}
+  record Health<C, M>(List<C> stored, M reported, Duration age) {}
 
   /** What is odd about a volume, besides its binding and its health. */
   enum Oddity {
@@ -51,7 +55,8 @@ final class Clusters {
     NAMESAKE
   }
 
-  record Volume(Binding binding, Health health, Set<Oddity> oddities) {}
+  record Volume(
+      Binding binding, Health<VolumeHealthCondition, VolumeHealth> health, Set<Oddity> oddities) {}
 
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -62,7 +67,7 @@ final class Clusters {
             Arbitraries.of("disk.example.com", "csi.vendor.io"),
             Arbitraries.longs().between(0, Duration.ofDays(1).toMillis()).map(START::plusMillis),
             volumes().list().ofMinSize(1).ofMaxSize(4),
-            health().list().ofMinSize(1).ofMaxSize(2))
+            storageHealth().list().ofMinSize(1).ofMaxSize(2))
         .as(
             (driver, now, volumes, nodes) ->
                 new ClusterObjects(driver, now).cluster(volumes, nodes))
@@ -80,80 +85,49 @@ final class Clusters {
         Arbitraries.frequencyOf(
             Tuple.of(4, Arbitraries.just(Set.of())),
             Tuple.of(1, Arbitraries.of(Oddity.class).set()));
-    return Combinators.combine(bindings, health(), oddities).as(Volume::new);
+    return Combinators.combine(bindings, volumeHealth(), oddities).as(Volume::new);
   }
 
-  private static Arbitrary<Health> health() {
+  private static Arbitrary<Health<VolumeHealthCondition, VolumeHealth>> volumeHealth() {
+    return health(
+        HealthArbitraries.volumeConditionLists(),
+        HealthArbitraries.invalidVolumeConditionLists(),
+        lists ->
+            HealthArbitraries.volumeUpdates(lists.map(list -> new VolumeHealthStatus(list, null)))
+                .map(update -> Tuple.of(update.stored().conditions(), update.reported())),
+        HealthArbitraries::volumeHealth);
+  }
+
+  private static Arbitrary<Health<StorageHealthCondition, NodeGetStorageHealthResponse>>
+      storageHealth() {
+    return health(
+        HealthArbitraries.storageConditionLists(),
+        HealthArbitraries.invalidStorageConditionLists(),
+        lists ->
+            HealthArbitraries.storageUpdates(lists.map(StorageHealthStatus::new))
+                .map(update -> Tuple.of(update.stored().conditions(), update.reported())),
+        HealthArbitraries::nodeStorageResponses);
+  }
+
+  /** A few stored conditions, and a report that is usually near them. */
+  private static <C, M> Arbitrary<Health<C, M>> health(
+      Arbitrary<List<C>> valid,
+      Arbitrary<List<C>> invalid,
+      Function<Arbitrary<List<C>>, Arbitrary<Tuple.Tuple2<List<C>, List<C>>>> near,
+      Function<Arbitrary<List<C>>, Arbitrary<M>> messages) {
     Arbitrary<Duration> ages =
         Arbitraries.of(-600, -1, 0, 1, 60, 600, 1_000_000).map(Duration::ofSeconds);
-    return conditions()
-        .flatMap(
-            stored ->
-                Combinators.combine(reported(stored), ages)
-                    .as((reported, age) -> new Health(stored, reported, age)));
-  }
-
-  /** Conditions that Kubernetes can store. */
-  private static Arbitrary<List<VolumeHealthEntry>> conditions() {
-    return Combinators.combine(
-            Arbitraries.of(
-                VolumeHealthErrorType.DEGRADED,
-                VolumeHealthErrorType.INACCESSIBLE,
-                VolumeHealthErrorType.DATA_LOSS),
-            Arbitraries.of("ReplicaDown", "PathsLost", "DiskSlow"),
-            messages())
-        .as((status, reason, message) -> FakeDriver.entry(status, reason, message))
-        .list()
-        .uniqueElements(condition -> condition.getStatusValue() + condition.getReason())
-        .ofMaxSize(3);
-  }
-
-  private static Arbitrary<String> messages() {
-    return Arbitraries.of("", "1 of 3 replicas is down", "2 of 3 replicas are down", "für 5 s 💾");
-  }
-
-  /** What a driver sends after these conditions: mostly the same, or something like it. */
-  private static Arbitrary<List<VolumeHealthEntry>> reported(List<VolumeHealthEntry> stored) {
-    return Arbitraries.frequencyOf(
-        Tuple.of(3, Arbitraries.shuffle(stored)),
-        Tuple.of(2, messages().map(message -> withMessage(stored, message))),
-        Tuple.of(2, Arbitraries.just(List.of())),
-        Tuple.of(2, conditions()),
-        Tuple.of(1, conditions().map(Clusters::withUnknownStatus)),
-        Tuple.of(1, hostile()),
-        Tuple.of(1, hostile().map(more -> Stream.concat(stored.stream(), more.stream()).toList())));
-  }
-
-  private static List<VolumeHealthEntry> withMessage(
-      List<VolumeHealthEntry> conditions, String message) {
-    return conditions.stream()
-        .map(condition -> condition.toBuilder().setMessage(message).build())
-        .toList();
-  }
-
-  private static List<VolumeHealthEntry> withUnknownStatus(List<VolumeHealthEntry> conditions) {
-    return conditions.stream()
-        .map(condition -> condition.toBuilder().setStatusValue(99).build())
-        .toList();
-  }
-
-  /** Conditions that break the rules of CSI and Kubernetes; some are too many or sent twice. */
-  private static Arbitrary<List<VolumeHealthEntry>> hostile() {
-    return Combinators.combine(
-            Arbitraries.of(0, 1, 2, 3, 4, 99, -1),
-            Arbitraries.of(
-                "",
-                "DiskSlow",
-                "disk slow",
-                "disk-slow",
-                "1Disk",
-                "Disk:",
-                "Überhitzt",
-                "R".repeat(300)),
-            Arbitraries.of("", "two\nlines", "\u0000", "m".repeat(1025), "💾".repeat(300)))
-        .as((status, reason, message) -> FakeDriver.entry(status, reason, message))
-        .list()
-        .ofMinSize(1)
-        .ofMaxSize(20);
+    Arbitrary<List<C>> stored = valid.map(list -> list.stream().limit(3).toList());
+    Arbitrary<Tuple.Tuple2<List<C>, List<C>>> pairs =
+        Arbitraries.frequencyOf(
+            Tuple.of(14, near.apply(stored)),
+            Tuple.of(1, Combinators.combine(stored, valid).as(Tuple::of)),
+            Tuple.of(2, Combinators.combine(stored, invalid).as(Tuple::of)));
+    return Combinators.combine(pairs, ages)
+        .flatAs(
+            (pair, age) ->
+                messages
+                    .apply(Arbitraries.just(pair.get2()))
+                    .map(reported -> new Health<>(pair.get1(), reported, age)));
   }
 }

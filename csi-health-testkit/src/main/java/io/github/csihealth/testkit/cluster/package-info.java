@@ -16,10 +16,9 @@
  * <p>A {@link io.github.csihealth.testkit.cluster.ClusterHistory} tries an operator while things
  * change.
  *
- * <p>A property can also ask for a single value out of a cluster: a {@code TestCluster.Volume}, a
- * {@code TestCluster.Node}, the health that a driver sends ({@code VolumeHealth}), reports it
- * ({@code VolumeHealthReport}, {@code StorageHealthReport}) or that is stored ({@code
- * VolumeHealthStatus}, {@code StorageHealthStatus}).
+ * <p>A property can also ask for a single value out of a cluster: a {@code TestCluster.Volume} or a
+ * {@code TestCluster.Node}. For other values, see {@link
+ * io.github.csihealth.testkit.arbitraries.HealthArbitraries}.
  */
 @NullMarked
 package io.github.csihealth.testkit.cluster;

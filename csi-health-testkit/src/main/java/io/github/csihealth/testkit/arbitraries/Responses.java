@@ -1,0 +1,131 @@
+package io.github.csihealth.testkit.arbitraries;
+
+import com.google.common.primitives.Ints;
+import io.github.csihealth.csi.HealthMapping;
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
+import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthReport;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Combinators;
+import net.jqwik.api.Tuple;
+
+/**
+ * Generates CSI messages. Unlike {@link HealthMapping}, it neither sorts nor repairs conditions.
+ */
+final class Responses {
+
+  private static final int UNRECOGNIZED = 99;
+
+  private Responses() {}
+
+  static Arbitrary<VolumeHealth> volumes(Arbitrary<List<VolumeHealthCondition>> lists) {
+    return Combinators.combine(
+            Arbitraries.of("vol-0", "vol-1", "pool-1/vol-2", "v".repeat(128)), lists)
+        .as(
+            (id, list) ->
+                VolumeHealth.newBuilder()
+                    .setVolumeId(id)
+                    .addAllHealthStatuses(list.stream().map(Responses::entry).toList())
+                    .build())
+        .withoutEdgeCases();
+  }
+
+  static Arbitrary<VolumeHealth> validVolumes() {
+    return volumes(Conditions.volume(Limits.CSI).lists());
+  }
+
+  static Arbitrary<VolumeHealth> invalidVolumes() {
+    return Arbitraries.frequencyOf(
+        Tuple.of(1, validVolumes().map(health -> health.toBuilder().clearVolumeId().build())),
+        Tuple.of(7, volumes(invalidLists(Conditions::volume))));
+  }
+
+  /** Texts exceed the limits of CSI, or those of Kubernetes too. */
+  static <C extends HealthCondition<C>> Arbitrary<List<C>> invalidLists(
+      Function<Limits, Conditions<C>> conditions) {
+    return Arbitraries.oneOf(
+        List.of(
+            conditions.apply(Limits.CSI).invalidLists(),
+            conditions.apply(Limits.KUBERNETES).invalidLists()));
+  }
+
+  static <R> Arbitrary<R> orEmpty(Arbitrary<R> responses, R empty) {
+    return Arbitraries.frequencyOf(Tuple.of(1, Arbitraries.just(empty)), Tuple.of(6, responses));
+  }
+
+  static Arbitrary<ControllerListVolumeHealthResponse> pages(Arbitrary<VolumeHealth> volumes) {
+    return Combinators.combine(volumes.list().ofMaxSize(4), Arbitraries.of("", "page-2"))
+        .as(Responses::page)
+        .withoutEdgeCases();
+  }
+
+  private static ControllerListVolumeHealthResponse page(List<VolumeHealth> volumes, String token) {
+    var byId = new LinkedHashMap<String, VolumeHealth>();
+    volumes.forEach(volume -> byId.putIfAbsent(volume.getVolumeId(), volume));
+    return ControllerListVolumeHealthResponse.newBuilder()
+        .addAllEntries(byId.values())
+        .setNextToken(token)
+        .build();
+  }
+
+  static Arbitrary<ControllerListVolumeHealthResponse> invalidPages() {
+    return Combinators.combine(pages(validVolumes()), invalidVolumes())
+        .as(
+            (page, invalid) ->
+                page(Conditions.prepend(invalid, page.getEntriesList()), page.getNextToken()));
+  }
+
+  static NodeGetStorageHealthResponse storage(List<StorageHealthCondition> conditions) {
+    return NodeGetStorageHealthResponse.newBuilder()
+        .addAllBackendHealth(conditions.stream().flatMap(Responses::backends).toList())
+        .build();
+  }
+
+  private static VolumeHealthEntry entry(VolumeHealthCondition condition) {
+    int status =
+        condition.isKnown()
+            ? HealthMapping.toMessage("", VolumeHealthReport.of(condition))
+                .getHealthStatuses(0)
+                .getStatusValue()
+            : number(condition.statusText());
+    return VolumeHealthEntry.newBuilder()
+        .setStatusValue(status)
+        .setReason(condition.reason())
+        .setMessage(condition.message())
+        .build();
+  }
+
+  private static Stream<StorageBackendHealth> backends(StorageHealthCondition condition) {
+    List<StorageBackendHealth> backends =
+        condition.isKnown()
+            ? HealthMapping.toMessage(StorageHealthReport.of(condition)).getBackendHealthList()
+            : List.of(
+                StorageBackendHealth.newBuilder()
+                    .setStatusValue(number(condition.statusText()))
+                    .build());
+    return backends.stream()
+        .map(
+            backend ->
+                backend.toBuilder()
+                    .setReason(condition.reason())
+                    .setMessage(condition.message())
+                    .build());
+  }
+
+  private static int number(String statusText) {
+    Integer number = Ints.tryParse(statusText);
+    return number == null ? UNRECOGNIZED : number;
+  }
+}
