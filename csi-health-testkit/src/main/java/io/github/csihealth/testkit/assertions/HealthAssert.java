@@ -1,0 +1,162 @@
+package io.github.csihealth.testkit.assertions;
+
+import com.google.common.base.Preconditions;
+import com.google.common.collect.Iterables;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.StorageHealthCondition;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.assertj.core.api.AbstractObjectAssert;
+
+/**
+ * Assertions on the health of one volume or storage backend.
+ *
+ * @param <A> the type of the object under test
+ * @param <S> the type of a condition's status
+ * @param <C> the type of the conditions
+ */
+public final class HealthAssert<A, S, C extends HealthCondition<C>>
+    extends AbstractObjectAssert<HealthAssert<A, S, C>, A> {
+
+  private final Function<A, Observed<C>> reader;
+  private final Function<C, S> statusOf;
+  private List<C> selected = List.of();
+
+  HealthAssert(A actual, Function<A, Observed<C>> reader, Function<C, S> statusOf) {
+    super(actual, HealthAssert.class);
+    this.reader = reader;
+    this.statusOf = statusOf;
+  }
+
+  /**
+   * Verifies that nothing is adverse, unknown or unreadable. An object with no stored health
+   * passes, as that is how Kubernetes v1.37 stores a healthy volume; {@link #hasState}
+   * distinguishes the two.
+   */
+  public HealthAssert<A, S, C> isHealthy() {
+    return check(health().isHealthy(), "to be healthy");
+  }
+
+  /** Verifies that there is a recognized adverse condition. */
+  public HealthAssert<A, S, C> isUnhealthy() {
+    return hasState(HealthState.UNHEALTHY);
+  }
+
+  /** Verifies that the health is unrecognized or unreadable, with no adverse condition. */
+  public HealthAssert<A, S, C> isUnknown() {
+    return hasState(HealthState.UNKNOWN);
+  }
+
+  /** Verifies the state. An object with unreadable parts and no conditions is unknown. */
+  public HealthAssert<A, S, C> hasState(HealthState expected) {
+    return check(health().state() == expected, "to be " + expected);
+  }
+
+  /** Verifies that nothing is unreadable, and that a report or response needs no repair. */
+  public HealthAssert<A, S, C> hasNoProblems() {
+    return check(health().problems().isEmpty(), "to have no problems");
+  }
+
+  /**
+   * Verifies that this condition is present, and selects it for {@link #withMessage} and {@link
+   * #since}. Of storage conditions that differ only in their modes, one must match the whole chain.
+   */
+  public HealthAssert<A, S, C> hasCondition(S status, String reason) {
+    selected = find(status, reason);
+    return check(!selected.isEmpty(), "to have condition " + status + "/" + reason);
+  }
+
+  /** Verifies that this condition is absent. It fails if anything is unknown or unreadable. */
+  public HealthAssert<A, S, C> doesNotHaveCondition(S status, String reason) {
+    return check(
+        health().isCertain() && find(status, reason).isEmpty(),
+        "to be known and not to have condition " + status + "/" + reason);
+  }
+
+  /** Verifies all conditions with their messages and modes, ignoring order and times. */
+  public HealthAssert<A, S, C> hasExactlyConditions(List<C> expected) {
+    if (expected.isEmpty()) {
+      return isHealthy();
+    }
+    var unexpected = new ArrayList<>(health().conditions());
+    var missing = new ArrayList<C>();
+    for (C wanted : expected) {
+      int index =
+          Iterables.indexOf(
+              unexpected, c -> c.compareTo(wanted) == 0 && c.message().equals(wanted.message()));
+      if (index < 0) {
+        missing.add(wanted);
+      } else {
+        unexpected.remove(index);
+      }
+    }
+    return check(
+        missing.isEmpty() && unexpected.isEmpty(),
+        "to have exactly the given conditions"
+            + ConditionText.lines("missing: ", missing)
+            + ConditionText.lines("unexpected: ", unexpected));
+  }
+
+  /**
+   * Verifies the message of the selected condition.
+   *
+   * @throws IllegalStateException unless it follows {@link #hasCondition}
+   */
+  public HealthAssert<A, S, C> withMessage(String expected) {
+    Preconditions.checkState(!selected.isEmpty(), "call hasCondition before withMessage");
+    return narrow(c -> c.message().equals(expected), "with message \"" + expected + "\"");
+  }
+
+  /**
+   * Verifies the {@code lastTransitionTime}, in whole seconds: that of the selected storage
+   * condition, otherwise that of the status. Reports and responses have none.
+   */
+  public HealthAssert<A, S, C> since(Instant expected) {
+    Instant time = expected.truncatedTo(ChronoUnit.SECONDS);
+    boolean statusMatches = time.equals(health().time());
+    return selected.isEmpty()
+        ? check(statusMatches, "to have lastTransitionTime " + time)
+        : narrow(
+            c ->
+                c instanceof StorageHealthCondition storage
+                    ? time.equals(storage.lastTransitionTime())
+                    : statusMatches,
+            "since " + time);
+  }
+
+  private HealthAssert<A, S, C> narrow(Predicate<C> matches, String detail) {
+    C first = selected.get(0);
+    selected = selected.stream().filter(matches).toList();
+    return check(
+        !selected.isEmpty(),
+        "to have condition %s/%s %s".formatted(statusOf.apply(first), first.reason(), detail));
+  }
+
+  private List<C> find(S status, String reason) {
+    return health().conditions().stream()
+        .filter(c -> statusOf.apply(c).equals(status) && c.reason().equals(reason))
+        .toList();
+  }
+
+  private Observed<C> health() {
+    isNotNull();
+    return reader.apply(actual);
+  }
+
+  private HealthAssert<A, S, C> check(boolean holds, String expectation) {
+    if (!holds) {
+      String subject =
+          actual instanceof Claim claim
+              ? "PVC " + claim.namespace() + "/" + claim.name()
+              : actual.getClass().getSimpleName();
+      throw failure("Expecting %s %s%nbut it is %s", subject, expectation, health());
+    }
+    return this;
+  }
+}

@@ -1,0 +1,53 @@
+package io.github.csihealth.testkit.assertions;
+
+import io.github.csihealth.model.HealthCondition;
+import java.util.function.Function;
+import org.assertj.core.api.AbstractComparableAssert;
+
+/**
+ * Assertions on one condition, in addition to those for any {@link Comparable}.
+ *
+ * @param <S> the type of its status
+ * @param <C> the type of the condition
+ */
+public final class HealthConditionAssert<S, C extends HealthCondition<C>>
+    extends AbstractComparableAssert<HealthConditionAssert<S, C>, C> {
+
+  private final Function<C, S> statusOf;
+
+  HealthConditionAssert(C actual, Function<C, S> statusOf) {
+    super(actual, HealthConditionAssert.class);
+    this.statusOf = statusOf;
+  }
+
+  /** Verifies the status. */
+  public HealthConditionAssert<S, C> hasStatus(S expected) {
+    return check("status", statusOf, expected);
+  }
+
+  /** Verifies the reason. */
+  public HealthConditionAssert<S, C> hasReason(String expected) {
+    return check("reason", C::reason, expected);
+  }
+
+  /** Verifies the message. */
+  public HealthConditionAssert<S, C> hasMessage(String expected) {
+    return check("message", C::message, expected);
+  }
+
+  private <T> HealthConditionAssert<S, C> check(String field, Function<C, T> getter, T expected) {
+    isNotNull();
+    T found = getter.apply(actual);
+    if (!found.equals(expected)) {
+      throw failureWithActualExpected(
+          found,
+          expected,
+          "Expecting %s <%s> but found <%s> in%n  %s",
+          field,
+          expected,
+          found,
+          ConditionText.of(actual));
+    }
+    return this;
+  }
+}

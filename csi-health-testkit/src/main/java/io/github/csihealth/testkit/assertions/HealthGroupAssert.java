@@ -1,0 +1,56 @@
+package io.github.csihealth.testkit.assertions;
+
+import io.github.csihealth.model.HealthCondition;
+import java.util.Map;
+import java.util.function.Function;
+import org.assertj.core.api.AbstractObjectAssert;
+
+/**
+ * Assertions on the volumes of a pod or a list response, or on the drivers of a CSINode.
+ *
+ * @param <A> the type of the object under test
+ * @param <S> the type of a condition's status
+ * @param <C> the type of the conditions
+ */
+public final class HealthGroupAssert<A, S, C extends HealthCondition<C>>
+    extends AbstractObjectAssert<HealthGroupAssert<A, S, C>, A> {
+
+  private final Function<A, ObservedGroup<C>> reader;
+  private final Function<C, S> statusOf;
+
+  HealthGroupAssert(A actual, Function<A, ObservedGroup<C>> reader, Function<C, S> statusOf) {
+    super(actual, HealthGroupAssert.class);
+    this.reader = reader;
+    this.statusOf = statusOf;
+  }
+
+  /**
+   * Verifies that each volume or driver {@linkplain HealthAssert#isHealthy is healthy}. A list
+   * response with a next token fails, because it is incomplete.
+   */
+  public HealthGroupAssert<A, S, C> isHealthy() {
+    ObservedGroup<C> group = group();
+    if (!group.problems().isEmpty()
+        || !group.members().values().stream().allMatch(Observed::isHealthy)) {
+      throw failure(
+          "Expecting %s to be healthy, but found%n%s", actual.getClass().getSimpleName(), group);
+    }
+    return this;
+  }
+
+  /** Verifies that this pod volume, volume ID or driver exists, and continues with its health. */
+  public HealthAssert<A, S, C> healthOf(String name) {
+    Map<String, Observed<C>> members = group().members();
+    Observed<C> member = members.get(name);
+    if (member == null) {
+      throw failure("Expecting \"%s\" to be one of %s", name, members.keySet());
+    }
+    return new HealthAssert<A, S, C>(actual, unused -> member, statusOf)
+        .as("%s", (descriptionText() + " " + name).strip());
+  }
+
+  private ObservedGroup<C> group() {
+    isNotNull();
+    return reader.apply(actual);
+  }
+}

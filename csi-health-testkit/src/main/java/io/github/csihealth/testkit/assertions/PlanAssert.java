@@ -1,0 +1,70 @@
+package io.github.csihealth.testkit.assertions;
+
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.Plan;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.assertj.core.api.AbstractObjectAssert;
+
+/** Assertions on a {@link Plan}. */
+public final class PlanAssert extends AbstractObjectAssert<PlanAssert, Plan> {
+
+  PlanAssert(Plan actual) {
+    super(actual, PlanAssert.class);
+  }
+
+  /** Verifies why the plan writes or does not. */
+  public PlanAssert hasReason(Plan.Reason expected) {
+    return check(plan -> plan.reason() == expected, "to have reason " + expected);
+  }
+
+  /** Verifies that there is no patch to send. */
+  public PlanAssert writesNothing() {
+    return check(plan -> plan.write().isEmpty(), "to write nothing");
+  }
+
+  /** Verifies that there is a patch, and continues with the health that the PVC gets. */
+  public HealthAssert<VolumeHealthStatus, VolumeHealthStatusType, VolumeHealthCondition> writes() {
+    check(plan -> plan.write().isPresent(), "to write");
+    return HealthAssertions.assertThat(actual.write().orElseThrow().health())
+        .as("%s", descriptionText());
+  }
+
+  /** Verifies the delay after which to plan again. */
+  public PlanAssert looksAgainAfter(Duration expected) {
+    return check(
+        plan -> plan.lookAgain().equals(Optional.of(expected)), "to look again after " + expected);
+  }
+
+  /** Verifies that there is no problem to log. */
+  public PlanAssert hasNoProblem() {
+    return check(plan -> plan.problem().isEmpty(), "to have no problem");
+  }
+
+  /** Verifies that the problem to log contains this text. */
+  public PlanAssert hasProblemContaining(String text) {
+    return check(
+        plan -> plan.problem().filter(problem -> problem.contains(text)).isPresent(),
+        "to have a problem containing \"" + text + "\"");
+  }
+
+  private PlanAssert check(Predicate<Plan> holds, String expectation) {
+    isNotNull();
+    if (!holds.test(actual)) {
+      throw failure(
+          "Expecting the plan %s%nbut it is %s%s%s%s",
+          expectation,
+          actual.reason(),
+          actual
+              .write()
+              .map(write -> "\n  stored: " + write.stored().toJson() + "\n  patch: " + write.body())
+              .orElse(""),
+          actual.lookAgain().map(delay -> "\n  look again after " + delay).orElse(""),
+          actual.problem().map(problem -> "\n  problem: " + problem).orElse(""));
+    }
+    return this;
+  }
+}
