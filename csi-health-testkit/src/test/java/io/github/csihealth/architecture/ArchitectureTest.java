@@ -115,7 +115,11 @@ class ArchitectureTest {
     noClasses()
         .that()
         .resideOutsideOfPackages(
-            "io.github.csihealth.testkit.junit..", CLUSTER, ARBITRARIES, ASSERTIONS)
+            "io.github.csihealth.testkit.junit..",
+            "io.github.csihealth.testkit.contract..",
+            CLUSTER,
+            ARBITRARIES,
+            ASSERTIONS)
         .and()
         .haveSimpleNameNotEndingWith("DriverConformanceTest")
         .should()
@@ -145,7 +149,11 @@ class ArchitectureTest {
         .resideInAnyPackage(ARBITRARIES, ASSERTIONS)
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage("org.junit..", "io.github.csihealth.testkit.junit..", CLUSTER)
+        .resideInAnyPackage(
+            "org.junit..",
+            "io.github.csihealth.testkit.junit..",
+            "io.github.csihealth.testkit.contract..",
+            CLUSTER)
         .check(CLASSES);
   }
 

@@ -203,7 +203,9 @@ final class StepPlayer {
           round < 6,
           () -> "the controller keeps writing, although the PVCs store what is reported");
       before = claims.writes();
-      controller.polls(rule, controller.isStepped() ? 3 : 4); claims.check(); }
+      controller.polls(rule, controller.isStepped() ? 3 : 4);
+      claims.check();
+    }
     noOp.require(
         claims.needlessWrites() == 0,
         () -> "a PVC was written, although it already stored these conditions");
