@@ -37,6 +37,9 @@ final class FreshnessCheck {
   private final Cache<String, Instant> waitingSince =
       CacheBuilder.newBuilder().maximumSize(1000).build();
 
+  private final Cache<String, List<Instant>> renewalsWhenDue =
+      CacheBuilder.newBuilder().expireAfterAccess(Duration.ofMinutes(5)).build();
+
   FreshnessCheck(KubernetesClient client, HeartbeatPolicy policy) {
     this.client = client;
     this.policy = policy;
@@ -57,8 +60,13 @@ final class FreshnessCheck {
       return Optional.of("The PVC changed during the checks, which are repeated");
     }
     var bound = io.github.csihealth.model.PersistentVolume.parse(json(volume));
-    return switch (Freshness.of(
-        Claim.parse(json(live)), bound, heartbeats, policy.trustedNamespaces(), Instant.now())) {
+    Claim current = Claim.parse(json(live));
+    Freshness freshness =
+        Freshness.of(current, bound, heartbeats, policy.trustedNamespaces(), Instant.now());
+    if (awaitsRenewal(current, bound, heartbeats) && freshness != Freshness.STALE) {
+      return Optional.of("Waiting for the next heartbeat, which shows that the monitor still runs");
+    }
+    return switch (freshness) {
       case FRESH -> Optional.empty();
       case STALE ->
           Optional.of(
@@ -71,6 +79,30 @@ final class FreshnessCheck {
                       + " Check --heartbeat-namespace and the RBAC for Leases")
               : Optional.empty();
     };
+  }
+
+  /**
+   * A dead monitor vouches for up to a minute, so only a renewal after the replacement came due
+   * counts.
+   */
+  private boolean awaitsRenewal(
+      Claim claim, io.github.csihealth.model.PersistentVolume volume, List<Heartbeat> all) {
+    Instant now = Instant.now();
+    List<Instant> earlier =
+        renewalsWhenDue
+            .asMap()
+            .computeIfAbsent(
+                claim.uid() + claim.health().lastTransitionTime(),
+                outage -> all.stream().map(Heartbeat::renewTime).toList());
+    List<Heartbeat> renewed =
+        all.stream().filter(each -> !earlier.contains(each.renewTime())).toList();
+    return all.stream()
+        .map(each -> Set.of(each.namespace()))
+        .distinct()
+        .anyMatch(
+            namespace ->
+                Freshness.of(claim, volume, all, namespace, now) == Freshness.FRESH
+                    && Freshness.of(claim, volume, renewed, namespace, now) != Freshness.FRESH);
   }
 
   /** When to check a blocked PVC again: after as long as it has waited already. */

@@ -42,7 +42,7 @@ final class Monitor {
     for (var claim : client.persistentVolumeClaims().inAnyNamespace().list().getItems()) {
       controller.observe(Claim.parse(json.asJson(claim)));
     }
-    now = now.plusSeconds(10);
+    now = now.plusSeconds(20);
     controller.report(Map.of(handle, report), now);
     controller.confirm(handle::equals, now);
     controller.sendDue(this::send, () -> now);

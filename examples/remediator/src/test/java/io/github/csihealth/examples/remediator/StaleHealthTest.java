@@ -73,6 +73,16 @@ class StaleHealthTest {
     expectDeletion();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aMonitorThatJustDiedBlocksBeforeItsLeaseExpires(boolean isRequired) throws Exception {
+    monitor.poll(Monitor.FAILED, handle);
+    start(isRequired ? REQUIRING : HeartbeatPolicy.DEFAULT);
+    expectBlocked("next heartbeat");
+    monitor.poll(Monitor.FAILED, handle);
+    expectDeletion();
+  }
+
   @Test
   void aRejectedRecoveryBlocks() throws Exception {
     monitor.poll(Monitor.FAILED, handle);
@@ -161,6 +171,8 @@ class StaleHealthTest {
     monitor.poll(VolumeHealthReport.HEALTHY, handle);
     var volume = database.volume(failed.getSpec().getVolumeName());
     var check = new FreshnessCheck(client, REQUIRING);
+    assertThat(check.blocking(database.claim("db-0"), volume)).isPresent();
+    monitor.poll(VolumeHealthReport.HEALTHY, handle);
     assertThat(check.blocking(database.claim("db-0"), volume)).isEmpty();
     assertThat(check.blocking(failed, volume)).isPresent();
   }
