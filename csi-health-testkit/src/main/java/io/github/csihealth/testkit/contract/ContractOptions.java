@@ -13,10 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The settings of a {@link ControllerContract}. An invalid value causes an {@link
- * IllegalArgumentException}.
- */
+/** The settings of a contract. An invalid value causes an {@link IllegalArgumentException}. */
 public final class ContractOptions {
   final Set<ContractRule> rules = EnumSet.allOf(ContractRule.class);
   String driverName = FakeDriver.DEFAULT_NAME;

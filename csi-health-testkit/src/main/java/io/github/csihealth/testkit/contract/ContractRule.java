@@ -20,11 +20,7 @@ public enum ContractRule {
   TRANSITIONS_MOVE_THE_TIME(Source.TYPES),
   /** Nothing else moves it, not even a new message. */
   ONLY_TRANSITIONS_MOVE_THE_TIME(Source.TYPES),
-  /**
-   * A new message is stored. It may be rate-limited, so a controller is checked only on a simulated
-   * clock.
-   */
-  NEW_MESSAGES_ARE_STORED(Source.TYPES),
+
   /** An error, also in the middle of a list, leaves the stored conditions in place. */
   FAILED_RPCS_CLEAR_NOTHING(Source.RECONCILIATION),
   /** A list ends only with an empty {@code next_token}. */
@@ -45,6 +41,8 @@ public enum ContractRule {
   RECREATED_PVCS_GET_THEIR_OWN_HEALTH("Kubernetes API, metadata.uid"),
   /** Health is stored despite a conflict, a server error or a lost response. */
   FAILED_WRITES_ARE_RETRIED(Source.RECONCILIATION),
+  /** Health is stored while calls or writes for other volumes keep failing. */
+  FAILURES_BLOCK_NO_OTHER_VOLUME(Source.RECONCILIATION),
   /** A write does not undo a concurrent change to the rest of the status. */
   OTHER_FIELDS_ARE_KEPT("Kubernetes API conventions, Concurrency Control and Consistency"),
   /** Reports are compared with the PVC, also after a restart or an edit by hand. */
@@ -54,6 +52,11 @@ public enum ContractRule {
    * afterwards.
    */
   DROPPED_WRITES_SLOW_DOWN("KEP-1432, Feature gate"),
+  /**
+   * Optional, because the KEP is ambiguous: a new message alone is stored. It may be rate-limited,
+   * so a controller is checked only on a simulated clock.
+   */
+  NEW_MESSAGES_ARE_STORED(Source.SDK),
   /** Optional: messages that change with each poll cause few writes. */
   MESSAGES_ARE_RATE_LIMITED(Source.SDK),
   /** Optional: an invalid reason, a duplicate or a long message does not hide a fault. */

@@ -1,6 +1,5 @@
 package io.github.csihealth.testkit.contract;
 
-import static io.github.csihealth.testkit.contract.ContractRule.NEW_MESSAGES_ARE_STORED;
 import static io.github.csihealth.testkit.contract.ContractRule.ONLY_TRANSITIONS_MOVE_THE_TIME;
 import static io.github.csihealth.testkit.contract.ContractRule.ORDER_IS_NO_CHANGE;
 import static io.github.csihealth.testkit.contract.ContractRule.RECOVERY_CLEARS_CONDITIONS;
@@ -45,9 +44,7 @@ final class Laws {
     if (sameContent(before, after)) {
       return before.equals(after) ? UNCHANGED_HEALTH_IS_NOT_WRITTEN : ORDER_IS_NO_CHANGE;
     }
-    if (sameKeys(before, after)) {
-      return NEW_MESSAGES_ARE_STORED;
-    }
+
     if (after.isEmpty()) {
       return RECOVERY_CLEARS_CONDITIONS;
     }

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -58,14 +59,27 @@ public abstract class ReconcilerContract {
   protected abstract VolumeHealthStatus reconcile(
       VolumeHealthStatus stored, VolumeHealthReport report, Instant now);
 
+  /** Override this to change the defaults. The driver name and the timeout do not apply. */
+  protected void configure(ContractOptions options) {}
+
+  private ContractOptions contractOptions() {
+    ContractOptions options = new ContractOptions();
+    configure(options);
+    return options;
+  }
+
   @TestFactory
   final Stream<DynamicTest> contract() {
-    return RULES.stream().map(rule -> DynamicTest.dynamicTest(rule.name(), () -> checkRule(rule)));
+    return RULES.stream()
+        .filter(contractOptions().rules::contains)
+        .map(rule -> DynamicTest.dynamicTest(rule.name(), () -> checkRule(rule)));
   }
 
   final void checkRule(ContractRule rule) throws Exception {
-    var options = new ContractOptions();
-    for (long seed = options.seed; seed < options.seed + HISTORIES; seed++) {
+    ContractOptions options = contractOptions();
+    for (long seed = options.seed;
+        seed < options.seed + Objects.requireNonNullElse(options.histories, HISTORIES);
+        seed++) {
       History history =
           History.random(
               seed, List.of(Kind.REPORT, Kind.UNKNOWN, Kind.MIXED), List.of("a"), options);
@@ -107,6 +121,7 @@ public abstract class ReconcilerContract {
                 ? UNKNOWN_STATUSES_ARE_TOLERATED
                 : Laws.ruleFor(stored.conditions(), report.conditions());
     VolumeHealthStatus next = call(rule, stored, report, now);
+    boolean isComplete = Laws.sameContent(next.conditions(), report.conditions());
     boolean holds =
         switch (rule) {
           case UNKNOWN_IS_NOT_HEALTHY ->
@@ -119,12 +134,16 @@ public abstract class ReconcilerContract {
                   || (stored.state() == HealthState.NOT_REPORTED
                       && next.isHealthy()
                       && call(rule, next, report, now.plusSeconds(60)).equals(next));
-          default -> Laws.sameContent(next.conditions(), report.conditions());
+          default ->
+              isComplete
+                  || (Laws.sameKeys(stored.conditions(), report.conditions())
+                      && next.conditions().equals(stored.conditions()));
         };
-    rule.require(
-        holds,
-        () -> "the report %s turned %s into %s".formatted(report, stored.toJson(), next.toJson()));
+    Supplier<String> detail =
+        () -> "the report %s turned %s into %s".formatted(report, stored.toJson(), next.toJson());
+    rule.require(holds, detail);
     Laws.checkTime(stored, next, now, now);
+    NEW_MESSAGES_ARE_STORED.require(isComplete || step.kind() != Kind.REPORT, detail);
     return next;
   }
 

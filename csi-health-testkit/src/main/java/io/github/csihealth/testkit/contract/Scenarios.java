@@ -67,6 +67,11 @@ final class Scenarios {
                   step(Kind.CONFLICT, one),
                   step(Kind.LOST_RESPONSE, other),
                   step(Kind.SERVER_ERROR, none));
+          case FAILURES_BLOCK_NO_OTHER_VOLUME ->
+              List.of(
+                  step(Kind.BROKEN_NEIGHBORS, one),
+                  step(Kind.GET_ONLY, one),
+                  step(Kind.BROKEN_NEIGHBORS, other));
           case OTHER_FIELDS_ARE_KEPT -> List.of(step(Kind.RESIZE, one));
           case STORED_HEALTH_IS_THE_BASELINE ->
               List.of(

@@ -5,6 +5,7 @@ import static io.github.csihealth.testkit.contract.ContractRule.DRIVERS_WITHOUT_
 import static io.github.csihealth.testkit.contract.ContractRule.DROPPED_WRITES_SLOW_DOWN;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_RPCS_CLEAR_NOTHING;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_WRITES_ARE_RETRIED;
+import static io.github.csihealth.testkit.contract.ContractRule.FAILURES_BLOCK_NO_OTHER_VOLUME;
 import static io.github.csihealth.testkit.contract.ContractRule.INVALID_REPORTS_ARE_REPAIRED;
 import static io.github.csihealth.testkit.contract.ContractRule.MESSAGES_ARE_RATE_LIMITED;
 import static io.github.csihealth.testkit.contract.ContractRule.ONE_ABSENCE_IS_NO_RECOVERY;
@@ -44,7 +45,7 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
     BROKEN_LIST(FAILED_RPCS_CLEAR_NOTHING, "the last page of a few lists fails"),
     GAP(
         ONE_ABSENCE_IS_NO_RECOVERY,
-        "one complete list omits the volumes, and Get fails until the next"),
+        "one complete list omits the volumes, and Get fails; the next lists are normal"),
     GET_ONLY(
         DRIVERS_WITHOUT_LIST_ARE_POLLED,
         "the controller restarts on a driver without LIST_VOLUME_HEALTH, which reports %2$s for PVC %1$s"),
@@ -71,6 +72,9 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
     LOST_RESPONSE(
         FAILED_WRITES_ARE_RETRIED,
         "the driver reports %2$s for PVC %1$s, and the response to the write is lost"),
+    BROKEN_NEIGHBORS(
+        FAILURES_BLOCK_NO_OTHER_VOLUME,
+        "while Gets and writes for other PVCs keep failing, the driver reports %2$s for PVC %1$s"),
     RESIZE(OTHER_FIELDS_ARE_KEPT, "while %2$s is being written, the capacity of PVC %1$s changes"),
     ERASE(STORED_HEALTH_IS_THE_BASELINE, "an admin removes the health of PVC %s"),
     RESTART(

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.contract;
 
+import static io.github.csihealth.testkit.contract.ContractRule.NEW_MESSAGES_ARE_STORED;
 import static io.github.csihealth.testkit.contract.ContractRule.ORDER_IS_NO_CHANGE;
 import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
 import static io.github.csihealth.testkit.contract.ContractRule.WRITES_HAVE_A_PRECONDITION;
@@ -28,6 +29,7 @@ final class StepPlayer {
   private final TestClaims claims;
   private final Step step;
   private final ContractRule rule;
+  private final ContractOptions options;
 
   StepPlayer(
       ContractEnvironment environment,
@@ -39,6 +41,7 @@ final class StepPlayer {
     this.controller = controller;
     this.claims = claims;
     this.step = step;
+    this.options = options;
     rule =
         switch (step.kind()) {
           case REPORT -> Laws.ruleFor(claim().truth(), step.report());
@@ -90,6 +93,7 @@ final class StepPlayer {
       case CONFLICT -> failWrite(Fault.status(409, "Conflict"));
       case SERVER_ERROR -> failWrite(Fault.status(500, "InternalError"));
       case LOST_RESPONSE -> failWrite(Fault.answerLost());
+      case BROKEN_NEIGHBORS -> reportBesideBrokenNeighbors();
       case ERASE -> claim().erase();
       case GATE -> disableGate();
       case CHATTER -> chatter();
@@ -165,6 +169,14 @@ final class StepPlayer {
     claim().report(step.report());
   }
 
+  private void reportBesideBrokenNeighbors() throws Exception {
+    List<TestClaim> neighbors = claims.addBrokenNeighbors(options.conditions.subList(0, 1));
+    controller.polls(rule, 3);
+    claim().report(step.report());
+    awaitTruth();
+    neighbors.forEach(TestClaim::deleteWithVolume);
+  }
+
   private void disableGate() throws Exception {
     environment.server.setVolumeHealthEnabled(false);
     claim().report(step.report());
@@ -189,9 +201,16 @@ final class StepPlayer {
   }
 
   private void awaitTruth() throws Exception {
-    if (!controller.await(rule, () -> claims.outdated().isEmpty())) {
-      throw new Violation(rule, describe(claims.outdated().orElseGet(this::claim)));
+    awaitTruth(rule, false);
+    if (options.rules.contains(NEW_MESSAGES_ARE_STORED)) {
+      awaitTruth(NEW_MESSAGES_ARE_STORED, true);
     }
+  }
+
+  private void awaitTruth(ContractRule blamed, boolean withNewMessages) throws Exception {
+    blamed.require(
+        controller.await(blamed, () -> claims.outdated(withNewMessages).isEmpty()),
+        () -> describe(claims.outdated(withNewMessages).orElseGet(this::claim)));
   }
 
   /** A controller whose cache lags may repeat a write a few times. */

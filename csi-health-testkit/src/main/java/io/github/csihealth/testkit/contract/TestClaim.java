@@ -24,6 +24,7 @@ final class TestClaim {
   private final ContractEnvironment environment;
   private final String namespace;
   private final String uid = UUID.randomUUID().toString();
+  private final String volumeName;
   private int capacity = 1;
   private List<VolumeHealthCondition> truth = List.of();
   private List<VolumeHealthCondition> reported = List.of();
@@ -37,7 +38,9 @@ final class TestClaim {
   /** If set, it replaces the usual checks of conditions and time until the step ends. */
   private @Nullable Predicate<VolumeHealthStatus> tolerated;
 
-  TestClaim(ContractEnvironment environment, String namespace, String name, String handle) {
+  TestClaim(
+      ContractEnvironment environment, String namespace, String name, String handle, int number) {
+    volumeName = "pv-" + namespace + "-" + name + "-" + number;
     this.environment = environment;
     this.namespace = namespace;
     this.name = name;
@@ -46,7 +49,7 @@ final class TestClaim {
   }
 
   String volumeName() {
-    return "pvc-" + uid;
+    return volumeName;
   }
 
   void createBound(String driver, VolumeHealthStatus health) {
@@ -83,6 +86,11 @@ final class TestClaim {
 
   void delete() {
     environment.server.delete(RESOURCE, namespace, name);
+  }
+
+  void deleteWithVolume() {
+    delete();
+    environment.server.delete("persistentvolumes", "", volumeName);
   }
 
   synchronized void resize() {
@@ -141,18 +149,23 @@ final class TestClaim {
       rule.require(tolerated.test(stored), () -> describe(stored));
       return;
     }
-    rule.require(
-        Laws.sameKeys(stored.conditions(), baseline.conditions())
-            || Laws.sameKeys(stored.conditions(), truth),
-        () -> describe(stored));
+    boolean isMixture =
+        !baseline.isHealthy()
+            && !stored.isHealthy()
+            && !Laws.sameKeys(baseline.conditions(), truth);
+    (isMixture ? ContractRule.REPORTS_REPLACE_CONDITIONS : rule)
+        .require(
+            Laws.sameKeys(stored.conditions(), baseline.conditions())
+                || Laws.sameKeys(stored.conditions(), truth),
+            () -> describe(stored));
     Laws.checkTime(baseline, stored, stepStart, environment.now());
   }
 
   /** A controller words the messages of a vendor API itself, and may delay new ones for minutes. */
-  synchronized boolean isUpToDate() {
+  synchronized boolean isUpToDate(boolean withNewMessages) {
     boolean ignoresMessages =
         environment.backend.isVendorApiUsed()
-            || (mayLagInMessages && !environment.isTimeSimulated());
+            || (mayLagInMessages && !(withNewMessages && environment.isTimeSimulated()));
     return ignoresMessages
         ? Laws.sameKeys(stored().conditions(), truth)
         : Laws.sameContent(stored().conditions(), truth);
@@ -189,7 +202,19 @@ final class TestClaim {
     return "PVC %s stores %s, but its volume has %s"
             .formatted(name, stored.conditions(), Ascii.truncate(reported.toString(), 200, "..."))
         + Streams.findLast(environment.server.requests().stream().filter(this::isWrittenBy))
-            .map(last -> "\nLast write: " + last + " " + Ascii.truncate(last.body(), 400, "..."))
+            .map(TestClaim::describe)
             .orElse("");
+  }
+
+  private static String describe(ApiRequest write) {
+    boolean hasDraftName =
+        write.body().contains("\"conditions\"") && !write.body().contains("healthConditions");
+    return "\nLast write: "
+        + write
+        + " "
+        + Ascii.truncate(write.body(), 400, "...")
+        + (hasDraftName
+            ? "\nThe API server drops the KEP's field \"conditions\": it shipped as \"healthConditions\""
+            : "");
   }
 }

@@ -6,6 +6,7 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,7 +61,7 @@ final class TestClaims {
 
   synchronized TestClaim recreate(
       String name, List<VolumeHealthCondition> report, VolumeHealthStatus stored) {
-    TestClaim claim = replace(name, "vol-" + namespace + "-" + created.size());
+    TestClaim claim = replace(name, handle(name));
     claim.report(report);
     claim.createBound(environment.driverName(), stored);
     return claim;
@@ -73,8 +74,36 @@ final class TestClaims {
         .createBound("other." + environment.driverName(), VolumeHealthStatus.ABSENT);
   }
 
+  /**
+   * Adds unchecked PVCs that sort before and after all others. The driver does not know some, and a
+   * policy rejects writes to all.
+   */
+  synchronized List<TestClaim> addBrokenNeighbors(List<VolumeHealthCondition> fault) {
+    var neighbors = new ArrayList<TestClaim>();
+
+    for (String name : List.of("0-missing", "0-rejected", "z-missing", "z-rejected")) {
+      var claim = new TestClaim(environment, namespace, name, handle(name), created.size());
+      boolean isMissing = name.endsWith("missing");
+      if (!isMissing) {
+        claim.report(fault);
+      }
+      environment.server.failNext(
+          Integer.MAX_VALUE, claim::isWrittenBy, Fault.status(422, "Invalid"));
+      claim.createBound(
+          environment.driverName(),
+          isMissing ? new VolumeHealthStatus(fault, Instant.now()) : VolumeHealthStatus.ABSENT);
+      created.add(claim);
+      neighbors.add(claim);
+    }
+    return neighbors;
+  }
+
+  private String handle(String name) {
+    return "vol-" + namespace + "-" + name + "-" + created.size();
+  }
+
   private TestClaim replace(String name, String handle) {
-    var claim = new TestClaim(environment, namespace, name, handle);
+    var claim = new TestClaim(environment, namespace, name, handle, created.size());
     Optional.ofNullable(byName.put(name, claim)).ifPresent(TestClaim::delete);
     created.add(claim);
     return claim;
@@ -95,9 +124,9 @@ final class TestClaims {
     byName.values().forEach(claim -> claim.check(rule));
   }
 
-  synchronized Optional<TestClaim> outdated() {
+  synchronized Optional<TestClaim> outdated(boolean withNewMessages) {
     check();
-    return byName.values().stream().filter(claim -> !claim.isUpToDate()).findFirst();
+    return byName.values().stream().filter(claim -> !claim.isUpToDate(withNewMessages)).findFirst();
   }
 
   synchronized long writes() {
@@ -113,9 +142,8 @@ final class TestClaims {
 
   synchronized void deleteAll() {
     environment.server.clearFaults();
-    byName.values().forEach(TestClaim::delete);
+
     byName.clear();
-    created.forEach(
-        claim -> environment.server.delete("persistentvolumes", "", claim.volumeName()));
+    created.forEach(TestClaim::deleteWithVolume);
   }
 }

@@ -4,6 +4,7 @@ import static io.github.csihealth.testkit.contract.ContractRule.ONE_ABSENCE_IS_N
 import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
 import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.testkit.contract.PlainController.Bug;
@@ -57,20 +58,23 @@ class BrokenControllersTest {
   @ParameterizedTest
   @EnumSource
   void eachBugFailsTheTestOfItsRule(Bug bug) throws Exception {
+    options.enable(bug.rule);
     openWith(bug);
     assertViolates(bug.rule);
   }
 
   @Test
   void eachRequiredRuleHasABug() {
-    assertThat(Stream.of(Bug.values()).map(bug -> bug.rule)).hasSameElementsAs(options.rules);
+    assertThat(Stream.of(Bug.values()).map(bug -> bug.rule)).containsAll(options.rules);
   }
 
   @Test
-  void thePlainControllerBreaksEachOptionalRule() throws Exception {
+  void thePlainControllerBreaksTheOtherOptionalRules() throws Exception {
     options.enable(ContractRule.values());
     openWith(null);
-    Stream.of(ContractRule.values()).filter(ContractRule::isOptional).forEach(this::assertViolates);
+    Stream.of(ContractRule.values())
+        .filter(rule -> rule.isOptional() && rule != Bug.IGNORES_MESSAGES.rule)
+        .forEach(this::assertViolates);
   }
 
   @Test
@@ -119,5 +123,17 @@ class BrokenControllersTest {
     openWith(Bug.ALWAYS_WRITES);
     assertThatThrownBy(() -> session.check(REPORTS_ARE_STORED))
         .isInstanceOf(TestAbortedException.class);
+  }
+
+  @Test
+  void ignoringNewMessagesIsAllowedByDefault() throws Exception {
+    options.histories(5);
+    openWith(Bug.IGNORES_MESSAGES);
+    assertThatCode(
+            () -> {
+              session.check(ContractRule.ONLY_TRANSITIONS_MOVE_THE_TIME);
+              session.checkRandomHistories();
+            })
+        .doesNotThrowAnyException();
   }
 }

@@ -5,6 +5,7 @@ import static io.github.csihealth.testkit.contract.ContractRule.DRIVERS_WITHOUT_
 import static io.github.csihealth.testkit.contract.ContractRule.DROPPED_WRITES_SLOW_DOWN;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_RPCS_CLEAR_NOTHING;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_WRITES_ARE_RETRIED;
+import static io.github.csihealth.testkit.contract.ContractRule.FAILURES_BLOCK_NO_OTHER_VOLUME;
 import static io.github.csihealth.testkit.contract.ContractRule.NEW_MESSAGES_ARE_STORED;
 import static io.github.csihealth.testkit.contract.ContractRule.ONE_ABSENCE_IS_NO_RECOVERY;
 import static io.github.csihealth.testkit.contract.ContractRule.ONLY_THE_BOUND_PVC_GETS_HEALTH;
@@ -32,6 +33,7 @@ import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -55,6 +57,8 @@ final class PlainController {
     COMPARES_ORDER(ORDER_IS_NO_CHANGE),
     KEEPS_TIME(TRANSITIONS_MOVE_THE_TIME),
     RESETS_TIME(ONLY_TRANSITIONS_MOVE_THE_TIME),
+    STOPS_AT_FAILED_GET(FAILURES_BLOCK_NO_OTHER_VOLUME),
+    STOPS_AT_FAILED_WRITE(FAILURES_BLOCK_NO_OTHER_VOLUME),
     IGNORES_MESSAGES(NEW_MESSAGES_ARE_STORED),
     ERROR_IS_EMPTY(FAILED_RPCS_CLEAR_NOTHING),
     USES_PARTIAL_LIST(FAILED_RPCS_CLEAR_NOTHING),
@@ -152,10 +156,7 @@ final class PlainController {
 
   private VolumeHealth health(String handle, Map<String, VolumeHealth> listed) {
     if (!lists) {
-      return driver
-          .controllerGetVolumeHealth(
-              ControllerGetVolumeHealthRequest.newBuilder().setVolumeId(handle).build())
-          .getVolumeHealth();
+      return get(handle);
     }
     if (listed.containsKey(handle)) {
       if (bug != Bug.ADDS_UP_ABSENCES) {
@@ -166,6 +167,20 @@ final class PlainController {
     return absences.merge(handle, 1, Integer::sum) >= 2 || bug == Bug.CLEARS_AT_ONCE
         ? VolumeHealth.getDefaultInstance()
         : null;
+  }
+
+  private VolumeHealth get(String handle) {
+    try {
+      return driver
+          .controllerGetVolumeHealth(
+              ControllerGetVolumeHealthRequest.newBuilder().setVolumeId(handle).build())
+          .getVolumeHealth();
+    } catch (StatusRuntimeException e) {
+      if (bug == Bug.STOPS_AT_FAILED_GET) {
+        throw e;
+      }
+      return null;
+    }
   }
 
   private void reconcile(JsonNode claim, VolumeHealth health) throws Exception {
@@ -241,6 +256,9 @@ final class PlainController {
                 .formatted(
                     claim.at("/metadata/namespace").asText(), claim.at("/metadata/name").asText()),
             "{\"status\": " + status + "}");
+    if (bug == Bug.STOPS_AT_FAILED_WRITE && !response.has("spec")) {
+      throw new IOException(response.toString());
+    }
     if (!conditions.isEmpty()
         && response.has("spec")
         && !response.get("status").has("healthStatus")

@@ -19,6 +19,11 @@ class ReconcilerContractTest extends ReconcilerContract {
     return HealthReconciler.reconcile(stored, report, now);
   }
 
+  @Override
+  protected void configure(ContractOptions options) {
+    options.enable(ContractRule.values());
+  }
+
   @Nested
   class WithExplicitHealth extends ReconcilerContract {
     @Override
