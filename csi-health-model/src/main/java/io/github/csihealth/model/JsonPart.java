@@ -7,13 +7,16 @@ import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableMap;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,9 @@ record JsonPart(JsonNode node, String path, List<String> problems) {
 
   /** How the Go types write a time that is not set. */
   private static final Instant GO_ZERO = Instant.parse("0001-01-01T00:00:00Z");
+
+  private static final Pattern WHOLE_SECONDS =
+      Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ");
 
   boolean has(String field) {
     return node.hasNonNull(field);
@@ -121,12 +127,27 @@ record JsonPart(JsonNode node, String path, List<String> problems) {
       return null;
     }
     try {
-      Instant time = OffsetDateTime.parse(text).toInstant();
+      Instant time = parseTime(text);
       return time.equals(GO_ZERO) ? null : time;
     } catch (DateTimeException e) {
       part(field).problem("\"" + text + "\" is not an RFC 3339 time");
       return null;
     }
+  }
+
+  /** Kubernetes writes whole seconds in UTC, which take a fraction of the general parser's time. */
+  private static Instant parseTime(String text) {
+    if (!WHOLE_SECONDS.matcher(text).matches()) {
+      return OffsetDateTime.parse(text).toInstant();
+    }
+    return LocalDateTime.of(
+            Integer.parseInt(text, 0, 4, 10),
+            Integer.parseInt(text, 5, 7, 10),
+            Integer.parseInt(text, 8, 10, 10),
+            Integer.parseInt(text, 11, 13, 10),
+            Integer.parseInt(text, 14, 16, 10),
+            Integer.parseInt(text, 17, 19, 10))
+        .toInstant(ZoneOffset.UTC);
   }
 
   /** The items of the list in a field. A value that is not a list counts as its only item. */

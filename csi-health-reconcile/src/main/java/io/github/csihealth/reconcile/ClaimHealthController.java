@@ -202,7 +202,7 @@ public final class ClaimHealthController extends HealthController {
    */
   public synchronized void confirm(Predicate<String> isConfirmed, Instant now) {
     time.advance(now);
-    heartbeat.ifPresent(publisher -> publisher.polled(claims.confirm(isConfirmed)));
+    heartbeat.ifPresent(publisher -> publisher.polled(claims.all(), claims.confirm(isConfirmed)));
   }
 
   /**

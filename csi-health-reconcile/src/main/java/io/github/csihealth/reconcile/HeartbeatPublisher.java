@@ -65,14 +65,14 @@ final class HeartbeatPublisher implements RequestQueue.Task {
     sendWithin(RENEWAL);
   }
 
-  void polled(Collection<TrackedClaim> claims) {
+  void polled(Collection<TrackedClaim> claims, Collection<TrackedClaim> changed) {
     if (time.hasReached(pollExpires)) {
       sendWithin(WITHDRAWAL);
     }
     pollExpires = time.after(maxPollAge);
     upToVersion = ""; // Versions go back when a cluster is restored from a backup.
     claims.forEach(this::raiseVersion);
-    claims.forEach(this::update);
+    changed.forEach(this::update);
   }
 
   Optional<ControllerRequest> withdrawal() {

@@ -192,8 +192,11 @@ final class TrackedClaim {
     return !health.isHealthy() || !visible().isHealthy() || isUnknown();
   }
 
-  void confirm(boolean wasChecked) {
+  /** Returns whether that is a change. */
+  boolean confirm(boolean wasChecked) {
+    boolean isChange = isConfirmed != wasChecked;
     isConfirmed = wasChecked;
+    return isChange;
   }
 
   /** Whether the last poll checked the volume, and the observed PVC shows the result. */

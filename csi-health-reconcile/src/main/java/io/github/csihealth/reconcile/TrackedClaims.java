@@ -12,6 +12,7 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.TrackedClaim.Binding;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -273,15 +274,22 @@ final class TrackedClaims {
     refresh(claim);
   }
 
-  /** Notes which volumes the last poll checked, and returns all PVCs. */
-  Collection<TrackedClaim> confirm(Predicate<String> isConfirmed) {
-    // Absence from a list confirms only that a healthy volume still is.
-    monitored()
-        .forEach(
-            claim ->
-                claim.confirm(
-                    isConfirmed.test(claim.handle())
-                        && (lastPoll.containsKey(claim.handle()) || !claim.isUnhealthy())));
+  /** Notes which volumes the last poll checked, and returns the PVCs for which that is news. */
+  List<TrackedClaim> confirm(Predicate<String> isConfirmed) {
+    var changed = new ArrayList<TrackedClaim>();
+    for (TrackedClaim claim : all()) {
+      // Absence from a list confirms only that a healthy volume still is.
+      if (claim.isMonitored()
+          && claim.confirm(
+              isConfirmed.test(claim.handle())
+                  && (lastPoll.containsKey(claim.handle()) || !claim.isUnhealthy()))) {
+        changed.add(claim);
+      }
+    }
+    return changed;
+  }
+
+  Collection<TrackedClaim> all() {
     return byUid.values();
   }
 
