@@ -9,14 +9,14 @@ LABEL org.opencontainers.image.title="health-monitor" \
   org.opencontainers.image.source="https://github.com/csihealth/csi-health-sdk"
 ADD target/health-monitor.tar.gz /
 WORKDIR /health-monitor
+COPY image.options ./
 ENV PATH="/health-monitor/bin:$PATH"
 # The demo loads what the monitor needs. With these classes at hand it starts faster.
 # Adapters are left out: Java 25 mixes some up, and warns of it at each start (JDK-8364929).
-# Linked classes and method profiles are left out to save memory.
-# A cache fits one pointer size, which Java would otherwise choose by the memory of the machine.
-RUN echo "-XX:+UseCompressedOops -XX:+UseCompactObjectHeaders -XX:TrimNativeHeapInterval=10000" >>jvm.options \
+# Method profiles are left out: only the second JIT compiler would use them.
+RUN cat image.options >>jvm.options \
   && JAVA_OPTS="-XX:AOTCacheOutput=/health-monitor/health-monitor.aot -Xlog:aot=error \
-    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTClassLinking -XX:-AOTRecordTraining" health-monitor demo \
+    -XX:-AOTAdapterCaching -XX:-AOTRecordTraining" health-monitor demo \
   && echo "-XX:AOTCache=/health-monitor/health-monitor.aot" >>jvm.options
 # No user: the pod says which one may use the driver's socket.
 # "run" is here, so that the image takes the arguments of the upstream sidecar.

@@ -56,7 +56,7 @@
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-client</artifactId>
       <exclusions>
-        <!-- Its netty clashes with grpc's; the JDK's own HTTP client serves as well. -->
+        <!-- Its netty clashes with grpc's; OkHttp takes less CPU. -->
         <exclusion>
           <groupId>io.fabric8</groupId>
           <artifactId>kubernetes-httpclient-vertx</artifactId>
@@ -69,7 +69,7 @@
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>
-      <artifactId>kubernetes-httpclient-jdk</artifactId>
+      <artifactId>kubernetes-httpclient-okhttp</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>
@@ -233,6 +233,8 @@
                     <!-- One library's file would hide the others. META-INF/THIRD-PARTY.txt has them all. -->
                     <exclude>META-INF/LICENSE.*</exclude>
                     <exclude>META-INF/NOTICE*</exclude>
+                    <!-- Only cookies need it, and it has a license of its own. -->
+                    <exclude>okhttp3/internal/publicsuffix/*.list</exclude>
                     <!-- With this list, fabric8 loads the classes of every kind to read a kubeconfig. -->
                     <exclude>META-INF/services/io.fabric8.kubernetes.api.model.KubernetesResource</exclude>
                   </excludes>

@@ -55,9 +55,7 @@ final class MonitorProcess implements AutoCloseable {
             "demo",
             "-XX:AOTCacheOutput=" + cache,
             "-Xlog:aot=error",
-            "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-AOTAdapterCaching",
-            "-XX:-AOTClassLinking",
             "-XX:-AOTRecordTraining");
     // By default, the JVM ignores a cache that it cannot use.
     List<String> check = java("--version", "-XX:AOTCache=" + cache, "-XX:AOTMode=on");
@@ -75,11 +73,7 @@ final class MonitorProcess implements AutoCloseable {
       throw new IllegalStateException("set JAVA_HOME_25: the image runs on Java 25");
     }
     return ImmutableList.<String>builder()
-        .add(
-            home + "/bin/java",
-            "@" + MONITOR + "jvm.options",
-            "-XX:+UseCompactObjectHeaders",
-            "-XX:TrimNativeHeapInterval=10000")
+        .add(home + "/bin/java", "@" + MONITOR + "jvm.options", "@" + MONITOR + "image.options")
         .add(options)
         .add("-jar", MONITOR + "target/health-monitor.jar", command)
         .build();

@@ -25,6 +25,7 @@ import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The program and its commands. */
@@ -53,11 +54,18 @@ public final class MainCommand {
       var status = new CommandLine(StatusCommand.class).setCommandName(pluginName);
       return execute(status, environment, Arrays.copyOfRange(args, 1, args.length));
     }
-    boolean isRun = args.length > 0 && args[0].equals("run");
-    return execute(
-        new CommandLine(new MainCommand()),
-        environment,
-        isRun ? Stream.of(args).map(GoFlags::withTwoDashes).toArray(String[]::new) : args);
+    if (args.length > 0 && args[0].equals("run")) {
+      // Reading the annotations of the other commands would slow the sidecar's start.
+      var parent =
+          CommandSpec.create()
+              .name("health-monitor")
+              .addSubcommand("run", new CommandLine(RunCommand.class));
+      return execute(
+          new CommandLine(parent),
+          environment,
+          Stream.of(args).map(GoFlags::withTwoDashes).toArray(String[]::new));
+    }
+    return execute(new CommandLine(new MainCommand()), environment, args);
   }
 
   private static int execute(CommandLine program, Map<String, String> environment, String[] args) {

@@ -1,36 +1,53 @@
 package io.github.csihealth.examples.monitor.controller;
 
 import com.google.common.collect.Comparators;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.examples.monitor.kubernetes.ApiClient;
+import io.github.csihealth.examples.monitor.telemetry.Errors;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.HealthController;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Phaser;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that sends the controller's requests when they are due, and passes the responses back.
+ * Sends the controller's requests when they are due, and passes the responses back.
+ *
+ * <p>It works in rounds: handling many responses at once takes far less CPU than waking for each.
  */
 public final class Dispatcher implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
   private static final Duration MAX_SLEEP = Duration.ofSeconds(1);
+
+  /** How long a round waits for its responses. Later ones are left to a later round. */
+  private static final Duration ROUND = Duration.ofMillis(100);
 
   private final HealthController controller;
   private final ApiClient api;
   private final BooleanSupplier mayWrite;
   private final Thread thread = new Thread(this::run, "dispatcher");
   private final Semaphore input = new Semaphore(0);
-  private final Phaser inFlight = new Phaser(1);
+  private final Queue<Runnable> outcomes = new ConcurrentLinkedQueue<>();
+  private final ExecutorService senders =
+      Executors.newCachedThreadPool(
+          new ThreadFactoryBuilder().setNameFormat("sender-%d").setDaemon(true).build());
 
   public Dispatcher(HealthController controller, ApiClient api, BooleanSupplier mayWrite) {
     this.controller = controller;
@@ -54,7 +71,7 @@ public final class Dispatcher implements AutoCloseable {
   private void run() {
     try {
       while (true) {
-        if (input.tryAcquire(sendNext().toNanos(), TimeUnit.NANOSECONDS)) {
+        if (input.tryAcquire(round().toNanos(), TimeUnit.NANOSECONDS)) {
           input.drainPermits();
         }
       }
@@ -64,13 +81,27 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   /** Returns how long to wait. */
-  private Duration sendNext() {
+  private Duration round() throws InterruptedException {
     try {
-      Instant now = Instant.now();
-      controller.next(now).ifPresent(this::send);
+      passOutcomes();
+      List<ControllerRequest> due =
+          Stream.generate(() -> controller.next(Instant.now()))
+              .takeWhile(Optional::isPresent)
+              .map(Optional::get)
+              .toList();
+      var sent = new CountDownLatch(due.size());
+      for (ControllerRequest request : due) {
+        senders.execute(
+            () -> {
+              outcomes.add(send(request));
+              wake();
+              sent.countDown();
+            });
+      }
+      var unused = sent.await(ROUND.toMillis(), TimeUnit.MILLISECONDS);
       return controller
           .nextWakeUp()
-          .map(time -> Comparators.min(Duration.between(now, time), MAX_SLEEP))
+          .map(time -> Comparators.min(Duration.between(Instant.now(), time), MAX_SLEEP))
           .orElse(MAX_SLEEP);
     } catch (RuntimeException e) {
       LOG.error("a request could not be planned", e);
@@ -78,33 +109,34 @@ public final class Dispatcher implements AutoCloseable {
     }
   }
 
-  private void send(ControllerRequest request) {
-    if (!mayWrite.getAsBoolean()) {
-      controller.failed(
-          request, new IOException("another replica may be leader now"), Instant.now());
-      return;
+  private void passOutcomes() {
+    for (Runnable outcome = outcomes.poll(); outcome != null; outcome = outcomes.poll()) {
+      try {
+        outcome.run();
+      } catch (RuntimeException e) {
+        LOG.error("a response could not be processed", e);
+      }
     }
-    inFlight.register();
-    var unused =
-        call(request)
-            .whenComplete(
-                (response, error) -> {
-                  try {
-                    if (error == null) {
-                      controller.completed(request, response, Instant.now());
-                    } else {
-                      controller.failed(request, error, Instant.now());
-                    }
-                  } catch (RuntimeException e) {
-                    LOG.error("the response to {} could not be processed", request, e);
-                  } finally {
-                    inFlight.arriveAndDeregister();
-                    wake();
-                  }
-                });
   }
 
-  private CompletableFuture<ApiAnswer> call(ControllerRequest request) {
+  /** Returns what tells the controller the outcome. */
+  private Runnable send(ControllerRequest request) {
+    if (!mayWrite.getAsBoolean()) {
+      return failure(request, "another replica may be leader now");
+    }
+    try {
+      ApiAnswer response = call(request);
+      return () -> controller.completed(request, response, Instant.now());
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      return failure(request, Errors.describe(e));
+    }
+  }
+
+  private Runnable failure(ControllerRequest request, String problem) {
+    return () -> controller.failed(request, new IOException(problem), Instant.now());
+  }
+
+  private ApiAnswer call(ControllerRequest request) throws IOException, InterruptedException {
     return api.send(request.method(), request.path(), request.contentType(), request.body());
   }
 
@@ -113,11 +145,17 @@ public final class Dispatcher implements AutoCloseable {
   public void close() {
     thread.interrupt();
     Uninterruptibles.joinUninterruptibly(thread);
-    inFlight.arriveAndAwaitAdvance();
+    senders.shutdown();
+    Uninterruptibles.awaitTerminationUninterruptibly(senders);
+    passOutcomes();
   }
 
   /** Makes one short attempt to send a request after {@link #close}. */
   void sendLast(ControllerRequest request) {
-    call(request).orTimeout(2, TimeUnit.SECONDS).handle((response, error) -> true).join();
+    var sender = new Thread(new FutureTask<>(() -> call(request)), "last-sender");
+    sender.setDaemon(true);
+    sender.start();
+    Uninterruptibles.joinUninterruptibly(sender, Duration.ofSeconds(2));
+    sender.interrupt();
   }
 }

@@ -1,166 +1,166 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.MINUTES;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.base.Ascii;
-import com.google.common.io.Closeables;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import com.google.common.collect.Comparators;
+import com.google.common.net.HttpHeaders;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.http.AsyncBody;
-import io.fabric8.kubernetes.client.http.HttpRequest;
-import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.okhttp.OkHttpClientImpl;
 import io.github.csihealth.examples.monitor.kubernetes.ConnectionFlags.RequestTimeout;
-import io.github.csihealth.examples.monitor.telemetry.Errors;
 import io.github.csihealth.reconcile.ApiAnswer;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import okhttp3.Call;
+import okhttp3.HttpUrl;
+import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okhttp3.Response;
 
 /**
- * Sends raw requests with the connections and credentials of a fabric8 client. Thread-safe.
+ * Sends raw requests with the connections and credentials of a {@link Cluster#client}. Thread-safe.
  *
- * <p>Each concurrent request has its own connection. The caller limits their number, and retries.
+ * <p>A request blocks its thread, which takes far less CPU than fabric8's asynchronous calls. The
+ * caller limits the number of concurrent requests, and retries.
  */
 public final class ApiClient {
 
   static final JsonMapper JSON = new JsonMapper();
 
-  private final KubernetesClient client;
+  private static final Duration UNTIL_STREAM_BEGINS = Duration.ofSeconds(30);
 
-  /** Starting a request blocks while a credential plugin runs. */
-  private final Executor starter =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          1,
-          MINUTES,
-          new LinkedBlockingQueue<>(),
-          new ThreadFactoryBuilder().setNameFormat("api-client").setDaemon(true).build());
+  private final KubernetesClient client;
+  private final OkHttpClient http;
+  private final HttpUrl server;
+  private final Duration requestTimeout;
 
   public ApiClient(KubernetesClient client) {
+    this(client, httpOf(client));
+  }
+
+  private ApiClient(KubernetesClient client, OkHttpClient http) {
     this.client = client;
+    this.http = http;
+    server = HttpUrl.get(client.getMasterUrl().toString());
+    requestTimeout = Duration.ofMillis(client.getConfiguration().getRequestTimeout());
+  }
+
+  /** Uses HTTP/1.1, so that a request that hangs on a dead connection holds up no other. */
+  static ApiClient withOwnConnections(KubernetesClient client) {
+    return new ApiClient(
+        client, httpOf(client).newBuilder().protocols(List.of(Protocol.HTTP_1_1)).build());
+  }
+
+  private static OkHttpClient httpOf(KubernetesClient client) {
+    return ((OkHttpClientImpl) client.getHttpClient()).getOkHttpClient();
   }
 
   /**
-   * Sends a request without blocking.
+   * Sends a request, and returns the response, whatever its status.
    *
    * @param pathWithQuery URL-encoded, with a leading slash
    * @param body empty for none; the content type is then ignored
-   * @return completes within the request timeout: with the response, whatever its status, or with
-   *     an {@link IOException} that is safe to log. Dependent actions must not block
+   * @throws IOException if there is no complete response within the request timeout
+   * @throws KubernetesClientException if the credentials cannot be sent
    */
-  public CompletableFuture<ApiAnswer> send(
-      String method, String pathWithQuery, String contentType, String body) {
-    int timeout = client.getConfiguration().getRequestTimeout();
-    var response = new CompletableFuture<ApiAnswer>().orTimeout(timeout, MILLISECONDS);
-    starter.execute(
-        () -> {
-          try {
-            if (!response.isDone()) {
-              var request = request(pathWithQuery, timeout);
-              if (!method.equals("GET")) {
-                request.method(method, body.isEmpty() ? null : contentType, body);
-              }
-              exchange(request.build(), response);
-            }
-          } catch (RuntimeException e) {
-            response.completeExceptionally(e);
-          }
-        });
-    var result = new CompletableFuture<ApiAnswer>();
-    var unused =
-        response.handle(
-            (answer, error) ->
-                error == null
-                    ? result.complete(answer)
-                    // Without the cause, which may quote credentials.
-                    : result.completeExceptionally(new IOException(Errors.describe(error))));
-    return result;
-  }
-
-  private void exchange(HttpRequest request, CompletableFuture<ApiAnswer> result) {
-    var bytes = new ByteArrayOutputStream();
-    AsyncBody.Consumer<List<ByteBuffer>> collect =
-        (buffers, body) -> {
-          for (ByteBuffer buffer : buffers) {
-            Channels.newChannel(bytes).write(buffer);
-          }
-          body.consume();
-        };
-    var unused =
-        client
-            .getHttpClient()
-            .consumeBytes(request, collect)
-            .thenCompose(head -> awaitBody(head, bytes, result))
-            .thenApply(result::complete)
-            .exceptionally(result::completeExceptionally);
-  }
-
-  private static CompletableFuture<ApiAnswer> awaitBody(
-      HttpResponse<AsyncBody> head, ByteArrayOutputStream bytes, CompletableFuture<?> result) {
-    AsyncBody body = head.body();
-    // After a timeout, this closes the connection.
-    var unused =
-        result.whenComplete(
-            (answer, error) -> {
-              if (error != null) {
-                body.cancel();
-              }
-            });
-    body.consume();
-    return body.done()
-        .thenApply(done -> new ApiAnswer(head.code(), head.headers(), bytes.toString(UTF_8)));
+  public ApiAnswer send(String method, String pathWithQuery, String contentType, String body)
+      throws IOException, InterruptedException {
+    Request.Builder request = request(pathWithQuery);
+    if (body.isEmpty()) {
+      request.method(method, null);
+    } else {
+      request
+          .method(method, RequestBody.create(body.getBytes(UTF_8)))
+          .header(HttpHeaders.CONTENT_TYPE, contentType);
+    }
+    Call call = call(request, requestTimeout);
+    try (Response response = execute(call)) {
+      List<String> retryAfter = response.headers(HttpHeaders.RETRY_AFTER);
+      return new ApiAnswer(
+          response.code(),
+          Map.of(HttpHeaders.RETRY_AFTER, retryAfter),
+          response.body().source().readUtf8());
+    } catch (IOException e) {
+      throw failure(call, requestTimeout, e);
+    }
   }
 
   /**
    * Sends a GET request, and returns when the response begins.
    *
    * @param timeout after which the stream is closed, even if its connection is dead
-   * @throws KubernetesClientException if the status is not 2xx
+   * @throws KubernetesClientException if the status is not 2xx, or the credentials cannot be sent
    */
   InputStream stream(String pathWithQuery, Duration timeout)
-      throws IOException, ExecutionException, InterruptedException {
-    long untilHeaders =
-        Cluster.tag(client, RequestTimeout.class)
-            .map(set -> set.value().toMillis())
-            .orElse(30_000L);
-    var request = request(pathWithQuery, Math.min(timeout.toMillis(), untilHeaders)).build();
-    var response = client.getHttpClient().sendAsync(request, InputStream.class).get();
-    InputStream body = response.body();
-    CompletableFuture.delayedExecutor(timeout.toMillis(), MILLISECONDS)
-        .execute(() -> Closeables.closeQuietly(body));
-    if (response.isSuccessful()) {
-      return body;
-    }
-    try (body) {
-      throw rejection(response.code(), new String(body.readNBytes(1 << 16), UTF_8));
+      throws IOException, InterruptedException {
+    Duration untilHeaders =
+        Comparators.min(
+            timeout,
+            Cluster.tag(client, RequestTimeout.class)
+                .map(RequestTimeout::value)
+                .orElse(UNTIL_STREAM_BEGINS));
+    Call call = call(request(pathWithQuery), timeout);
+    var isLate = new CompletableFuture<Boolean>();
+    var unused =
+        isLate.completeOnTimeout(true, untilHeaders.toMillis(), MILLISECONDS).thenRun(call::cancel);
+    try {
+      Response response = execute(call);
+      if (response.isSuccessful()) {
+        return response.body().byteStream();
+      }
+      try (response) {
+        throw rejection(response.code(), response.peekBody(1 << 16).string());
+      }
+    } catch (IOException e) {
+      throw failure(call, untilHeaders, e);
+    } finally {
+      isLate.cancel(false);
     }
   }
 
-  private HttpRequest.Builder request(String pathWithQuery, long millisUntilHeaders) {
-    return client
-        .getHttpClient()
-        .newHttpRequestBuilder()
-        .uri(client.getMasterUrl() + pathWithQuery.substring(1))
-        .timeout(millisUntilHeaders, MILLISECONDS);
+  private Request.Builder request(String pathWithQuery) {
+    return new Request.Builder().url(requireNonNull(server.resolve(pathWithQuery.substring(1))));
   }
 
-  /** An error response, in the form that {@link Cluster} and {@link Errors} understand. */
+  private Call call(Request.Builder request, Duration timeout) {
+    Call call = http.newCall(request.build());
+    call.timeout().timeout(timeout.toMillis(), MILLISECONDS);
+    return call;
+  }
+
+  private static Response execute(Call call) throws IOException {
+    try {
+      return call.execute();
+    } catch (RuntimeException e) {
+      throw new KubernetesClientException("the request cannot be sent", e);
+    }
+  }
+
+  /** An interrupt or a timeout closes the socket, and the error then says only that. */
+  private static IOException failure(Call call, Duration timeout, IOException error)
+      throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    return call.isCanceled()
+        ? new SocketTimeoutException("no response within " + timeout.toMillis() + " ms")
+        : error;
+  }
+
+  /** An error response, in the form that {@link Cluster} and {@code Errors} understand. */
   static KubernetesClientException rejection(int code, String body) {
     String message;
     try {

@@ -7,10 +7,8 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.Interceptor.RequestTags;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
-import io.fabric8.kubernetes.client.utils.TokenRefreshInterceptor;
 import io.github.csihealth.examples.monitor.kubernetes.ConnectionFlags.RequestTimeout;
 import io.github.csihealth.examples.monitor.telemetry.Errors;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
@@ -20,11 +18,10 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.ObjectMapper;
@@ -77,12 +74,7 @@ public final class Cluster {
               URI.create(config.getMasterUrl()),
               source == null ? "" : source.proxyUrl(),
               System.getenv());
-      return client(
-          config,
-          http -> {
-            proxy.ifPresent(selected -> selected.applyTo(http));
-            flags.timeout().ifPresent(timeout -> http.tag(new RequestTimeout(timeout)));
-          });
+      return client(config, proxy, flags.timeout());
     } catch (RuntimeException e) {
       // Its message may quote credentials.
       throw new ExitException(
@@ -99,27 +91,26 @@ public final class Cluster {
   }
 
   public static KubernetesClient client(Config config) {
-    return client(config, http -> {});
+    return client(config, Optional.empty(), Optional.empty());
   }
 
-  private static KubernetesClient client(Config config, Consumer<HttpClient.Builder> options) {
+  private static KubernetesClient client(
+      Config config, Optional<HttpProxy> proxy, Optional<Duration> timeout) {
     config.setRequestRetryBackoffLimit(0); // What fails is tried again with newer content.
-    config.setHttp2Disable(true); // Over HTTP/2 the JDK's client loses the answer 401.
-    SSLContext sslContext = null;
-    if (config.getOauthTokenProvider() instanceof Credentials credentials) {
-      options =
-          options.andThen(
-              http -> http.addOrReplaceInterceptor(TokenRefreshInterceptor.NAME, credentials));
-      if (credentials.current().hasCertificate()) {
-        sslContext = RotatingKeyManager.sslContext(config, credentials);
-      }
-    }
+    // A connection keeps its client certificate, and one of HTTP/2 is never idle to be replaced.
+    config.setHttp2Disable(
+        config.isHttp2Disable() || Credentials.withCertificate(config).isPresent());
     var builder =
         new KubernetesClientBuilder()
             .withConfig(config)
             .withKubernetesSerialization(serialization())
-            .withHttpClientFactory(new Connections(sslContext))
-            .withHttpClientBuilderConsumer(options);
+            .withHttpClientFactory(new Connections(config, proxy))
+            .withHttpClientBuilderConsumer(
+                http -> {
+                  Authentication.removeFrom(http, config);
+                  proxy.ifPresent(selected -> selected.applyTo(http));
+                  timeout.ifPresent(value -> http.tag(new RequestTimeout(value)));
+                });
     if (config.getClientKeyAlgo() != null) {
       return builder.build();
     }

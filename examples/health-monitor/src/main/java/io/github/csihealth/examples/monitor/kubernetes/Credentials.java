@@ -5,6 +5,7 @@ import static com.google.common.net.HttpHeaders.AUTHORIZATION;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Strings;
 import com.google.common.collect.Comparators;
+import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.OAuthTokenProvider;
 import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpRequest;
@@ -15,6 +16,7 @@ import io.github.csihealth.examples.monitor.telemetry.Reminder;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +87,14 @@ final class Credentials implements OAuthTokenProvider, Interceptor {
     nextRefresh = nextRefresh(value);
   }
 
+  /** The credentials of a config, if a plugin supplies their client certificate. */
+  static Optional<Credentials> withCertificate(Config config) {
+    return config.getOauthTokenProvider() instanceof Credentials credentials
+            && credentials.current().hasCertificate()
+        ? Optional.of(credentials)
+        : Optional.empty();
+  }
+
   synchronized void onNewCertificate(Consumer<Value> listener) {
     certificateListener = listener;
   }
@@ -114,30 +124,17 @@ final class Credentials implements OAuthTokenProvider, Interceptor {
 
   /**
    * Retries a request once after a 401, if there is a new token, or if its connection may have had
-   * an old certificate. fabric8 closes that connection before the retry.
+   * an old certificate.
    */
   @Override
   public CompletableFuture<Boolean> afterFailure(
       BasicBuilder builder, HttpResponse<?> response, RequestTags tags) {
-    if (response.code() != 401) {
-      return CompletableFuture.completedFuture(false);
-    }
     String rejected =
         Strings.nullToEmpty(response.request().header(AUTHORIZATION)).replaceFirst("^Bearer ", "");
-    // This is the HTTP client's only I/O thread, so a plugin must run on another.
-    return CompletableFuture.supplyAsync(
-        () -> {
-          Value next = replace(rejected);
-          authorize(builder, next);
-          return next.hasCertificate() || !next.token().equals(rejected);
-        },
-        Credentials::startThread);
-  }
-
-  private static void startThread(Runnable task) {
-    var thread = new Thread(task, "credential-refresh");
-    thread.setDaemon(true);
-    thread.start();
+    Value next = replace(rejected);
+    authorize(builder, next);
+    return CompletableFuture.completedFuture(
+        next.hasCertificate() || !next.token().equals(rejected));
   }
 
   /**

@@ -7,13 +7,11 @@ import com.google.common.base.Splitter;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Ints;
-import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpClient;
-import io.fabric8.kubernetes.client.http.HttpResponse;
-import io.fabric8.kubernetes.client.http.Interceptor;
 import io.fabric8.kubernetes.client.utils.HttpClientUtils;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,9 +19,10 @@ import java.net.URI;
 import java.net.URLDecoder;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import okhttp3.Interceptor;
+import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -172,16 +171,20 @@ final class HttpProxy implements Interceptor {
     if (authorization != null) {
       builder.proxyAuthorization(authorization);
     }
-    builder.addOrReplaceInterceptor("PROXY", this).tag(this);
+    builder.tag(this);
   }
 
-  /** When a tunnel is rejected, the JDK's response has no body, which fabric8 cannot handle. */
+  /** OkHttp reports a rejected tunnel without its status. */
   @Override
-  public CompletableFuture<Boolean> afterFailure(
-      BasicBuilder builder, HttpResponse<?> response, RequestTags tags) {
-    return response.code() == 407 && response.body() == null
-        ? CompletableFuture.failedFuture(ApiClient.rejection(407, "Proxy Authentication Required"))
-        : CompletableFuture.completedFuture(false);
+  public Response intercept(Chain chain) throws IOException {
+    try {
+      return chain.proceed(chain.request());
+    } catch (IOException e) {
+      if ("Failed to authenticate with proxy".equals(e.getMessage())) {
+        throw new IOException(ApiClient.rejection(407, "Proxy Authentication Required"));
+      }
+      throw e;
+    }
   }
 
   /** Without the credentials. */

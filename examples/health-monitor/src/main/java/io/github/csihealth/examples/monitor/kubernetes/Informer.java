@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.google.common.base.Stopwatch;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.github.csihealth.examples.monitor.telemetry.Errors;
@@ -42,6 +43,7 @@ public final class Informer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Informer.class);
   private static final int PAGE_SIZE = 500;
+  private static final int BATCH_MILLIS = 100;
   private static final int MAX_BACKOFF_DOUBLINGS = 5;
 
   /** A load balancer may drop a connection silently, so no watch is trusted for long. */
@@ -204,14 +206,14 @@ public final class Informer implements AutoCloseable {
   }
 
   /** Fails if a watch is rejected, which {@link #start} would retry forever. */
-  public void checkWatch() throws IOException, ExecutionException, InterruptedException {
+  public void checkWatch() throws IOException, InterruptedException {
     get(parameter("resourceVersion", resourceVersion) + "watch=true&timeoutSeconds=1").close();
   }
 
   /**
    * Lists once, on the caller's thread and without retries. Do not call it after {@link #start}.
    */
-  public void list() throws IOException, ExecutionException, InterruptedException {
+  public void list() throws IOException, InterruptedException {
     Set<Key> missing = new HashSet<>(known.keySet());
     JsonNode metadata = MissingNode.getInstance();
     do {
@@ -252,18 +254,32 @@ public final class Informer implements AutoCloseable {
     return fields.path("metadata");
   }
 
-  private void watch() throws IOException, ExecutionException, InterruptedException {
+  private void watch() throws IOException, InterruptedException {
     String query =
         "watch=true&allowWatchBookmarks=true&timeoutSeconds=" + Math.max(1, watchLimit.toSeconds());
     try (InputStream body = get(parameter("resourceVersion", resourceVersion) + query)) {
       unwatchedSince = null;
       try (JsonParser events = JSON.createParser(body)) {
-        while (!isClosed && events.nextToken() != null) {
-          apply(JSON.readTree(events));
-        }
+        applyAll(events);
       } finally {
         unwatchedSince = System.nanoTime();
       }
+    }
+  }
+
+  /**
+   * Pauses when it has caught up, so that a burst is read in batches: that takes far less CPU than
+   * waking for each event. A single event is not delayed.
+   */
+  private void applyAll(JsonParser events) throws IOException, InterruptedException {
+    var reading = Stopwatch.createStarted();
+    while (!isClosed && events.nextToken() != null) {
+      boolean hasWaited = reading.elapsed(MILLISECONDS) > 0;
+      apply(JSON.readTree(events));
+      if (hasWaited) {
+        Thread.sleep(BATCH_MILLIS);
+      }
+      reading.reset().start();
     }
   }
 
@@ -322,8 +338,7 @@ public final class Informer implements AutoCloseable {
     return object.path("metadata").path("resourceVersion").asText();
   }
 
-  private InputStream get(String query)
-      throws IOException, ExecutionException, InterruptedException {
+  private InputStream get(String query) throws IOException, InterruptedException {
     return api.stream(path + query, watchLimit.plus(watchLimit.dividedBy(4)));
   }
 

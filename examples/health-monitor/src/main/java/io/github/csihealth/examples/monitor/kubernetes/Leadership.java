@@ -20,7 +20,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -92,7 +91,7 @@ public final class Leadership implements AutoCloseable {
    */
   public Leadership(
       KubernetesClient client, String namespace, String leaseName, Times times, Runnable lost) {
-    this.api = new ApiClient(client);
+    this.api = ApiClient.withOwnConnections(client);
     this.namespace = namespace;
     this.name = leaseName;
     this.times = times;
@@ -301,15 +300,11 @@ public final class Leadership implements AutoCloseable {
   private ApiAnswer send(String method, String suffix, String body, int expectedError)
       throws IOException, InterruptedException {
     String path = "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases" + suffix;
-    try {
-      ApiAnswer response = api.send(method, path, "application/json", body).get();
-      if (response.status() / 100 != 2 && response.status() != expectedError) {
-        throw ApiClient.rejection(response.status(), response.body());
-      }
-      return response;
-    } catch (ExecutionException e) {
-      throw new IOException(e.getCause());
+    ApiAnswer response = api.send(method, path, "application/json", body);
+    if (response.status() / 100 != 2 && response.status() != expectedError) {
+      throw ApiClient.rejection(response.status(), response.body());
     }
+    return response;
   }
 
   private void warn(Exception error) {

@@ -1,17 +1,13 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
-import io.fabric8.kubernetes.api.model.authorization.v1.ResourceAttributes;
-import io.fabric8.kubernetes.api.model.authorization.v1.ResourceAttributesBuilder;
-import io.fabric8.kubernetes.api.model.authorization.v1.SelfSubjectAccessReviewBuilder;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import io.github.csihealth.reconcile.ApiAnswer;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.stream.Stream;
 
 /**
  * Asks the API server at the start for what the monitor needs to write. What it lists shows by
@@ -19,27 +15,59 @@ import java.util.stream.Stream;
  */
 public record Rights(KubernetesClient client) {
 
+  private static final String REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
+
+  /** The attributes of a SelfSubjectAccessReview. Those that do not apply are empty. */
+  private record Access(
+      String verb,
+      String group,
+      String resource,
+      String subresource,
+      String namespace,
+      String name) {
+
+    static Access toClaims(String subresource, String namespace) {
+      return new Access("patch", "", "persistentvolumeclaims", subresource, namespace, "");
+    }
+
+    static Access toLease(String verb, String namespace, String name) {
+      return new Access(verb, "coordination.k8s.io", "leases", "", namespace, name);
+    }
+
+    String review() {
+      ObjectNode review =
+          ApiClient.JSON
+              .createObjectNode()
+              .put("apiVersion", "authorization.k8s.io/v1")
+              .put("kind", "SelfSubjectAccessReview");
+      review
+          .withObject("/spec/resourceAttributes")
+          .put("verb", verb)
+          .put("group", group)
+          .put("resource", resource)
+          .put("subresource", subresource)
+          .put("namespace", namespace)
+          .put("name", name);
+      return review.toString();
+    }
+  }
+
   /**
    * The right to patch claims, everywhere or at least in one namespace that has some.
    *
    * @param subresource empty for the claims themselves
    */
   public void requireClaims(String subresource) throws ExitException, InterruptedException {
-    ResourceAttributes everywhere =
-        new ResourceAttributesBuilder()
-            .withVerb("patch")
-            .withResource("persistentvolumeclaims")
-            .withSubresource(subresource)
-            .build();
-    if (!isAllowed(everywhere) && !isAllowedSomewhere(everywhere)) {
+    Access everywhere = Access.toClaims(subresource, "");
+    if (!isAllowed(everywhere) && !isAllowedSomewhere(subresource)) {
       throw missing(everywhere);
     }
   }
 
-  private boolean isAllowedSomewhere(ResourceAttributes right)
+  private boolean isAllowedSomewhere(String subresource)
       throws ExitException, InterruptedException {
     for (String namespace : namespacesOfClaims()) {
-      if (isAllowed(new ResourceAttributesBuilder(right).withNamespace(namespace).build())) {
+      if (isAllowed(Access.toClaims(subresource, namespace))) {
         return true;
       }
     }
@@ -56,34 +84,29 @@ public record Rights(KubernetesClient client) {
             deleted -> {})) {
       claims.list();
       return List.copyOf(namespaces);
-    } catch (RuntimeException | IOException | ExecutionException e) {
+    } catch (RuntimeException | IOException e) {
       throw Cluster.failure(client, e);
     }
   }
 
   /** The rights to hold a lease. To create it is needed only if it is not there. */
-  public void requireLease(String namespace, String name) throws ExitException {
-    var lease =
-        new ResourceAttributesBuilder()
-            .withGroup("coordination.k8s.io")
-            .withResource("leases")
-            .withNamespace(namespace);
+  public void requireLease(String namespace, String name)
+      throws ExitException, InterruptedException {
     for (String verb : List.of("get", "update")) {
-      ResourceAttributes right = lease.withVerb(verb).withName(name).build();
+      Access right = Access.toLease(verb, namespace, name);
       if (!isAllowed(right)) {
         throw missing(right);
       }
     }
     // No role can name what is to be created.
-    ResourceAttributes create = lease.withVerb("create").withName(null).build();
+    Access create = Access.toLease("create", namespace, "");
     if (!isAllowed(create) && !exists(namespace, name)) {
       throw missing(create);
     }
   }
 
-  public boolean mayListEvents() throws ExitException {
-    return isAllowed(
-        new ResourceAttributesBuilder().withVerb("list").withResource("events").build());
+  public boolean mayListEvents() throws ExitException, InterruptedException {
+    return isAllowed(new Access("list", "", "events", "", "", ""));
   }
 
   private boolean exists(String namespace, String name) throws ExitException {
@@ -95,35 +118,32 @@ public record Rights(KubernetesClient client) {
   }
 
   /** True also if the API server does not let us ask: then the requests themselves will tell. */
-  private boolean isAllowed(ResourceAttributes right) throws ExitException {
-    var question =
-        new SelfSubjectAccessReviewBuilder()
-            .withNewSpec()
-            .withResourceAttributes(right)
-            .endSpec()
-            .build();
+  private boolean isAllowed(Access right) throws ExitException, InterruptedException {
     try {
-      var answer = client.authorization().v1().selfSubjectAccessReview().create(question);
-      return answer.getStatus().getAllowed();
-    } catch (RuntimeException e) {
-      if (e instanceof KubernetesClientException refusal
-          && (refusal.getCode() == 403 || refusal.getCode() == 404)) {
+      ApiAnswer response =
+          new ApiClient(client).send("POST", REVIEWS, "application/json", right.review());
+      if (response.status() == 403 || response.status() == 404) {
         return true;
       }
+      if (response.status() / 100 != 2) {
+        throw ApiClient.rejection(response.status(), response.body());
+      }
+      return ApiClient.JSON
+          .readTree(response.body())
+          .required("status")
+          .path("allowed")
+          .asBoolean();
+    } catch (IOException | RuntimeException e) {
       throw Cluster.failure(client, e);
     }
   }
 
-  private ExitException missing(ResourceAttributes right) {
-    String what =
-        Stream.of(right.getResource(), right.getSubresource())
-            .filter(part -> part != null && !part.isEmpty())
-            .reduce((resource, subresource) -> resource + "/" + subresource)
-            .orElseThrow();
-    String where = right.getNamespace() == null ? "" : " in namespace " + right.getNamespace();
+  private ExitException missing(Access right) {
+    String what = right.resource + (right.subresource.isEmpty() ? "" : "/" + right.subresource);
+    String where = right.namespace.isEmpty() ? "" : " in namespace " + right.namespace;
     return new ExitException(
         Code.NO_PERMISSION,
         "no permission to %s %s%s at %s: see deploy/sidecar/rbac.yaml"
-            .formatted(right.getVerb(), what, where, client.getMasterUrl()));
+            .formatted(right.verb, what, where, client.getMasterUrl()));
   }
 }

@@ -1,6 +1,5 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
-import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.internal.SSLUtils;
 import java.io.IOException;
 import java.net.Socket;
@@ -14,6 +13,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSessionContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /** Presents the latest client certificate of a credential plugin on each new connection. */
@@ -25,15 +25,10 @@ final class RotatingKeyManager extends X509ExtendedKeyManager {
     current = first;
   }
 
-  /** A TLS context that trusts what the config trusts, and follows the credentials. */
-  static SSLContext sslContext(Config config, Credentials credentials) {
+  /** A TLS context that follows the credentials. */
+  static SSLContext sslContext(TrustManager trust, Credentials credentials) {
     var keys = new RotatingKeyManager(load(credentials.current()));
-    SSLContext context;
-    try {
-      context = SSLUtils.sslContext(new KeyManager[] {keys}, SSLUtils.trustManagers(config));
-    } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalArgumentException(e);
-    }
+    SSLContext context = SSLUtils.sslContext(new KeyManager[] {keys}, new TrustManager[] {trust});
     credentials.onNewCertificate(
         value -> {
           keys.current = load(value);

@@ -3,6 +3,7 @@ package io.github.csihealth.examples.monitor.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.base.Stopwatch;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.github.csihealth.examples.monitor.kubernetes.ApiClient;
 import io.github.csihealth.examples.monitor.telemetry.Errors;
 import io.github.csihealth.model.Pod;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -74,12 +74,8 @@ final class ClaimCache {
     try {
       response =
           api.send(
-                  "GET",
-                  "/api/v1/namespaces/" + namespace + "/persistentvolumeclaims/" + name,
-                  "",
-                  "")
-              .get();
-    } catch (ExecutionException e) {
+              "GET", "/api/v1/namespaces/" + namespace + "/persistentvolumeclaims/" + name, "", "");
+    } catch (IOException | KubernetesClientException e) {
       throw new IOException("cannot get the PVC: " + Errors.describe(e));
     }
     if (response.status() != 200) {

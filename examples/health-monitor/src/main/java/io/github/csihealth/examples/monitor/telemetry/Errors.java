@@ -22,10 +22,7 @@ public final class Errors {
             .reduce(error, (outer, inner) -> inner);
     String name = root.getClass().getSimpleName();
     String message = root.getMessage();
-    // The JDK's HTTP client quotes credentials that make no legal header.
-    return message == null || message.contains("header value")
-        ? name
-        : oneLine(name + ": " + message);
+    return message == null ? name : oneLine(name + ": " + message);
   }
 
   /** The text with blanks, line breaks and control characters made one blank. */

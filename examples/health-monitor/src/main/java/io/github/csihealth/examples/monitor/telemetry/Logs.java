@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.JsonEncoder;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -23,13 +23,6 @@ public final class Logs {
     text,
     json
   }
-
-  /**
-   * What ends a line anywhere. In the text of others, it could begin a line that we did not write.
-   */
-  private static final String TEXT_LINE =
-      "%d{\"yyyy-MM-dd'T'HH:mm:ss.SSS'Z'\",UTC} %-5level %logger{0}"
-          + " %replace(%replace(%msg%n%ex){'\\s+$', ''}){'[\\p{Cc}\\p{Zl}\\p{Zp}]+', ' '}%n%nopex";
 
   private Logs() {}
 
@@ -92,8 +85,8 @@ public final class Logs {
       json.start();
       return json;
     }
-    var text = new PatternLayoutEncoder();
-    text.setPattern(TEXT_LINE);
+    var text = new LayoutWrappingEncoder<ILoggingEvent>();
+    text.setLayout(new TextLine());
     text.setCharset(UTF_8);
     text.setContext(context);
     text.start();

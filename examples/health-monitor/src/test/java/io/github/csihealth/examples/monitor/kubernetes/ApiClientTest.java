@@ -1,11 +1,13 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
@@ -16,11 +18,14 @@ import io.github.csihealth.reconcile.ApiAnswer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -44,7 +49,9 @@ class ApiClientTest {
     server.start();
     client =
         Cluster.client(
-            config.withMasterUrl("http://127.0.0.1:" + server.getAddress().getPort()).build());
+            config
+                .withMasterUrl("http://127.0.0.1:" + server.getAddress().getPort() + "/prefix")
+                .build());
     return new ApiClient(client);
   }
 
@@ -78,12 +85,14 @@ class ApiClientTest {
               exchange.close();
             });
     var responses =
-        IntStream.range(0, 25).mapToObj(i -> api.send(method, "/x?i=" + i, "a/b", body)).toList();
+        IntStream.range(0, 25)
+            .mapToObj(i -> threads.submit(() -> api.send(method, "/x?i=" + i, "a/b", body)))
+            .toList();
     for (int i = 0; i < responses.size(); i++) {
       ApiAnswer response = responses.get(i).get();
       assertThat(response.status()).isEqualTo(429);
       assertThat(response.headers()).containsValue(List.of("7"));
-      assertThat(response.body()).isEqualTo("%s /x?i=%d %s %s", method, i, type, body);
+      assertThat(response.body()).isEqualTo("%s /prefix/x?i=%d %s %s", method, i, type, body);
     }
   }
 
@@ -99,25 +108,74 @@ class ApiClientTest {
                 exchange.getResponseBody().flush();
               }
             });
-    assertThatThrownBy(api.send("GET", "/", "", "")::get)
-        .hasCauseInstanceOf(IOException.class)
-        .hasMessageContaining("Timeout");
+    assertThatThrownBy(() -> api.send("GET", "/", "", ""))
+        .isInstanceOf(SocketTimeoutException.class)
+        .hasMessage("no response within 200 ms");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anInterruptEndsTheWaitForAResponse(boolean isStream) throws Exception {
+    config.withRequestTimeout(Integer.MAX_VALUE);
+    Thread caller = Thread.currentThread();
+    ApiClient api = serve(exchange -> caller.interrupt());
+    assertThatThrownBy(
+            () -> {
+              if (isStream) {
+                api.stream("/", Duration.ofDays(1)).close();
+              } else {
+                api.send("GET", "/", "", "");
+              }
+            })
+        .isInstanceOf(InterruptedException.class);
   }
 
   @Test
-  void slowCredentialsDoNotBlockTheCaller() throws Exception {
-    var token = new CompletableFuture<String>();
-    config.withRequestTimeout(200).withOauthTokenProvider(token::join);
-    assertThatThrownBy(serve(HttpExchange::close).send("GET", "/", "", "")::get)
-        .hasMessageContaining("Timeout");
-    token.complete("late");
+  void aRequestThatTimesOutWaitingForCredentialsIsNotSent() throws Exception {
+    var requests = new AtomicInteger();
+    config
+        .withRequestTimeout(100)
+        .withOauthTokenProvider(
+            () -> {
+              Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
+              return "late";
+            });
+    ApiClient api = serve(exchange -> requests.incrementAndGet());
+    assertThatThrownBy(() -> api.send("PUT", "/", "a/b", "{}"))
+        .isInstanceOf(SocketTimeoutException.class);
+    assertThat(requests).hasValue(0);
+  }
+
+  @Test
+  void rawAndTypedRequestsHaveEachHeaderOnce() throws Exception {
+    config.withOauthToken("t").withImpersonateUsername("Zoë").withImpersonateGroups("a", "b");
+    var received = new CopyOnWriteArrayList<Headers>();
+    ApiClient api =
+        serve(
+            exchange -> {
+              received.add(exchange.getRequestHeaders());
+              exchange.sendResponseHeaders(404, -1);
+              exchange.close();
+            });
+    api.send("GET", "/", "", "");
+    client.secrets().inNamespace("a").withName("b").get();
+    assertThat(received)
+        .hasSize(2)
+        .allSatisfy(
+            headers -> {
+              assertThat(headers.get("Authorization")).containsExactly("Bearer t");
+              assertThat(headers.get("Impersonate-Group")).containsExactly("a", "b");
+              assertThat(headers.get("Impersonate-User"))
+                  .containsExactly(new String("Zoë".getBytes(UTF_8), ISO_8859_1));
+            });
   }
 
   @Test
   void anErrorQuotesNoCredentials() throws Exception {
     config.withOauthToken("hunter2\nx");
-    assertThatThrownBy(serve(HttpExchange::close).send("GET", "/", "", "")::get)
-        .hasMessageContaining("IllegalArgumentException")
+    ApiClient api = serve(HttpExchange::close);
+    assertThatThrownBy(() -> api.send("GET", "/", "", ""))
+        .hasRootCauseMessage("the Authorization header has a control character")
         .satisfies(e -> assertThat(Throwables.getStackTraceAsString(e)).doesNotContain("hunter2"));
   }
 }

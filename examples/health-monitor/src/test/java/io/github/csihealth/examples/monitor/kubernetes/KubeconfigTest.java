@@ -25,12 +25,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -219,12 +222,15 @@ class KubeconfigTest {
     try (var client = Cluster.client(kubeconfig("{server: '" + url + "'}", pluginUser()))) {
       pluginReturns(Map.of("token", "two"));
       var api = new ApiClient(client);
-      var responses = Stream.generate(() -> api.send("PUT", "/x", "a/b", "{}")).limit(5).toList();
-      assertThat(responses).allMatch(response -> response.join().status() == 200);
+      var threads = Executors.newCachedThreadPool();
+      Callable<Integer> put = () -> api.send("PUT", "/x", "a/b", "{}").status();
+      var statuses = threads.invokeAll(Collections.nCopies(5, put));
+      threads.shutdown();
+      assertThat(statuses).map(Future::get).containsOnly(200);
       assertThat(pluginRuns()).isEqualTo(2);
 
       isRejected = exchange -> true;
-      assertThat(api.send("GET", "/x", "", "").join().status()).isEqualTo(401);
+      assertThat(api.send("GET", "/x", "", "").status()).isEqualTo(401);
     }
   }
 
@@ -342,7 +348,7 @@ class KubeconfigTest {
     try (var client = Cluster.client(twoContexts("x"))) {
       twoContexts("y");
       isRejected = exchange -> true;
-      assertThat(new ApiClient(client).send("GET", "/x", "", "").join().status()).isEqualTo(401);
+      assertThat(new ApiClient(client).send("GET", "/x", "", "").status()).isEqualTo(401);
       assertThat(seen.get().get("Authorization")).containsExactly("Bearer u");
     }
   }

@@ -84,7 +84,7 @@ class StatusReportTest {
         controller.report(Map.of("vol", report), now);
         controller.confirm("vol"::equals, now);
         controller.sendDue(
-            r -> api.send(r.method(), r.path(), r.contentType(), r.body()).join(), () -> now);
+            r -> api.send(r.method(), r.path(), r.contentType(), r.body()), () -> now);
       }
     }
   }
@@ -210,8 +210,7 @@ class StatusReportTest {
       for (VolumeHealthReport report : List.of(full, VolumeHealthReport.HEALTHY)) {
         Instant now = Instant.now().plusSeconds(60L * tables.size());
         agent.report(pod.at("/metadata/uid").asText(), "data", Map.of("mount", report), now);
-        agent.sendDue(
-            r -> api.send(r.method(), r.path(), r.contentType(), r.body()).join(), () -> now);
+        agent.sendDue(r -> api.send(r.method(), r.path(), r.contentType(), r.body()), () -> now);
         tables.add(table());
       }
     }
