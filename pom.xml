@@ -54,7 +54,7 @@
     <!-- Histories in the simulation of the controller. .ci/run sets 1,000. -->
     <csihealth.histories>100</csihealth.histories>
     <!-- They run with -Pslow, as in .ci/run, or when -Dtest or -Dit.test names them. -->
-    <csihealth.slowTests>**/monitor/conformance/*IT.*,**/LargeDumpIT.*,**/examples/controller/ControllersTest.*,**/contract/BrokenControllersTest.*,**/ConnectionIT.*,**/ControllerSimulationTest.*,**/EngineContractTest.*,**/PlainControllerTest.*,**/ScalerHistoryTest.*,**/StaleHealthTest.*,**/KubeconfigTest.*,**/SidecarTest.*</csihealth.slowTests>
+    <csihealth.slowTests>**/monitor/conformance/*IT.*,**/LargeDumpIT.*,**/examples/controller/ControllersTest.*,**/contract/BrokenControllersTest.*,**/ConnectionIT.*,**/ControllerSimulationTest.*,**/EngineContractTest.*,**/PlainControllerTest.*,**/ScalerHistoryTest.*,**/StaleHealthTest.*,**/KubeconfigTest.*,**/SidecarTest.*,**/RemediatorTest.*,**/EventsTest.*,**/LeadershipTest.*</csihealth.slowTests>
     <skipTests>false</skipTests>
     <!-- Set to "package" in those modules that have the libraries of all others. -->
     <duplicate-classes.phase>none</duplicate-classes.phase>
