@@ -220,6 +220,15 @@ class ReadingTest {
   }
 
   @Test
+  void everyFieldOfATimeIsRead() {
+    assertThat(
+            health("{\"lastTransitionTime\": \"2028-02-29T23:45:16Z\"}")
+                .health()
+                .lastTransitionTime())
+        .isEqualTo("2028-02-29T23:45:16Z");
+  }
+
+  @Test
   void theZeroTimeOfGoIsNoTime() {
     assertThat(health("{\"lastTransitionTime\": \"0001-01-01T00:00:00Z\"}").health())
         .isSameAs(VolumeHealthStatus.ABSENT);
@@ -231,6 +240,8 @@ class ReadingTest {
       value = {
         "{'lastTransitionTime': '2026-01-01 00:00:00Z'} | lastTransitionTime: \"2026-01-01"
             + " 00:00:00Z\" is not an RFC 3339 time",
+        "{'lastTransitionTime': '2026-02-29T00:00:00Z'} | lastTransitionTime:"
+            + " \"2026-02-29T00:00:00Z\" is not an RFC 3339 time",
         "{'lastTransitionTime': 5}                      | lastTransitionTime: not a string",
         "{'healthConditions': 5}                        | healthConditions: not a list",
         "{'healthConditions': [{'status': 'Odd'}]}      | healthConditions[0].status: unknown value"

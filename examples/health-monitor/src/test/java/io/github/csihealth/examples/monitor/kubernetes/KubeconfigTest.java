@@ -416,6 +416,14 @@ class KubeconfigTest {
     call(kubeconfig("{server: '%s', insecure-skip-tls-verify: true}".formatted(url), user));
     Path untrusted = kubeconfig("{server: '%s'}".formatted(url), user);
     assertThatThrownBy(() -> call(untrusted)).hasStackTraceContaining("certification path");
+    Path misnamed =
+        kubeconfig(
+            "{server: '%s', certificate-authority: crt}"
+                .formatted(url.replace("127.0.0.1", "localhost")),
+            user);
+    assertThatThrownBy(() -> call(misnamed))
+        .hasStackTraceContaining("localhost not verified")
+        .matches(error -> !Cluster.mayPass(error), "is not retried");
   }
 
   private KeyStore newKey(String algorithm) throws Exception {
