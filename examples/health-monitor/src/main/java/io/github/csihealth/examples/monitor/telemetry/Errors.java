@@ -21,6 +21,10 @@ public final class Errors {
             .filter(cause -> !(cause instanceof ClosedChannelException)) // It says nothing.
             .reduce(error, (outer, inner) -> inner);
     String name = root.getClass().getSimpleName();
+    if (name.equals("StreamResetException")) {
+      // OkHttp says PROTOCOL_ERROR even for a connection that has missed a ping.
+      return "the connection was lost, or the API server reset the request";
+    }
     String message = root.getMessage();
     return message == null ? name : oneLine(name + ": " + message);
   }
