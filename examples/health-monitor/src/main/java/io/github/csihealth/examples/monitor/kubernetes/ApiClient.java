@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Comparators;
 import com.google.common.net.HttpHeaders;
+import com.google.common.primitives.Ints;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -96,6 +97,20 @@ public final class ApiClient {
     } catch (IOException e) {
       throw failure(call, requestTimeout, e);
     }
+  }
+
+  /**
+   * Like {@link #send}, for JSON.
+   *
+   * @throws KubernetesClientException if the status is neither 2xx nor an expected error
+   */
+  ApiAnswer sendOrThrow(String method, String path, String json, int... expectedErrors)
+      throws IOException, InterruptedException {
+    ApiAnswer response = send(method, path, "application/json", json);
+    if (response.status() / 100 != 2 && !Ints.contains(expectedErrors, response.status())) {
+      throw rejection(response.status(), response.body());
+    }
+    return response;
   }
 
   /**

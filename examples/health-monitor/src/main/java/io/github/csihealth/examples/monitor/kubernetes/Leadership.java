@@ -300,11 +300,7 @@ public final class Leadership implements AutoCloseable {
   private ApiAnswer send(String method, String suffix, String body, int expectedError)
       throws IOException, InterruptedException {
     String path = "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases" + suffix;
-    ApiAnswer response = api.send(method, path, "application/json", body);
-    if (response.status() / 100 != 2 && response.status() != expectedError) {
-      throw ApiClient.rejection(response.status(), response.body());
-    }
-    return response;
+    return api.sendOrThrow(method, path, body, expectedError);
   }
 
   private void warn(Exception error) {

@@ -121,12 +121,9 @@ public record Rights(KubernetesClient client) {
   private boolean isAllowed(Access right) throws ExitException, InterruptedException {
     try {
       ApiAnswer response =
-          new ApiClient(client).send("POST", REVIEWS, "application/json", right.review());
-      if (response.status() == 403 || response.status() == 404) {
-        return true;
-      }
+          new ApiClient(client).sendOrThrow("POST", REVIEWS, right.review(), 403, 404);
       if (response.status() / 100 != 2) {
-        throw ApiClient.rejection(response.status(), response.body());
+        return true;
       }
       return ApiClient.JSON
           .readTree(response.body())

@@ -11,7 +11,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Stands between a client and a server, and can fall silent, as a load balancer may. */
-final class Relay implements AutoCloseable {
+public final class Relay implements AutoCloseable {
 
   private final URI server;
   private final ServerSocket door;
@@ -19,18 +19,18 @@ final class Relay implements AutoCloseable {
   private volatile Object silence = new Object();
   private volatile boolean isSilent;
 
-  Relay(String url) throws IOException {
+  public Relay(String url) throws IOException {
     server = URI.create(url);
     door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     start(this::accept);
   }
 
-  String url() {
-    return "http://127.0.0.1:" + door.getLocalPort();
+  public String url() {
+    return server.getScheme() + "://127.0.0.1:" + door.getLocalPort();
   }
 
   /** From now on, nothing goes through the connections that there are. They stay open. */
-  void dropConnections() {
+  public void dropConnections() {
     silence = new Object();
   }
 
