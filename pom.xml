@@ -71,9 +71,9 @@
     <guava.version>33.8.0-jre</guava.version>
     <j2objc-annotations.version>3.1</j2objc-annotations.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.8</logback.version>
     <error-prone.version>2.42.0</error-prone.version>
     <error-prone-annotations.version>2.52.0</error-prone-annotations.version>
     <!-- 0.14.2 and later fail with this Error Prone. -->

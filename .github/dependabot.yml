@@ -55,6 +55,16 @@ updates:
       - dependency-name: k8s.io/kubernetes
         update-types: [version-update:semver-major, version-update:semver-minor]
 
+  # The base image of the health monitor.
+  - package-ecosystem: docker
+    directory: /examples/health-monitor
+    schedule:
+      interval: weekly
+    ignore:
+      # It stays on a long-term support release of Java, whose AOT cache options the image sets.
+      - dependency-name: "*eclipse-temurin"
+        update-types: [version-update:semver-major]
+
   - package-ecosystem: github-actions
     directory: /
     schedule:
