@@ -13,7 +13,6 @@ import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.testkit.driver.DriverFault;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.Status;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -34,9 +33,6 @@ import org.junit.jupiter.params.provider.FieldSource;
 @TestInstance(Lifecycle.PER_CLASS)
 @Order(1)
 class DriverFaultsIT {
-
-  /** From the end of a fault: the time-out of a call, the next poll, and time for the machine. */
-  private static final Duration RECOVERY = Duration.ofSeconds(10);
 
   private static final Map<String, Consumer<FakeDriver>> FAULTS =
       Map.of(
@@ -63,7 +59,8 @@ class DriverFaultsIT {
   void start() throws Exception {
     scene.bind("sick");
     scene.bind("fine");
-    scene.start("--timeout=3s");
+    // A short --timeout would also limit the first call, which waits for a JVM that is starting.
+    scene.start();
   }
 
   @BeforeEach
@@ -105,10 +102,8 @@ class DriverFaultsIT {
     scene.report("sick", degraded("PathLost"));
     scene.report("fine", degraded("DiskSlow"));
     end.run();
-    long start = System.nanoTime();
-    scene.untilStored("sick", "Degraded/PathLost");
-    scene.untilStored("fine", "Degraded/DiskSlow");
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(RECOVERY);
+    scene.untilStoredSoon("sick", "Degraded/PathLost");
+    scene.untilStoredSoon("fine", "Degraded/DiskSlow");
   }
 
   private int writes() {
@@ -120,6 +115,7 @@ class DriverFaultsIT {
     scene.getOnly();
     scene.driver.fail(
         GET_VOLUME_HEALTH, DriverFault.hang(), get -> get.getVolumeId().equals("sick"));
+    scene.awaitPolls(1); // The poll under way may still list, or call for the volume.
     scene.report("sick", degraded("PathLost"));
     scene.report("fine", degraded("DiskSlow"));
     scene.untilStored("fine", "Degraded/DiskSlow");
@@ -168,8 +164,12 @@ class DriverFaultsIT {
     scene.driver.answer(
         GET_VOLUME_HEALTH,
         (ControllerGetVolumeHealthRequest request) -> {
-          Answer answer = answers.get(request.getVolumeId());
-          return answer == null ? answer(health(request.getVolumeId())) : answer.apply(request);
+          String volume = request.getVolumeId();
+          if (volume.equals("sick")) { // A recovery would be written during the next test.
+            return answer(health(volume, degraded("DiskSlow")));
+          }
+          Answer answer = answers.get(volume);
+          return answer == null ? answer(health(volume)) : answer.apply(request);
         });
     scene.awaitPolls(3);
     for (String claim : answers.keySet()) {

@@ -118,6 +118,16 @@ final class Scene {
     until("the monitor goes on asking the driver", () -> polls() >= wanted);
   }
 
+  /**
+   * Waits for health within 100 polls, which take at least ten seconds. Unlike the clock, polls
+   * slow down with the monitor on a busy machine.
+   */
+  void untilStoredSoon(String claim, String... conditions) {
+    int before = polls();
+    untilStored(claim, conditions);
+    assertThat(polls() - before).as("polls until claim %s is written", claim).isLessThan(100);
+  }
+
   void until(String what, BooleanSupplier isSo) {
     monitor.until(what, isSo);
   }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
@@ -21,9 +20,6 @@ import org.junit.jupiter.params.provider.FieldSource;
 @TestInstance(Lifecycle.PER_CLASS)
 @Order(1)
 class ServerFaultsIT {
-
-  /** After two attempts, the next one follows within two seconds. The rest is for the machine. */
-  private static final Duration RECOVERY = Duration.ofSeconds(10);
 
   private static final Map<String, Fault> FAULTS =
       Map.of(
@@ -43,14 +39,8 @@ class ServerFaultsIT {
     scene.bind(fault, degraded("DiskSlow"));
     scene.start();
     scene.until("a second attempt", () -> scene.writes(fault).size() == 2);
-    storedSoon(fault);
+    scene.untilStoredSoon(fault, "Degraded/DiskSlow");
     assertThat(scene.writes(fault)).hasSize(3);
-  }
-
-  private void storedSoon(String claim) throws Exception {
-    long start = System.nanoTime();
-    scene.untilStored(claim, "Degraded/DiskSlow");
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(RECOVERY);
   }
 
   @Test
@@ -70,7 +60,7 @@ class ServerFaultsIT {
     scene.start();
     scene.until("a write hangs", () -> !scene.writes("hanging").isEmpty());
     scene.bind("other", degraded("DiskSlow"));
-    storedSoon("other");
+    scene.untilStoredSoon("other", "Degraded/DiskSlow");
     scene.untilStored("hanging", "Degraded/DiskSlow");
   }
 
@@ -84,7 +74,7 @@ class ServerFaultsIT {
     scene.api.expireWatches();
     scene.bind("missed", degraded("DiskSlow"));
     scene.until("lists fail", () -> failedLists() == 2);
-    storedSoon("missed");
+    scene.untilStoredSoon("missed", "Degraded/DiskSlow");
   }
 
   private long failedLists() {
