@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.lang.reflect.Modifier;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -26,6 +29,7 @@ class JacksonTest {
   private static final tools.jackson.databind.ObjectMapper THREE =
       new tools.jackson.databind.ObjectMapper();
 
+  /** Add new ones at the end. */
   static Stream<Object> values() {
     var future = new VolumeHealthCondition(UNKNOWN, "New", "", "Frozen");
     return Stream.of(
@@ -93,6 +97,15 @@ class JacksonTest {
             .formatted(time),
         StorageHealthStatus.ABSENT.with(BUSY));
     expectRead("{'unknown':false}", VolumeHealthReport.UNKNOWN);
+  }
+
+  /** The file has what commit 0b0a909 wrote for {@link #values}. Never change a line of it. */
+  @Test
+  void format3IsReadWhole() throws Exception {
+    Iterator<Object> values = values().iterator();
+    for (String line : Files.readAllLines(Path.of("src/test/resources/jackson-format-3.jsonl"))) {
+      expectRead(line, values.next());
+    }
   }
 
   @Test

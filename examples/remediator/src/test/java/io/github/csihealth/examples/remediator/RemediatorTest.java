@@ -214,6 +214,57 @@ class RemediatorTest {
         .test(request);
   }
 
+  /** Clusters hold these annotations of commit 0b0a909, so never change them. */
+  @Test
+  void aReplacementInFormat3IsFinished() throws Exception {
+    database.start("db-0", Map.of("csihealth.github.io/replace-after", "5m"));
+    var old = database.claim("db-0");
+    database.failDisk("db-0", HOUR);
+    annotateVolume(
+        old,
+        Map.of(
+            "csihealth.github.io/replaced-since",
+            "2026-01-02T03:04:05.123456789Z",
+            "csihealth.github.io/claim",
+            """
+            {"apiVersion":"v1","kind":"PersistentVolumeClaim","metadata":{"annotations":\
+            {"csihealth.github.io/replace-after":"5m"},"labels":{"app":"db"},"name":"data-db-0",\
+            "namespace":"shop"},"spec":{"accessModes":["ReadWriteOnce"],"resources":\
+            {"requests":{"storage":"1Gi"}},"storageClassName":"local"}}\
+            """));
+    startRemediator(false);
+    database.await(() -> database.events().contains("VolumeReplaced"));
+    assertThat(database.events())
+        .containsExactly("DeletingClaim", "DeletingPod", "CreatingClaim", "VolumeReplaced");
+    var anew = database.claim("db-0");
+    assertThat(anew.getMetadata().getUid()).isNotEqualTo(old.getMetadata().getUid());
+    assertThat(anew.getMetadata().getLabels()).isEqualTo(old.getMetadata().getLabels());
+    assertThat(anew.getSpec().getResources()).isEqualTo(old.getSpec().getResources());
+  }
+
+  @Test
+  void aWaitForReadinessInFormat3IsContinued() throws Exception {
+    database.start("db-0", CONSENT);
+    annotateVolume(database.claim("db-0"), Map.of("csihealth.github.io/awaiting-ready", "true"));
+    database.start(
+        "db-1",
+        Map.of(
+            "csihealth.github.io/replace-after", "5m",
+            "csihealth.github.io/replace-on", "Degraded"));
+    database.failDisk("db-1", HOUR);
+    startRemediator(false);
+    database.await(() -> !database.events().isEmpty());
+    assertThat(database.hasEvent("PVC data-db-0 was replaced and has no Ready pod yet")).isTrue();
+    assertThat(database.events()).containsOnly("NotReplacingVolume");
+  }
+
+  private void annotateVolume(PersistentVolumeClaim claim, Map<String, String> annotations) {
+    var volume = database.volume(claim.getSpec().getVolumeName());
+    volume.getMetadata().setAnnotations(annotations);
+    volume.getSpec().setPersistentVolumeReclaimPolicy("Retain");
+    client.resource(volume).update();
+  }
+
   private void expectReplacement(PersistentVolumeClaim old) throws InterruptedException {
     String oldVolume = old.getSpec().getVolumeName();
     database.await(() -> !isMarked(oldVolume));

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
@@ -98,6 +99,32 @@ class ScalerTest {
     report("data-db-1", INACCESSIBLE);
     clock.advance(Duration.ofMinutes(11));
     assertThat(database.replicas()).isEqualTo(1);
+  }
+
+  /** Clusters hold these annotations of commit 0b0a909, so never change them. */
+  @ParameterizedTest
+  @CsvSource({
+    "2, 'data-db-0,data-db-1', 2, ScaledUp",
+    "0, 'data-db-0,data-db-1', 0, ScalingOverridden",
+    "2, data-db-0, 0, NotScalingUp"
+  })
+  void aStopInFormat3IsContinued(int generation, String unbound, int replicas, String event) {
+    database.patch(
+        """
+        {'spec': {'replicas': 0}, 'metadata': {'annotations': {'scaler.example.com/replicas': '2',
+          'scaler.example.com/generation': '%d', 'scaler.example.com/unbound-claims': '%s'}}}
+        """
+            .formatted(generation, unbound));
+    clock.advance(Duration.ofMinutes(1));
+    expect(replicas, event);
+  }
+
+  @Test
+  void anOverrideInFormat3IsContinued() {
+    database.patch("{'metadata': {'annotations': {'scaler.example.com/overridden': 'true'}}}");
+    fail();
+    recover();
+    expect(2, "ScalingResumed");
   }
 
   private void fail() {

@@ -12,16 +12,21 @@ import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import io.github.csihealth.examples.monitor.Baselines;
 import io.github.csihealth.examples.monitor.cluster.ApiProxy.Request;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,12 +35,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A rolling upgrade from each released monitor to the current one, with the released RBAC. */
 @OnRealCluster
 @EnabledIfEnvironmentVariable(
-    named = TakeoverRealIT.BASELINES,
+    named = Baselines.VARIABLE,
     matches = ".+",
     disabledReason = "it must name the folder that .ci/released/build prints")
 class TakeoverRealIT {
 
-  static final String BASELINES = "CSI_HEALTH_BASELINES";
+  private static final Set<String> WITHOUT_HEARTBEAT = Set.of("1b3f7fe", "3641310");
 
   private static final List<String> ELECTION =
       List.of(
@@ -52,12 +57,11 @@ class TakeoverRealIT {
   };
 
   static Stream<Path> baselines() throws IOException {
-    return Files.readAllLines(Path.of("../../.ci/released/commits")).stream()
-        .map(commit -> Path.of(System.getenv(BASELINES), commit));
+    return Baselines.with("deploy");
   }
 
   static Stream<Path> baselinesWithAnnotations() throws IOException {
-    return baselines().filter(baseline -> Files.exists(baseline.resolve("deploy/annotations")));
+    return Baselines.with("deploy/annotations");
   }
 
   @ParameterizedTest
@@ -97,6 +101,9 @@ class TakeoverRealIT {
           .hasSameSizeAs(UNHEALTHY)
           .isEqualTo(HealthMapping.toReport(FakeDriver.health("orders", UNHEALTHY)).conditions());
       LeaseSpec held = lease(cluster);
+      if (!WITHOUT_HEARTBEAT.contains(baseline.getFileName().toString())) {
+        released.until("the released heartbeat is read", () -> isFresh(released, "orders"));
+      }
 
       // One volume recovers during the upgrade, so only the stored health shows that it failed.
       current.driver.setHealth("orders", UNHEALTHY).healthy("media");
@@ -118,6 +125,9 @@ class TakeoverRealIT {
       // With annotations, one status patch finds out whether the feature gate is still disabled.
       assertThat(current.patches("orders"))
           .hasSizeLessThanOrEqualTo(place == HealthPlace.ANNOTATION ? 1 : 0);
+
+      current.until("the heartbeat vouches", () -> isFresh(current, "orders"));
+      assertThat(heartbeats(cluster)).as("both versions use the same Lease").hasSize(1);
 
       current.driver.healthy("orders");
       awaitRecovery(current, "orders");
@@ -155,6 +165,19 @@ class TakeoverRealIT {
   private static Claim claim(Replica monitor, String name) {
     String path = "/api/v1/namespaces/" + monitor.namespace + "/persistentvolumeclaims/" + name;
     return Claim.parse(monitor.cluster.admin.raw(path));
+  }
+
+  private static boolean isFresh(Replica monitor, String name) {
+    List<Heartbeat> heartbeats = heartbeats(monitor.cluster);
+    Claim claim = claim(monitor, name);
+    String volume = monitor.cluster.admin.raw("/api/v1/persistentvolumes/" + claim.volumeName());
+    Set<String> trusted = Set.of(RealCluster.DEPLOYED);
+    return Freshness.of(claim, PersistentVolume.parse(volume), heartbeats, trusted, Instant.now())
+        == Freshness.FRESH;
+  }
+
+  private static List<Heartbeat> heartbeats(RealCluster cluster) {
+    return Heartbeat.parseList(cluster.admin.raw("/apis/coordination.k8s.io/v1/leases"));
   }
 
   private static List<Event> events(Replica monitor, String claim) {

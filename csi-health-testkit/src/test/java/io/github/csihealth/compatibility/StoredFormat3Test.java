@@ -1,0 +1,271 @@
+package io.github.csihealth.compatibility;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.AnnouncedHealth;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.reconcile.ControllerRequest;
+import io.github.csihealth.reconcile.Freshness;
+import io.github.csihealth.reconcile.HealthController;
+import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.reconcile.NodeHealthController;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The controllers continue what commit 0b0a909 stored. Clusters hold these fixtures, so never
+ * change one: add another for a new format.
+ */
+class StoredFormat3Test {
+
+  private static final String DRIVER = "disk.csi.example.com";
+  private static final Instant STORED_AT = Instant.parse("2026-01-02T03:04:05Z");
+
+  private static final String CLAIM =
+      """
+      {"kind": "PersistentVolumeClaim",
+       "metadata": {"namespace": "shop", "name": "orders", "uid": "%s", "resourceVersion": "%s"},
+       "spec": {"volumeName": "pv-1"}, "status": {"phase": "Bound"}}
+      """;
+
+  private static final String VOLUME =
+      """
+      {"kind": "PersistentVolume", "metadata": {"name": "pv-1"},
+       "spec": {"csi": {"driver": "disk.csi.example.com", "volumeHandle": "vol-1"},
+                "claimRef": {"namespace": "shop", "name": "orders", "uid": "%s"}},
+       "status": {"phase": "Bound"}}
+      """;
+
+  /** It vouches for the PVCs up to version 1006, except for the healthy one with UID uid-2. */
+  private static final String HEARTBEAT =
+      """
+      {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
+       "metadata": {"namespace": "storage", "name": "volume-health-disk-csi-example-com-de4ed280",
+         "labels": {"csihealth.github.io/heartbeat": "true"},
+         "annotations": {"csihealth.github.io/driver": "disk.csi.example.com",
+           "csihealth.github.io/claims-up-to": "1006", "csihealth.github.io/claims-except": "%s"}},
+       "spec": {"renewTime": "2026-01-02T03:04:11.000000Z", "leaseDurationSeconds": 60}}
+      """
+          .formatted("A".repeat(5745) + "I" + "A".repeat(440) + "g" + "A".repeat(1507) + "g=");
+
+  private static final String CLAIM_EVENT =
+      """
+      {"apiVersion": "v1", "kind": "Event", "type": "Warning", "reason": "VolumeHealthAbnormal",
+       "metadata": {"namespace": "shop", "name": "orders.604f321278f2a081"},
+       "message": "The driver reports DataLoss/BlocksLost: 3 blocks, Inaccessible/PathLost: no path, \
+      Degraded/DiskSlow",
+       "count": 1, "firstTimestamp": "2026-01-02T03:04:05Z", "lastTimestamp": "2026-01-02T03:04:05Z",
+       "source": {"component": "health-monitor-disk.csi.example.com"},
+       "involvedObject": {"apiVersion": "v1", "kind": "PersistentVolumeClaim",
+         "namespace": "shop", "name": "orders", "uid": "uid-1"}}
+      """;
+
+  private static final VolumeHealthReport CLAIM_REPORT =
+      VolumeHealthReport.of(
+          new VolumeHealthCondition(DATA_LOSS, "BlocksLost", "3 blocks"),
+          new VolumeHealthCondition(INACCESSIBLE, "PathLost", "no path"),
+          new VolumeHealthCondition(DEGRADED, "DiskSlow", ""));
+
+  private static final String POD =
+      """
+      {"kind": "Pod", "metadata": {"namespace": "shop", "name": "web", "uid": "uid-3", "annotations": {
+         "csihealth.github.io/volume-health": "{\\"podUid\\":\\"uid-3\\",\\"volumeHealth\\":[\
+      {\\"name\\":\\"data\\",\\"healthConditions\\":[{\\"status\\":\\"Inaccessible\\",\
+      \\"reason\\":\\"MountMissing\\",\\"message\\":\\"nothing is mounted on the directory\\"},\
+      {\\"status\\":\\"Degraded\\",\\"reason\\":\\"VolumeFull\\"}],\
+      \\"lastTransitionTime\\":\\"2026-01-02T03:04:05Z\\"}]}"}},
+       "spec": {"nodeName": "node-1", "containers": [{"name": "c", "image": "i"}],
+         "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]},
+       "status": {"phase": "Running"}}
+      """;
+
+  private static final String POD_EVENT =
+      """
+      {"apiVersion": "v1", "kind": "Event", "type": "Warning", "reason": "VolumeHealthAbnormal",
+       "metadata": {"namespace": "shop", "name": "web.13cc2c1177eb6822"},
+       "message": "Volume data (PVC orders) has Inaccessible/MountMissing: \
+      nothing is mounted on the directory, Degraded/VolumeFull",
+       "count": 1, "firstTimestamp": "2026-01-02T03:04:05Z", "lastTimestamp": "2026-01-02T03:04:05Z",
+       "source": {"component": "health-monitor-node"},
+       "involvedObject": {"apiVersion": "v1", "kind": "Pod", "namespace": "shop", "name": "web",
+         "uid": "uid-3", "fieldPath": "spec.volumes{data}"}}
+      """;
+
+  private static final VolumeHealthReport POD_REPORT =
+      VolumeHealthReport.of(
+          new VolumeHealthCondition(
+              INACCESSIBLE, "MountMissing", "nothing is mounted on the directory"),
+          new VolumeHealthCondition(DEGRADED, "VolumeFull", ""));
+
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final List<String> writes = new ArrayList<>();
+  private Instant now = STORED_AT.plusSeconds(30);
+
+  @Test
+  void theHeartbeatIsRead() {
+    assertThat(freshness(HEARTBEAT, "uid-1", "1006")).isEqualTo(Freshness.FRESH);
+    assertThat(freshness(HEARTBEAT, "uid-1", "1007")).isEqualTo(Freshness.STALE);
+    assertThat(freshness(HEARTBEAT, "uid-2", "1003")).isEqualTo(Freshness.STALE);
+    now = now.plusSeconds(36);
+    assertThat(freshness(HEARTBEAT, "uid-1", "1006")).isEqualTo(Freshness.STALE);
+  }
+
+  @Test
+  void theHeartbeatIsRenewedInTheSameLease() {
+    server.create(HEARTBEAT);
+    now = now.plus(Duration.ofHours(1));
+    var controller =
+        start(ClaimHealthController.builder(DRIVER).heartbeat("storage", Duration.ofSeconds(30)));
+    controller.report("vol-1", VolumeHealthReport.HEALTHY, now);
+    controller.confirm(volume -> true, now);
+    sendAfter(Duration.ofSeconds(5), controller);
+
+    assertThat(server.list("leases")).hasSize(1);
+    String lease = server.list("leases").get(0);
+    assertThat(freshness(lease, "uid-1", server.claim("shop", "orders").resourceVersion()))
+        .isEqualTo(Freshness.FRESH);
+    // Readers of the release still run beside a new controller.
+    assertThat(json(lease).at("/metadata/labels").has("csihealth.github.io/heartbeat")).isTrue();
+    assertThat(json(lease).at("/metadata/annotations").fieldNames())
+        .toIterable()
+        .containsAll(() -> json(HEARTBEAT).at("/metadata/annotations").fieldNames());
+  }
+
+  @Test
+  void eventsAreRead() {
+    assertThat(AnnouncedHealth.fromEvent(json(CLAIM_EVENT)).orElseThrow().conditions())
+        .isEqualTo(CLAIM_REPORT.conditions());
+    AnnouncedHealth ofPod = AnnouncedHealth.fromEvent(json(POD_EVENT)).orElseThrow();
+    assertThat(ofPod.conditions()).isEqualTo(POD_REPORT.conditions());
+    assertThat(ofPod.subject().volume()).isEqualTo("data");
+    assertThat(ofPod.lastSeen()).isEqualTo(STORED_AT);
+  }
+
+  @Test
+  void aWarningIsRenewedAndNotRepeated() {
+    server.setVolumeHealthEnabled(false);
+    server.create(CLAIM_EVENT);
+    var controller = start(ClaimHealthController.builder(DRIVER));
+    controller.report("vol-1", CLAIM_REPORT, now);
+    sendAfter(Duration.ofMinutes(1), controller);
+    assertThat(writes).noneMatch(write -> write.contains("/events"));
+
+    sendAfter(Duration.ofMinutes(25), controller);
+    assertThat(events()).containsExactly("VolumeHealthAbnormal 2");
+  }
+
+  @Test
+  void aRecoveryDuringTheUpgradeIsAnnounced() {
+    server.setVolumeHealthEnabled(false);
+    server.create(CLAIM_EVENT);
+    var controller = start(ClaimHealthController.builder(DRIVER));
+    assertThat(controller.unhealthyVolumes()).containsExactly("vol-1");
+    controller.report("vol-1", VolumeHealthReport.HEALTHY, now);
+    sendAfter(Duration.ZERO, controller);
+    assertThat(events())
+        .containsExactlyInAnyOrder("VolumeHealthAbnormal 1", "VolumeHealthRecovered 1");
+  }
+
+  @Test
+  void thePodAnnotationIsReadAndContinued() {
+    server.create(POD_EVENT);
+    var controller = NodeHealthController.builder("node-1").annotations().build();
+    controller.observePod(json(server.create(POD)));
+    assertThat(server.pod("shop", "web").problems()).isEmpty();
+    assertThat(server.pod("shop", "web").annotatedHealth())
+        .isEqualTo(Map.of("data", new VolumeHealthStatus(POD_REPORT.conditions(), STORED_AT)));
+
+    controller.report("uid-3", "data", Map.of("mount", POD_REPORT), now);
+    sendAfter(Duration.ofMinutes(1), controller);
+    assertThat(writes).isEmpty();
+
+    controller.report("uid-3", "data", Map.of("mount", VolumeHealthReport.HEALTHY), now);
+    sendAfter(Duration.ZERO, controller);
+    assertThat(server.list("pods").get(0)).doesNotContain("csihealth.github.io/volume-health");
+    var announced =
+        server.list("events").stream()
+            .map(event -> AnnouncedHealth.fromEvent(json(event)).orElseThrow())
+            .toList();
+    assertThat(AnnouncedHealth.latest(announced))
+        .as("the recovery ends the released Warning")
+        .singleElement()
+        .returns(List.of(), AnnouncedHealth::conditions);
+  }
+
+  private Freshness freshness(String lease, String uid, String resourceVersion) {
+    return Freshness.of(
+        Claim.parse(CLAIM.formatted(uid, resourceVersion)),
+        PersistentVolume.parse(VOLUME.formatted(uid)),
+        Heartbeat.parseList(lease),
+        Set.of("storage"),
+        now);
+  }
+
+  private ClaimHealthController start(ClaimHealthController.Builder options) {
+    ClaimHealthController controller = options.build();
+    controller.observe(Claim.parse(server.create(CLAIM.formatted("uid-1", ""))));
+    controller.observe(PersistentVolume.parse(server.create(VOLUME.formatted("uid-1"))));
+    sendAfter(Duration.ZERO, controller);
+    return controller;
+  }
+
+  private void sendAfter(Duration time, HealthController controller) {
+    now = now.plus(time);
+    controller.sendDue(this::send, () -> now);
+  }
+
+  private ApiAnswer send(ControllerRequest request) throws IOException, InterruptedException {
+    if (!request.method().equals("GET")) {
+      writes.add(request.toString());
+    }
+    var response =
+        HTTP.send(
+            HttpRequest.newBuilder(URI.create(server.url() + request.path()))
+                .header("Content-Type", request.contentType())
+                .method(request.method(), HttpRequest.BodyPublishers.ofString(request.body()))
+                .build(),
+            HttpResponse.BodyHandlers.ofString());
+    return new ApiAnswer(response.statusCode(), response.headers().map(), response.body());
+  }
+
+  private List<String> events() {
+    return server.list("events").stream()
+        .map(StoredFormat3Test::json)
+        .map(event -> event.path("reason").asText() + " " + event.path("count"))
+        .toList();
+  }
+
+  private static JsonNode json(String text) {
+    try {
+      return new JsonMapper().readTree(text);
+    } catch (IOException e) {
+      throw new AssertionError(text, e);
+    }
+  }
+}
