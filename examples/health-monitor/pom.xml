@@ -190,8 +190,7 @@
                 <include>logback-test.xml</include>
                 <include>**/monitor/Eventually.class</include>
                 <include>**/monitor/MonitorProcess.class</include>
-                <include>**/monitor/Program.class</include>
-                <include>**/monitor/RunningProgram.class</include>
+                <include>**/monitor/Ports.class</include>
                 <include>**/monitor/Shell.class</include>
                 <include>**/monitor/cluster/Binder.class</include>
               </includes>

@@ -32,10 +32,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The secrets of a request are in nothing that leaves the driver, wherever a source puts them. */
+@Isolated("It captures a logger that other tests use.")
 class DriverSecretsTest {
 
   private static final String SECRET = "hunter-22x";

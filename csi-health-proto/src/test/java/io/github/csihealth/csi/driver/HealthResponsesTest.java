@@ -32,8 +32,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A driver that implements the four health RPCs in its own service classes. */
+@Isolated("It captures a logger that other tests use.")
 class HealthResponsesTest {
 
   private final class Controller extends ControllerGrpc.ControllerImplBase {

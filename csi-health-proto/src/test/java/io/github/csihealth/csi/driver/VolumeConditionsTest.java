@@ -25,8 +25,10 @@ import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A driver tells health to callers from before CSI v1.13, here with the classes of CSI v1.5. */
+@Isolated("It captures a logger that other tests use.")
 class VolumeConditionsTest {
 
   private static final VolumeHealthReport SLOW =
@@ -137,8 +139,7 @@ class VolumeConditionsTest {
             .containsOnly(unknown("DEADLINE_EXCEEDED"));
       }
       assertThat(hung).hasSize(128);
-      // Concurrent tests write to the same logger.
-      assertThat(log.lines).filteredOn(line -> line.matches(".* volume [ab]-\\d+: .*")).hasSize(1);
+      assertThat(log.lines).hasSize(1);
       get(driver, "b-0");
       assertThat(hung).as("a single volume does not queue behind lists").hasSize(129);
     }

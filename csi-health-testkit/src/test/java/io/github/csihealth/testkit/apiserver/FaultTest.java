@@ -22,9 +22,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 // A request that does not come back would wait for ever.
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Isolated("It captures a logger that other tests use.")
 class FaultTest {
   private static final String STATUS = CLAIMS + "/data/status";
   private static final String LOST = "{\"status\": {\"phase\": \"Lost\"}}";

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.github.csihealth.examples.monitor.RunningProgram;
+import io.github.csihealth.examples.monitor.Ports;
 import io.github.csihealth.examples.monitor.Shell;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import java.net.URI;
@@ -76,7 +76,7 @@ final class AgentChart {
   }
 
   AgentPod start(String flags, Consumer<PodSpec> change) throws Exception {
-    int port = RunningProgram.freePort();
+    int port = Ports.free();
     shell.run(
         """
         "$HELM" template %1$s chart -n %2$s --set image.repository=%3$s,image.pullPolicy=Never \\

@@ -3,7 +3,7 @@ package io.github.csihealth.examples.endtoend;
 import static io.github.csihealth.examples.monitor.Eventually.eventually;
 
 import com.google.common.collect.MoreCollectors;
-import io.github.csihealth.examples.monitor.RunningProgram;
+import io.github.csihealth.examples.monitor.Ports;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import java.io.IOException;
 import java.net.URI;
@@ -21,7 +21,7 @@ final class Node implements AutoCloseable {
 
   private final Path folder;
   private final Path socket;
-  private final int port = RunningProgram.freePort();
+  private final int port = Ports.free();
   private final Program containerd;
   private Program kubelet;
 

@@ -1,40 +1,31 @@
 package io.github.csihealth.examples.monitor;
 
-import static io.github.csihealth.examples.monitor.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.LoggerContext;
 import io.github.csihealth.examples.monitor.command.MainCommand;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
+import java.util.List;
 import java.util.Map;
-import org.slf4j.LoggerFactory;
 
 /** The end of the program, run in this process. */
 public record Program(int code, String out, String err) {
 
-  public static Program run(String... arguments) {
-    return run(Map.of(), arguments);
-  }
+  private static final List<String> COMMANDS_THAT_CONFIGURE_LOGGING =
+      List.of("run", "node", "demo");
 
-  public static synchronized Program run(Map<String, String> environment, String... arguments) {
-    // Until another thread has set logging up, it cannot be configured.
-    eventually("logs", () -> LoggerFactory.getILoggerFactory() instanceof LoggerContext);
-    PrintStream realOut = System.out;
-    PrintStream realErr = System.err;
+  /** Runs a command that changes nothing in the JVM, so other tests may run beside it. */
+  public static Program run(String... arguments) {
+    if (!List.of(arguments).contains("--help")) {
+      assertThat(arguments[0])
+          .as("this command needs LoggingProgram")
+          .isNotIn(COMMANDS_THAT_CONFIGURE_LOGGING);
+    }
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
-    System.setOut(new PrintStream(out, true, UTF_8));
-    System.setErr(new PrintStream(err, true, UTF_8));
-    try {
-      int code = MainCommand.execute(environment, arguments);
-      return new Program(code, out.toString(UTF_8), err.toString(UTF_8));
-    } finally {
-      System.setOut(realOut);
-      System.setErr(realErr);
-    }
+    int code = MainCommand.execute(Map.of(), out, err, arguments);
+    return new Program(code, out.toString(UTF_8), err.toString(UTF_8));
   }
 
   /** It failed with this code, and its last line says all of this. */

@@ -1,36 +1,32 @@
 package io.github.csihealth.examples.monitor;
 
 import com.google.common.collect.ObjectArrays;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.util.concurrent.CompletableFuture;
 
-/** The command {@code run} at work in this process, with its pages on a port of its own. */
-public final class RunningProgram {
+/**
+ * The command {@code run} at work in this process, with its pages on a port of its own. Only an
+ * {@code @Isolated} test may use it, and must close it: see {@link LoggingProgram}.
+ */
+public final class RunningProgram implements AutoCloseable {
 
-  public final int port = freePort();
+  public final int port = Ports.free();
   private final CompletableFuture<Program> end = new CompletableFuture<>();
   private final Thread thread;
 
   public RunningProgram(String... flags) {
     String[] all = ObjectArrays.concat(flags, "--http-endpoint=127.0.0.1:" + port);
-    thread = new Thread(() -> end.complete(Program.run(ObjectArrays.concat("run", all))));
+    thread = new Thread(() -> end.complete(LoggingProgram.run(ObjectArrays.concat("run", all))));
     thread.start();
-  }
-
-  /** A port that nobody uses now. */
-  public static int freePort() {
-    try (var socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   /** Ends it as a signal does. */
   public Program stop() {
     thread.interrupt();
     return end.join();
+  }
+
+  @Override
+  public void close() {
+    stop();
   }
 }

@@ -13,6 +13,7 @@ import io.github.csihealth.examples.monitor.telemetry.Errors;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
 import io.github.csihealth.examples.monitor.telemetry.Version;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -46,31 +47,41 @@ public final class MainCommand {
 
   private MainCommand() {}
 
-  /** Runs a command to its end, and returns the exit code. */
+  /** Runs a command to its end on the standard streams, and returns the exit code. */
   public static int execute(Map<String, String> environment, String... args) {
+    return execute(environment, System.out, System.err, args);
+  }
+
+  /**
+   * Runs a command to its end, and returns the exit code. Logs do not go to these streams: {@code
+   * run}, {@code node} and {@code demo} configure logging for the whole JVM.
+   */
+  public static int execute(
+      Map<String, String> environment, OutputStream out, OutputStream err, String... args) {
     // The kubectl plugin's launcher sets this. Its users never type "status".
     String pluginName = System.getProperty("health-monitor.name", "");
+    CommandLine program;
+    String[] arguments = args;
     if (!pluginName.isEmpty() && args.length > 0 && args[0].equals("status")) {
-      var status = new CommandLine(StatusCommand.class).setCommandName(pluginName);
-      return execute(status, environment, Arrays.copyOfRange(args, 1, args.length));
-    }
-    if (args.length > 0 && args[0].equals("run")) {
+      program = new CommandLine(StatusCommand.class).setCommandName(pluginName);
+      arguments = Arrays.copyOfRange(args, 1, args.length);
+    } else if (args.length > 0 && args[0].equals("run")) {
       // Reading the annotations of the other commands would slow the sidecar's start.
-      var parent =
-          CommandSpec.create()
-              .name("health-monitor")
-              .addSubcommand("run", new CommandLine(RunCommand.class));
-      return execute(
-          new CommandLine(parent),
-          environment,
-          Stream.of(args).map(GoFlags::withTwoDashes).toArray(String[]::new));
+      program =
+          new CommandLine(
+              CommandSpec.create()
+                  .name("health-monitor")
+                  .addSubcommand("run", new CommandLine(RunCommand.class)));
+      arguments = Stream.of(args).map(GoFlags::withTwoDashes).toArray(String[]::new);
+    } else {
+      program = new CommandLine(new MainCommand());
     }
-    return execute(new CommandLine(new MainCommand()), environment, args);
+    program.setOut(new PrintWriter(out, true, UTF_8));
+    program.setErr(new PrintWriter(err, true, UTF_8));
+    return execute(program, environment, arguments);
   }
 
   private static int execute(CommandLine program, Map<String, String> environment, String[] args) {
-    program.setOut(new PrintWriter(System.out, true, UTF_8));
-    program.setErr(new PrintWriter(System.err, true, UTF_8));
     program.setOverwrittenOptionsAllowed(true); // The last one counts.
     program.registerConverter(Boolean.class, GoFlags::toBoolean);
     program.registerConverter(Duration.class, GoFlags::toDuration);

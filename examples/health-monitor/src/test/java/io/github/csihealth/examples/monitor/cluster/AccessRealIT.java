@@ -20,19 +20,19 @@ import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
 import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
-import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.examples.monitor.MonitorProcess;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What the monitor may do, does, and says if it may not. */
 @OnRealCluster
@@ -41,7 +41,6 @@ class AccessRealIT {
   private static final int NO_PERMISSION = 9;
 
   private final RealCluster cluster = RealCluster.shared();
-  @TempDir private Path folder;
 
   @Test
   void aConditionThatComesAndGoesMakesTwoEventsAndUsesAllRightsThatAreGranted() throws Exception {
@@ -255,12 +254,10 @@ class AccessRealIT {
 
   private void endsBecauseOf(String token, String problem) throws Exception {
     String kubeconfig = KubeApiServer.kubeconfig(cluster.server.url(), token);
-    Path config = Files.writeString(folder.resolve("kubeconfig"), kubeconfig);
     try (var driver = FakeDriver.start()) {
-      Program program =
-          Program.run("run", "--kubeconfig=" + config, "--csi-address=" + driver.endpoint());
-      assertThat(program.code()).isEqualTo(NO_PERMISSION);
-      assertThat(program.err().lines().filter(line -> line.startsWith("error: ")))
+      var monitor = MonitorProcess.start(kubeconfig, driver.endpoint(), Duration.ofSeconds(1));
+      assertThat(monitor.exitCode()).as(monitor.output()).isEqualTo(NO_PERMISSION);
+      assertThat(monitor.output().lines().filter(line -> line.startsWith("error: ")))
           .singleElement(InstanceOfAssertFactories.STRING)
           .contains(problem, cluster.server.url());
     }

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.github.csihealth.examples.monitor.MonitorProcess;
-import io.github.csihealth.examples.monitor.RunningProgram;
+import io.github.csihealth.examples.monitor.Ports;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
@@ -39,7 +39,7 @@ class AlertsRealIT {
 
   private final InMemoryApiServer server = InMemoryApiServer.start();
   private final FakeDriver driver = FakeDriver.start();
-  private final int port = RunningProgram.freePort();
+  private final int port = Ports.free();
   private MonitorProcess monitor;
 
   @AfterEach

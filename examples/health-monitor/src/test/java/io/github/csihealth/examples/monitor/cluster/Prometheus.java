@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.sun.net.httpserver.HttpServer;
-import io.github.csihealth.examples.monitor.RunningProgram;
+import io.github.csihealth.examples.monitor.Ports;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -30,7 +30,7 @@ final class Prometheus implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
 
   private final HttpClient http = HttpClient.newHttpClient();
-  private final int port = RunningProgram.freePort();
+  private final int port = Ports.free();
   private final HttpServer node = serveNodeMetrics();
   private final Process process;
 

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Event;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import io.github.csihealth.examples.monitor.Ports;
 import io.github.csihealth.examples.monitor.Program;
-import io.github.csihealth.examples.monitor.RunningProgram;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
@@ -44,7 +44,7 @@ class UpgradeRealIT {
   void aSickVolumeIsSeenAndItsHealthMovesToTheStatusInSilence(boolean isOldest) throws Exception {
     cluster = RealCluster.withoutHealth(isOldest);
     kubectl("apply", "-k", withAnnotations().toString());
-    int metrics = RunningProgram.freePort();
+    int metrics = Ports.free();
     String[] flags = {"--annotate-claims", "--http-endpoint=127.0.0.1:" + metrics};
     try (var monitor = new Replica(cluster);
         var prometheus = new Prometheus(metrics, folder, isOldest)) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.csi.unix.UnixServer;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.examples.monitor.LoggingProgram;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** How the program ends: by its code, and by one line that says what is wrong and what to do. */
 @Timeout(120)
 @SuppressWarnings("try") // A server is of use by being there.
+@Isolated("The program configures logging for the JVM.")
 class CommandLineTest {
 
   /** Stands for a credential, which must not be seen anywhere. */
@@ -63,7 +66,7 @@ class CommandLineTest {
   private static Program run(String address, String... more) {
     var arguments = new ArrayList<>(List.of("run", "--csi-address", address));
     arguments.addAll(List.of(more));
-    return Program.run(arguments.toArray(String[]::new));
+    return LoggingProgram.run(arguments.toArray(String[]::new));
   }
 
   private String kubeconfig(String content) throws IOException {
@@ -105,10 +108,11 @@ class CommandLineTest {
         "run --leader-election-retry-period 9s | 1.2 times the retry period",
         "run --logging-format xml | text, json",
         "run --http-endpoint :1 --metrics-address :2 | set only one",
+        "node --node-name=node --exclude-label=a!=b | KEY=VALUE",
         "status -o xml | table, json, yaml"
       })
   void badUsageIsExplained(String arguments, String part) {
-    Program.run(arguments.split(" ")).failed(Code.USAGE, part);
+    LoggingProgram.run(arguments.split(" ")).failed(Code.USAGE, part);
   }
 
   @Test
@@ -147,8 +151,9 @@ class CommandLineTest {
   void aVariableSetsAFlagThatIsNotGiven() {
     var environment =
         Map.of("HEALTH_MONITOR_CSI_ADDRESS", "/from/variable", "HEALTH_MONITOR_TIMEOUT", "1ms");
-    Program.run(environment, "run").failed(Code.NO_DRIVER, "/from/variable");
-    Program.run(environment, "run", "-csi-address=/from/flag").failed(Code.NO_DRIVER, "/from/flag");
+    LoggingProgram.run(environment, "run").failed(Code.NO_DRIVER, "/from/variable");
+    LoggingProgram.run(environment, "run", "-csi-address=/from/flag")
+        .failed(Code.NO_DRIVER, "/from/flag");
   }
 
   @Test
@@ -157,6 +162,12 @@ class CommandLineTest {
       run(socket, "--http-endpoint=:" + taken.getLocalPort())
           .failed(Code.HTTP_ADDRESS, ":" + taken.getLocalPort(), "--http-endpoint");
     }
+  }
+
+  @Test
+  void aWrongKubeletDirectoryIsExplained() {
+    LoggingProgram.run("node", "--node-name=node", "--kubelet-dir=" + folder)
+        .failed(Code.KUBELET_DIRECTORY, "--root-dir");
   }
 
   // ---- The driver

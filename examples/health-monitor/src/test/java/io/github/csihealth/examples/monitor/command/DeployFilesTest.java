@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Sets;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.github.csihealth.examples.monitor.LoggingProgram;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The files in {@code deploy} and {@code chart} name only what the program has. */
+@Isolated("The program configures logging for the JVM.")
 class DeployFilesTest {
 
   /** Metrics, labels in selectors and lists, and labels in texts. */
@@ -113,7 +116,7 @@ class DeployFilesTest {
     Stream<String> flags =
         sidecar.getSpec().getTemplate().getSpec().getContainers().get(0).getArgs().stream()
             .map(flag -> flag.replace(":8080", "localhost:0"));
-    Program.run(
+    LoggingProgram.run(
             Stream.of(Stream.of("run", "--timeout=1ms"), flags)
                 .flatMap(arguments -> arguments)
                 .toArray(String[]::new))
@@ -140,7 +143,7 @@ class DeployFilesTest {
             .results()
             .collect(Collectors.toMap(match -> match.group(1), match -> match.group(2)));
     assertThat(variables).hasSize(4);
-    Program.run(variables, "run", "--timeout=1ms").failed(Code.NO_DRIVER, "/csi/csi.sock");
+    LoggingProgram.run(variables, "run", "--timeout=1ms").failed(Code.NO_DRIVER, "/csi/csi.sock");
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package io.github.csihealth.examples.monitor.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.examples.monitor.LoggingProgram;
 import io.github.csihealth.examples.monitor.Program;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,7 +18,7 @@ class OutputTest {
   @ParameterizedTest
   @ValueSource(strings = {"--help", "run --help", "run -help", "status --help", "demo --help"})
   void helpGoesToStandardOutput(String arguments) {
-    Program program = Program.run(arguments.split(" "));
+    Program program = LoggingProgram.run(arguments.split(" "));
     assertThat(program.code()).isZero();
     assertThat(program.out()).startsWith("Usage: health-monitor").doesNotContain("log_dir");
     assertThat(program.err()).isEmpty();
@@ -25,7 +26,7 @@ class OutputTest {
 
   @Test
   void theStoryGoesAsItShould() {
-    Program program = Program.run("demo");
+    Program program = LoggingProgram.run("demo");
     assertThat(program.code()).as(program.out()).isZero();
     assertThat(program.err()).isEmpty();
     assertThat(program.out())
@@ -40,7 +41,7 @@ class OutputTest {
 
   @Test
   void theStoryGoesTheSameWayOnAClusterOfToday() {
-    Program program = Program.run("demo", "--today");
+    Program program = LoggingProgram.run("demo", "--today");
     assertThat(program.code()).as(program.out()).isZero();
     assertThat(program.out())
         .containsSubsequence(

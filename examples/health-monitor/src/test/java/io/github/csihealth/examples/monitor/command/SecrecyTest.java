@@ -24,6 +24,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,8 @@ class SecrecyTest {
 
   private static final String OF_VOLUME = "canary-volume-5b1c";
   private static final String OF_LISTS = "canary-lists-9d2e";
+
+  @AutoClose private RunningProgram running;
 
   private static void report(InMemoryApiServer server, String claim) {
     server.patchStatus(
@@ -76,7 +79,7 @@ class SecrecyTest {
           });
 
       Path kubeconfig = Files.writeString(folder.resolve("config"), server.kubeconfig());
-      var running =
+      running =
           new RunningProgram(
               "--csi-address=" + driver.endpoint(),
               "--kubeconfig=" + kubeconfig,

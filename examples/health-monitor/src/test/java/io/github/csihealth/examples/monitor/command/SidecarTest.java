@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ObjectArrays;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.examples.monitor.Ports;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.RunningProgram;
 import io.github.csihealth.examples.monitor.controller.MonitorRig;
@@ -26,12 +27,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A monitor whose driver or API server is not available. */
 @Timeout(120)
+@Isolated("The program configures logging for the JVM.")
 class SidecarTest {
 
   private final InMemoryApiServer server = InMemoryApiServer.start();
@@ -41,6 +44,7 @@ class SidecarTest {
 
   @AfterEach
   void close() {
+    monitor.close();
     driver.close();
     server.close();
   }
@@ -94,7 +98,7 @@ class SidecarTest {
 
   @Test
   void aServerThatIsAwayIsWaitedFor() throws Exception {
-    start("http://127.0.0.1:" + RunningProgram.freePort());
+    start("http://127.0.0.1:" + Ports.free());
     eventually("it tells", () -> readiness().contains("waiting for the API server: "));
     assertThat(monitor.stop().code()).isZero();
   }

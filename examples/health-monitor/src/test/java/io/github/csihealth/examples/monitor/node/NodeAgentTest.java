@@ -13,7 +13,6 @@ import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.kubernetes.Cluster;
-import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
 import io.github.csihealth.model.PodHealthAnnotation;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -206,9 +205,6 @@ class NodeAgentTest {
     server.runPod("shop", "web", "node", "data");
     eventually("it exits", running::isDone);
     assertThatThrownBy(running::get).hasMessageContaining("has none of the pods of node");
-    Program.run("node", "--node-name=node", "--kubelet-dir=" + kubelet)
-        .failed(Code.KUBELET_DIRECTORY, "--root-dir");
-    Program.run("node", "--node-name=node", "--exclude-label=a!=b").failed(Code.USAGE, "KEY=VALUE");
   }
 
   private void start() {

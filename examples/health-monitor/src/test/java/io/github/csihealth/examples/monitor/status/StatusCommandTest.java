@@ -1,7 +1,6 @@
 package io.github.csihealth.examples.monitor.status;
 
 import static io.github.csihealth.examples.monitor.Eventually.eventually;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,8 +14,6 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
-import java.io.ByteArrayInputStream;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.Charset;
@@ -323,27 +320,6 @@ class StatusCommandTest {
     return Program.run(
         Stream.concat(Stream.of("status", "--filename", file), Stream.of(more))
             .toArray(String[]::new));
-  }
-
-  /** The items in an answer of the API server have no kind. */
-  @Test
-  void theStandardInputCanBeReadToo() {
-    InputStream terminal = System.in;
-    String list =
-        """
-        {"kind": "PersistentVolumeClaimList", "items": [
-          {"metadata": {"name": "data"}, "status": {"healthStatus": {"healthConditions": [
-            {"status": "DataLoss", "reason": "DiskDied"}]}}}]}
-        """;
-    System.setIn(new ByteArrayInputStream(list.getBytes(UTF_8)));
-    try {
-      assertThat(read("-").out())
-          .contains("DiskDied")
-          .endsWith(
-              "1 conditions in 1 PersistentVolumeClaim, 0 Pod, 0 CSINode" + INCOMPLETE + "\n");
-    } finally {
-      System.setIn(terminal);
-    }
   }
 
   @ParameterizedTest

@@ -18,12 +18,15 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** What a probe and a Prometheus see of a run, from its start to its end. */
 @Timeout(120)
+@Isolated("The program configures logging for the JVM.")
 class HttpPagesTest {
 
   /** What a Prometheus asks for, depending on its settings. */
@@ -34,6 +37,7 @@ class HttpPagesTest {
           "text/plain;version=0.0.4");
 
   private final HttpClient http = HttpClient.newHttpClient();
+  @AutoClose private RunningProgram program;
   private int port;
 
   private HttpResponse<String> get(String path) {
@@ -61,7 +65,7 @@ class HttpPagesTest {
       server.boundClaim("shop", "data", driver.name(), "vol-1");
       driver.setHealth("vol-1", SLOW);
       Path kubeconfig = Files.writeString(folder.resolve("config"), server.kubeconfig());
-      var program =
+      program =
           new RunningProgram(
               "--csi-address=" + driver.endpoint(),
               "--kubeconfig=" + kubeconfig,

@@ -1,0 +1,37 @@
+package io.github.csihealth.examples.monitor;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.github.csihealth.examples.monitor.command.MainCommand;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.util.Map;
+
+/**
+ * Runs a command in this process, and captures its logs too. That replaces the standard streams and
+ * the logging configuration of the JVM, so only an {@code @Isolated} test may use it.
+ */
+public final class LoggingProgram {
+
+  private LoggingProgram() {}
+
+  public static Program run(String... arguments) {
+    return run(Map.of(), arguments);
+  }
+
+  public static Program run(Map<String, String> environment, String... arguments) {
+    PrintStream realOut = System.out;
+    PrintStream realErr = System.err;
+    var out = new ByteArrayOutputStream();
+    var err = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(out, true, UTF_8));
+    System.setErr(new PrintStream(err, true, UTF_8));
+    try {
+      int code = MainCommand.execute(environment, arguments);
+      return new Program(code, out.toString(UTF_8), err.toString(UTF_8));
+    } finally {
+      System.setOut(realOut);
+      System.setErr(realErr);
+    }
+  }
+}
