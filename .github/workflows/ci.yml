@@ -11,11 +11,15 @@ permissions:
   contents: read
 
 jobs:
-  changes:
-    name: what a change must pass
-    if: github.event_name != 'schedule'
+  check:
+    name: ${{ matrix.script }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 90 }}
+    strategy:
+      fail-fast: false
+      matrix:
+        # Together, the parts of the nightly run could exceed the 6 hours that a job may take.
+        script: ${{ fromJSON(github.event_name == 'schedule' && '["nightly checks", "nightly properties", "nightly histories"]' || '["run"]') }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -33,11 +37,12 @@ jobs:
         with:
           go-version: stable
           cache: false
+      # Each script builds only those that it needs.
       - name: Cache the servers and tools that the tests use
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ~/.cache/csi-health/tools
-          key: tools-${{ runner.arch }}-${{ hashFiles('.ci/build-tools', '.ci/*/go.*') }}
+          key: tools-${{ runner.arch }}-${{ matrix.script }}-${{ hashFiles('.ci/build-tools', '.ci/*/go.*') }}
       - name: Cache the compatibility baselines
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
@@ -52,27 +57,4 @@ jobs:
           key: maven-${{ hashFiles('**/pom.xml', 'examples/standalone/run') }}
           restore-keys: maven-
       - name: Run the checks as root, which the kubelet needs
-        run: sudo env "HOME=$HOME" "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JAVA_HOME_25=$JAVA_HOME_25_X64" PULL_BASE=true .ci/run
-
-  nightly:
-    name: ${{ matrix.name }}
-    if: github.event_name == 'schedule'
-    runs-on: ubuntu-24.04
-    strategy:
-      fail-fast: false
-      matrix:
-        # The simulation takes hours. Together, they could exceed the 6 hours that a job may run.
-        include:
-          - name: each property 10,000 times
-            arguments: verify -Dcsihealth.slowTests=ControllerSimulationTest
-          - name: 100,000 simulated histories
-            arguments: test -pl csi-health-reconcile -am -Dtest=ControllerSimulationTest -Dsurefire.failIfNoSpecifiedTests=false
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
-        with:
-          distribution: temurin
-          java-version: 17
-      - run: mvn -B -Pnightly ${{ matrix.arguments }}
+        run: sudo env "HOME=$HOME" "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JAVA_HOME_25=$JAVA_HOME_25_X64" PULL_BASE=true .ci/${{ matrix.script }}
