@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.endtoend;
 
+import static io.github.csihealth.examples.monitor.Eventually.eventually;
 import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -37,6 +38,8 @@ final class Cluster implements AutoCloseable {
   private static final String CLAIMS = "/api/v1/namespaces/default/persistentvolumeclaims/";
   private static final String PODS = "/api/v1/namespaces/default/pods/";
   private static final String CSI_NODE = "/apis/storage.k8s.io/v1/csinodes/" + KubeApiServer.NODE;
+
+  private static final String SET_AT_STARTUP = "storage.alpha.kubernetes.io/migrated-plugins";
 
   private static final String HEALTH_OF_CLAIM =
       """
@@ -80,11 +83,38 @@ final class Cluster implements AutoCloseable {
   /** Restarts all that depends on the feature gate, with the gates open or closed. */
   void restart(boolean serverGate, boolean kubeletGate) throws Exception {
     monitor.stop();
-    node.stopKubelet();
+    stopKubelet();
     server.kill();
     server.start(serverGate);
-    node.startKubelet(kubeletGate);
+    startKubelet(kubeletGate);
     startMonitor();
+  }
+
+  void stopKubelet() throws Exception {
+    node.stopKubelet();
+    driver.registration.deregister();
+    shell.run("kubectl annotate csinode " + KubeApiServer.NODE + " " + SET_AT_STARTUP + "-");
+  }
+
+  /**
+   * If a driver registers before a starting kubelet has read its Node, the kubelet takes the
+   * CSINode for that of another node and deletes it, with its health. So the driver waits for that.
+   */
+  void startKubelet(boolean gate) throws IOException {
+    node.startKubelet(gate);
+    eventually(
+        "the kubelet has initialized the CSINode",
+        () ->
+            client
+                .storage()
+                .v1()
+                .csiNodes()
+                .withName(KubeApiServer.NODE)
+                .get()
+                .getMetadata()
+                .getAnnotations()
+                .containsKey(SET_AT_STARTUP));
+    driver.registration.register();
   }
 
   /** Creates a pod and a claim of this name, which is bound to the volume of this name. */

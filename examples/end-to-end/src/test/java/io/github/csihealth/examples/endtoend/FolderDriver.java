@@ -16,9 +16,9 @@ final class FolderDriver implements AutoCloseable {
 
   static final String NAME = "folders.example.com";
 
+  final Registration registration;
   private final Path folder;
   private final Path volumes;
-  private final Registration registration;
   private Program driver;
 
   /** Starts it, and has it registered with the kubelet that has this folder. */

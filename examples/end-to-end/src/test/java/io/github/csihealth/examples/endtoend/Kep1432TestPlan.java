@@ -59,6 +59,7 @@ class Kep1432TestPlan {
     Path data = driver.create(APP);
     cluster.createPod(APP);
     eventually("the pod uses its volume", () -> Files.exists(data.resolve("hello")));
+    untilPodRuns(APP); // The kubelet writes that later, which a test would count as a health write.
   }
 
   /** "Recovery clears the condition." */
@@ -132,8 +133,8 @@ class Kep1432TestPlan {
   @Test
   void aRestartedKubeletGoesOn() throws Exception {
     injectFaults();
-    cluster.node.stopKubelet();
-    cluster.node.startKubelet(true);
+    cluster.stopKubelet();
+    cluster.startKubelet(true);
     untilKubeletCalls("NodeGetVolumeHealth", "OK");
     untilKubeletCalls("NodeGetStorageHealth", "OK");
     assertThatFaultsAreStored();

@@ -130,20 +130,5 @@ final class Node implements AutoCloseable {
   @Override
   public void close() {
     containerd.kill();
-    // The cgroups of the containers outlive them. Those that others use cannot be removed.
-    new Program(
-            folder.resolve("cgroups.log"),
-            "find",
-            "/sys/fs/cgroup",
-            "-depth",
-            "-type",
-            "d",
-            "-path",
-            "*/k8s.io*",
-            "-exec",
-            "rmdir",
-            "{}",
-            ";")
-        .succeeds();
   }
 }

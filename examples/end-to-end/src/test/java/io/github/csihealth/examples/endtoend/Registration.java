@@ -9,20 +9,27 @@ import java.nio.file.Path;
 final class Registration implements AutoCloseable {
 
   private final Path socket;
-  private final Program registrar;
+  private final Path log;
+  private final Path registry;
+  private Program registrar;
 
   /** Waits for the driver, and registers it with the kubelet that has this folder. */
   Registration(Path folder, Path kubelet, String driver) throws IOException {
     socket = Files.createDirectories(kubelet.resolve("plugins/" + driver)).resolve("csi.sock");
+    log = folder.resolve("registrar-of-" + driver + ".log");
+    registry = Files.createDirectories(kubelet.resolve("plugins_registry"));
+    register();
+  }
+
+  void register() {
     registrar =
         new Program(
-            folder.resolve("registrar-of-" + driver + ".log"),
+            log,
             "csi-node-driver-registrar",
             "--timeout=1m",
             "--csi-address=" + socket,
             "--kubelet-registration-path=" + socket,
-            "--plugin-registration-path="
-                + Files.createDirectories(kubelet.resolve("plugins_registry")));
+            "--plugin-registration-path=" + registry);
   }
 
   /** Where the driver has to listen. */
