@@ -51,7 +51,7 @@
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dsun.net.httpserver.nodelay=true</argLine>
     <!-- How often each property is tried. -->
     <csihealth.tries>100</csihealth.tries>
-    <!-- Histories in the simulation of the controller. .ci/run sets 1,000. -->
+    <!-- Histories in the simulation of the controller. .ci/nightly sets more. -->
     <csihealth.histories>100</csihealth.histories>
     <!-- They run with -Pslow, as in .ci/run, or when -Dtest or -Dit.test names them. -->
     <csihealth.slowTests>**/monitor/conformance/*IT.*,**/LargeDumpIT.*,**/examples/controller/ControllersTest.*,**/contract/BrokenControllersTest.*,**/ConnectionIT.*,**/ControllerSimulationTest.*,**/EngineContractTest.*,**/PlainControllerTest.*,**/ScalerHistoryTest.*,**/StaleHealthTest.*,**/KubeconfigTest.*,**/SidecarTest.*,**/RemediatorTest.*,**/EventsTest.*,**/LeadershipTest.*</csihealth.slowTests>
