@@ -154,6 +154,11 @@ public record Claim(
         .ifPresent(ours -> health.put(HealthPlace.ANNOTATION, ours));
     ForeignAnnotations.vsphere(annotations)
         .ifPresent(theirs -> health.put(HealthPlace.VSPHERE, theirs));
+    if (health.size() > 1) {
+      // A status without conditions, such as {}, says nothing, and must not hide an annotation.
+      health.computeIfPresent(
+          HealthPlace.STATUS, (place, own) -> own.state() == HealthState.NOT_REPORTED ? null : own);
+    }
     Map<String, VolumeHealthStatus> nodeHealth = ForeignAnnotations.csiAddons(annotations);
     boolean mayBeCopied =
         health.containsKey(HealthPlace.VSPHERE)

@@ -3,16 +3,18 @@ package io.github.csihealth.model;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * What a CSINode says about the CSI drivers of a node and their storage backends.
  *
  * @param drivers the names of the drivers that are registered on the node
- * @param storageHealth the stored health of the storage backends by driver name
+ * @param storageHealth the stored health of the storage backends by driver name. Health whose
+ *     driver cannot be read makes that of each registered driver unknown
  * @param problems what could not be read, with its path
  */
 public record CsiNode(
@@ -51,18 +53,24 @@ public record CsiNode(
   }
 
   private static CsiNode read(JsonPart node) {
-    var health = ImmutableMap.<String, StorageHealthStatus>builder();
+    var drivers = new LinkedHashSet<String>();
+    JsonPart spec = node.object("spec");
+    for (String field : List.of("drivers", "driverRegistrations")) {
+      spec.objects(field).forEach(driver -> drivers.add(driver.text("name")));
+    }
+    var health = new LinkedHashMap<String, StorageHealthStatus>();
     for (JsonPart driver : node.object("status").objects("storageHealth")) {
       health.put(driver.text("name"), StorageHealthStatus.read(driver));
     }
-    return new CsiNode(
-        node.object("metadata").text("name"),
-        Stream.of("drivers", "driverRegistrations")
-            .map(node.object("spec")::objects)
-            .flatMap(List::stream)
-            .map(driver -> driver.text("name"))
-            .collect(ImmutableSet.toImmutableSet()),
-        health.buildKeepingLast(),
-        node.problems());
+    // What has no readable name may be about any driver.
+    if (drivers.contains("")) {
+      drivers.addAll(health.keySet());
+    }
+    if (health.containsKey("")) {
+      var unknown = StorageHealthStatus.read(node.unreadable());
+      drivers.forEach(
+          driver -> health.merge(driver, unknown, (own, any) -> own.isHealthy() ? any : own));
+    }
+    return new CsiNode(node.object("metadata").text("name"), drivers, health, node.problems());
   }
 }

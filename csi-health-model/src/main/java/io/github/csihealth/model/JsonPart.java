@@ -57,7 +57,7 @@ record JsonPart(JsonNode node, String path, List<String> problems) {
     return path.isEmpty() ? field : path + "." + field;
   }
 
-  private boolean isUnreadable() {
+  boolean isUnreadable() {
     return node.isPojo(); // No JSON reads as one.
   }
 

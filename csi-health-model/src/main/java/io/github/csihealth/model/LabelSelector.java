@@ -2,24 +2,29 @@ package io.github.csihealth.model;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.primitives.Longs;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** A Kubernetes label selector, such as {@code app=web,tier notin (cache),!canary}. */
 public final class LabelSelector {
   // A comma within parentheses separates the values of a set.
   private static final Splitter TERMS =
-      Splitter.on(Pattern.compile(",(?![^(]*\\))")).trimResults().omitEmptyStrings();
+      Splitter.on(Pattern.compile(",(?![^()]*\\))")).trimResults();
   private static final Splitter VALUES = Splitter.on(',').trimResults();
-
-  private static final Pattern EXISTS = Pattern.compile("(!?)\\s*([\\w./-]+)");
-  private static final Pattern EQUALITY = Pattern.compile("([\\w./-]+)\\s*(==?|!=)\\s*(\\S*)");
-  private static final Pattern IN = Pattern.compile("([\\w./-]+)\\s+(in|notin)\\s*\\(([^)]*)\\)");
+  private static final String WORD = "([^\\s=!<>(),]*+)";
+  private static final Pattern EXISTS = Pattern.compile("(!?)\\s*" + WORD);
+  private static final Pattern COMPARISON = Pattern.compile(WORD + "\\s*(==?|!=|<|>)\\s*" + WORD);
+  private static final Pattern IN = Pattern.compile(WORD + "\\s+(in|notin)\\s*\\(([^)]*)\\)");
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([\\w.-]{0,61}[A-Za-z0-9])?");
+  private static final Pattern DNS_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]*[a-z0-9])?");
+  private static final int MAX_PREFIX_LENGTH = 253;
+  private static final String NAME_RULE =
+      "at most 63 letters, digits and ._-, with a letter or digit at each end";
 
   private final List<Predicate<Map<String, String>>> terms;
 
@@ -30,10 +35,13 @@ public final class LabelSelector {
   /**
    * Parses the syntax of {@code kubectl --selector}. An empty selector matches everything.
    *
-   * @throws IllegalArgumentException if a term is not an equality, a set or a key
+   * @throws IllegalArgumentException if kubectl would reject it, as for an empty term, or a key or
+   *     value that no label can have
    */
   public static LabelSelector parse(String text) {
-    return new LabelSelector(TERMS.splitToStream(text).map(LabelSelector::term).toList());
+    List<String> terms = text.isBlank() ? List.of() : TERMS.splitToList(text);
+    check(!terms.contains(""), text, "remove the comma before or after the empty term");
+    return new LabelSelector(terms.stream().map(LabelSelector::term).toList());
   }
 
   /** Whether the labels, such as {@link Pod#labels}, satisfy every term. */
@@ -44,20 +52,55 @@ public final class LabelSelector {
   private static Predicate<Map<String, String>> term(String text) {
     Matcher exists = EXISTS.matcher(text);
     if (exists.matches()) {
-      return labels -> labels.containsKey(exists.group(2)) == exists.group(1).isEmpty();
+      String key = key(exists.group(2), text);
+      return labels -> labels.containsKey(key) == exists.group(1).isEmpty();
     }
-    Matcher comparison =
-        Stream.of(IN.matcher(text), EQUALITY.matcher(text))
-            .filter(Matcher::matches)
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "cannot parse the selector \""
-                            + text
-                            + "\"; use key, !key, key=value, key!=value, key in (a,b) or key notin (a,b)"));
-    ImmutableSet<String> values = ImmutableSet.copyOf(VALUES.split(comparison.group(3)));
-    boolean isNegated = Set.of("!=", "notin").contains(comparison.group(2));
-    return labels -> values.contains(labels.get(comparison.group(1))) != isNegated;
+    Matcher term = (text.endsWith(")") ? IN : COMPARISON).matcher(text);
+    check(
+        term.matches(),
+        text,
+        "use key, !key, key=value, key!=value, key>1, key<1, key in (a,b) or key notin (a,b)");
+    String key = key(term.group(1), text);
+    ImmutableSet<String> values = ImmutableSet.copyOf(VALUES.split(term.group(3)));
+    for (String value : values) {
+      check(value.isEmpty() || NAME.matcher(value).matches(), text, "a value has " + NAME_RULE);
+    }
+    String operator = term.group(2);
+    if (operator.equals("<") || operator.equals(">")) {
+      return ordering(key, operator.equals("<") ? -1 : 1, term.group(3), text);
+    }
+    boolean isNegated = Set.of("!=", "notin").contains(operator);
+    return labels -> values.contains(labels.get(key)) != isNegated;
+  }
+
+  private static Predicate<Map<String, String>> ordering(
+      String key, int sign, String value, String term) {
+    Long limit = Longs.tryParse(value);
+    check(limit != null, term, "< and > need a whole number");
+    return labels -> {
+      Long number = Longs.tryParse(labels.getOrDefault(key, ""));
+      return number != null && limit != null && Integer.signum(number.compareTo(limit)) == sign;
+    };
+  }
+
+  private static String key(String key, String term) {
+    int slash = key.indexOf('/');
+    boolean hasValidPrefix =
+        slash < 0
+            || (slash <= MAX_PREFIX_LENGTH
+                && Splitter.on('.')
+                    .splitToStream(key.substring(0, slash))
+                    .allMatch(DNS_LABEL.asMatchPredicate()));
+    check(
+        hasValidPrefix && NAME.matcher(key.substring(slash + 1)).matches(),
+        term,
+        "a key has " + NAME_RULE + ", after an optional lower-case domain and a slash");
+    return key;
+  }
+
+  private static void check(boolean isValid, String term, String advice) {
+    if (!isValid) {
+      throw new IllegalArgumentException("cannot parse the selector \"" + term + "\"; " + advice);
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.github.csihealth.model;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -14,7 +15,7 @@ import java.util.Map;
  * @param nodeName empty until the pod is scheduled
  * @param volumes the volumes that can have health: those of PVCs, and inline CSI volumes
  * @param annotatedHealth the health in {@link PodHealthAnnotation}, by the name of the volume.
- *     Anyone who may edit the pod can set it
+ *     Anyone who may edit the pod can set it. If it is unreadable, each volume is unknown
  * @param isRunning whether its volumes must be mounted: it is Running, not terminating, and not
  *     waiting for a new sandbox, as after a reboot
  */
@@ -114,7 +115,7 @@ public record Pod(
   private static Pod read(JsonPart pod) {
     JsonPart metadata = pod.object("metadata");
     JsonPart status = pod.object("status");
-    var health = ImmutableMap.<String, VolumeHealthStatus>builder();
+    var health = new LinkedHashMap<String, VolumeHealthStatus>();
     for (JsonPart volume : status.objects("volumeHealth")) {
       health.put(volume.text("name"), VolumeHealthStatus.read(volume));
     }
@@ -126,18 +127,28 @@ public record Pod(
     JsonPart spec = pod.object("spec");
     String name = metadata.text("name");
     String uid = metadata.text("uid");
+    List<Volume> volumes =
+        spec.objects("volumes").stream()
+            .map(volume -> Volume.read(volume, name))
+            .filter(volume -> !volume.claimName.isEmpty() || !volume.inlineDriver.isEmpty())
+            .toList();
+    var annotated =
+        new LinkedHashMap<>(PodHealthAnnotation.read(metadata.object("annotations"), uid));
+    // Health without a readable name may be that of any volume.
+    VolumeHealthStatus nameless = annotated.remove("");
+    if (nameless != null && !nameless.isHealthy()) {
+      volumes.forEach(
+          volume -> annotated.putIfAbsent(volume.name, VolumeHealthStatus.read(pod.unreadable())));
+    }
     return new Pod(
         metadata.text("namespace"),
         name,
         uid,
-        health.buildKeepingLast(),
+        health,
         pod.problems(),
         spec.text("nodeName"),
-        spec.objects("volumes").stream()
-            .map(volume -> Volume.read(volume, name))
-            .filter(volume -> !volume.claimName.isEmpty() || !volume.inlineDriver.isEmpty())
-            .toList(),
-        PodHealthAnnotation.read(metadata.object("annotations"), uid),
+        volumes,
+        annotated,
         metadata.object("labels").texts(),
         status.text("phase").equals("Running")
             && !metadata.has("deletionTimestamp")

@@ -66,7 +66,7 @@ public final class PodHealthAnnotation {
       return Map.of();
     }
     JsonPart json = annotations.embedded(NAME);
-    if (podUid.isEmpty() || !json.text("podUid").equals(podUid)) {
+    if (!json.isUnreadable() && (podUid.isEmpty() || !json.text("podUid").equals(podUid))) {
       json.problem("does not name the UID of this pod, and is ignored");
       return Map.of();
     }

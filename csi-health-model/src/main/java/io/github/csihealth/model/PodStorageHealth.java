@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Multimaps;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -151,7 +152,8 @@ public record PodStorageHealth(
   }
 
   /**
-   * Joins the objects. PVCs and PVs that the pod does not use are ignored.
+   * Joins the objects. PVCs and PVs that the pod does not use are ignored. This searches the
+   * collections, so for many pods use {@link #ofAll}.
    *
    * @param claims a PVC that is missing or not Bound makes its volume unknown
    * @param volumes needed to match the conditions of the CSINode by driver, access mode and volume
@@ -164,7 +166,38 @@ public record PodStorageHealth(
       Collection<Claim> claims,
       Collection<PersistentVolume> volumes,
       @Nullable CsiNode csiNode) {
-    return new PodStorageJoin(pod, claims, volumes, csiNode).result();
+    return new PodStorageJoin(pod, name -> claims, name -> volumes, csiNode).result();
+  }
+
+  /**
+   * Joins the objects for many pods, in time that is linear in their number.
+   *
+   * @return the health of each pod, in the same order
+   */
+  public static List<PodStorageHealth> ofAll(
+      Collection<Pod> pods,
+      Collection<Claim> claims,
+      Collection<PersistentVolume> volumes,
+      Collection<CsiNode> csiNodes) {
+    var claimsByName = Multimaps.index(claims, claim -> claim.namespace() + "/" + claim.name());
+    var volumesByName = Multimaps.index(volumes, PersistentVolume::name);
+    var nodesByName = Multimaps.index(csiNodes, CsiNode::name);
+    // One whose name cannot be read may be that of any node that has none.
+    CsiNode unreadable =
+        nodesByName.get("").stream()
+            .filter(node -> !node.problems().isEmpty())
+            .findFirst()
+            .orElse(null);
+    return pods.stream()
+        .map(
+            pod ->
+                new PodStorageJoin(
+                        pod,
+                        name -> claimsByName.get(pod.namespace() + "/" + name),
+                        volumesByName::get,
+                        nodesByName.get(pod.nodeName()).stream().findFirst().orElse(unreadable))
+                    .result())
+        .toList();
   }
 
   /** Whether nothing adverse or unknown is reported, as in {@link Health#isHealthy}. */

@@ -17,14 +17,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the findings of one {@link PodStorageHealth}. */
 final class PodStorageJoin {
 
   private final Pod pod;
-  private final Collection<Claim> claims;
-  private final Collection<PersistentVolume> persistentVolumes;
+  private final Function<String, Collection<Claim>> claims;
+  private final Function<String, Collection<PersistentVolume>> persistentVolumes;
 
   /** By driver. Nobody updates the health of a driver that is no longer registered. */
   private final Map<String, StorageHealthStatus> backends;
@@ -33,10 +34,11 @@ final class PodStorageJoin {
   private final Set<String> reportedHealthy = new HashSet<>();
   private final List<Instant> recoveries = new ArrayList<>();
 
+  /** The functions take a name, and return at least the objects that have it. */
   PodStorageJoin(
       Pod pod,
-      Collection<Claim> claims,
-      Collection<PersistentVolume> volumes,
+      Function<String, Collection<Claim>> claims,
+      Function<String, Collection<PersistentVolume>> volumes,
       @Nullable CsiNode node) {
     this.pod = pod;
     this.claims = claims;
@@ -45,7 +47,8 @@ final class PodStorageJoin {
       backends = Map.of();
     } else {
       checkArgument(
-          node.name().equals(pod.nodeName()),
+          node.name().equals(pod.nodeName())
+              || (node.name().isEmpty() && !node.problems().isEmpty()),
           "pod %s runs on node \"%s\", but the CSINode is \"%s\"; pass that of the pod's node, or null",
           pod.name(),
           pod.nodeName(),
@@ -71,7 +74,7 @@ final class PodStorageJoin {
             Set.of(AccessMode.READ_WRITE_ONCE),
             VolumeMode.FILESYSTEM);
       } else {
-        claims.stream()
+        claims.apply(volume.claimName()).stream()
             .filter(
                 claim ->
                     claim.name().equals(volume.claimName())
@@ -116,7 +119,7 @@ final class PodStorageJoin {
     }
     addNodeAnnotation(volume, claim);
     Optional<PersistentVolume> bound =
-        persistentVolumes.stream()
+        persistentVolumes.apply(claim.volumeName()).stream()
             .filter(pv -> pv.name().equals(claim.volumeName()) && pv.claimUid().equals(claim.uid()))
             .findFirst();
     bound.ifPresent(pv -> addBackend(volume, pv.driver(), pv.accessModes(), pv.volumeMode()));
@@ -163,7 +166,9 @@ final class PodStorageJoin {
 
   private void addBackend(
       Pod.Volume volume, String driver, Set<AccessMode> accessModes, VolumeMode volumeMode) {
-    StorageHealthStatus backend = backends.getOrDefault(driver, StorageHealthStatus.ABSENT);
+    // If the list of drivers is unreadable too, the unknown health has no name.
+    StorageHealthStatus backend =
+        backends.getOrDefault(driver, backends.getOrDefault("", StorageHealthStatus.ABSENT));
     for (StorageHealthCondition condition : backend.conditions()) {
       if (condition.mayAffect(accessModes, volumeMode)) {
         findings.add(

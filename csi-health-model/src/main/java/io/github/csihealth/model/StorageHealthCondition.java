@@ -143,6 +143,17 @@ public record StorageHealthCondition(
     return Objects.hash(status, reason, message, accessMode, volumeMode, lastTransitionTime);
   }
 
+  /** Reads like {@code StorageDegraded/PathLost volumeMode=Block: 1 of 2 paths is down}. */
+  @Override
+  public String toString() {
+    return statusText
+        + "/"
+        + reason
+        + (accessMode == null ? "" : " accessMode=" + accessMode.value())
+        + (volumeMode == null ? "" : " volumeMode=" + volumeMode.value())
+        + (message.isEmpty() ? "" : ": " + message);
+  }
+
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static StorageHealthCondition fromJackson(Map<String, Object> json) {
     return read(MappedJson.storage(json));

@@ -47,6 +47,16 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
             checks, StorageHealthReport::new);
   }
 
+  /**
+   * What is known after this report. If it is unknown, even in part, the conditions of the earlier
+   * report stay. Otherwise it replaces them.
+   */
+  public StorageHealthReport after(StorageHealthReport earlier) {
+    return isUnknown()
+        ? combine(List.of(of(addedTo(earlier.conditions())), of(unknownConditions())))
+        : this;
+  }
+
   /** Whether one of the {@link #conditions} or {@link #unknownConditions} has this status. */
   public boolean has(StorageHealthStatusType status) {
     return all().stream().anyMatch(condition -> condition.status() == status);
@@ -56,7 +66,8 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
   static StorageHealthReport fromJackson(Map<String, Object> json) {
     JsonPart report = MappedJson.storage(json);
     var status = StorageHealthStatus.read(report);
-    return status.state() == HealthState.NOT_REPORTED
+    // The problem of UNKNOWN was worded differently when earlier releases stored it.
+    return status.state() == HealthState.NOT_REPORTED || status.conditions().equals(UNKNOWN.all())
         ? UNKNOWN
         : new StorageHealthReport(status.conditions(), report.strings("problems"));
   }

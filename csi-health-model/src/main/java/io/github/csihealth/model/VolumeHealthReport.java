@@ -45,9 +45,9 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
   }
 
   /**
-   * Both reports of one volume together: what is wrong in one of them is wrong. An unknown report
-   * is ignored beside one with conditions, as is an unrecognized condition beside known ones in a
-   * single report; use {@link #combine} for separate checks.
+   * Two parts of one report, such as the entries of a volume on two pages: what is wrong in one of
+   * them is wrong. As within a single report, what is unknown is ignored beside known conditions.
+   * So use {@link #combine} for separate checks, or a failed one would clear what it found earlier.
    */
   public VolumeHealthReport plus(VolumeHealthReport other) {
     return new VolumeHealthReport(this, other);
@@ -62,6 +62,16 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
         ? UNKNOWN
         : HealthReport.<VolumeHealthCondition, VolumeHealthReport>combine(
             checks, VolumeHealthReport::new);
+  }
+
+  /**
+   * What is known after this report. If it is unknown, even in part, the conditions of the earlier
+   * report stay. Otherwise it replaces them.
+   */
+  public VolumeHealthReport after(VolumeHealthReport earlier) {
+    return isUnknown()
+        ? combine(List.of(of(addedTo(earlier.conditions())), of(unknownConditions())))
+        : this;
   }
 
   /** Whether one of the {@link #conditions} or {@link #unknownConditions} has this status. */

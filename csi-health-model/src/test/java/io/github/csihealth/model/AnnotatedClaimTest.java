@@ -10,6 +10,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Health is also read from annotations: ours, and those of others. */
 class AnnotatedClaimTest {
@@ -28,13 +30,29 @@ class AnnotatedClaimTest {
     return Map.of(HealthAnnotation.HEALTH, health, HealthAnnotation.CLAIM_UID, "u1");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{}",
+        "{\"healthConditions\": []}",
+        "{\"lastTransitionTime\": \"2026-01-01T00:00:00Z\"}"
+      })
+  void aStatusThatSaysNothingHidesNoAnnotation(String status) {
+    Claim claim = claim(ours(SLOW.toJson()), "{\"healthStatus\": " + status + "}");
+    assertThat(claim.health()).isEqualTo(SLOW);
+    assertThat(claim.place()).isEqualTo(HealthPlace.ANNOTATION);
+  }
+
   @Test
   void theStatusCountsBeforeTheAnnotation() {
     assertThat(claim(ours(SLOW.toJson()), "{}"))
         .matches(claim -> claim.health().equals(SLOW))
         .matches(claim -> claim.place() == HealthPlace.ANNOTATION);
-    Claim both = claim(ours(SLOW.toJson()), "{\"healthStatus\": {}}");
-    assertThat(both.health()).isEqualTo(VolumeHealthStatus.ABSENT);
+    Claim both =
+        claim(
+            ours(SLOW.toJson()),
+            "{\"healthStatus\": " + VolumeHealthStatus.reportedHealthy(TIME).toJson() + "}");
+    assertThat(both.health().isReportedHealthy()).isTrue();
     assertThat(both.place()).isEqualTo(HealthPlace.STATUS);
     assertThat(both.healthIn(HealthPlace.ANNOTATION)).isEqualTo(SLOW);
     assertThat(claim(Map.of(), "{}").place()).isEqualTo(HealthPlace.NONE);

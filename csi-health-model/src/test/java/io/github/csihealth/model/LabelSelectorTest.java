@@ -26,18 +26,50 @@ class LabelSelectorTest {
         "app in(db)|false",
         "app notin (db,web)|false",
         "tier notin (db),app in (a,web),!x|true",
-        "app=web,tier|false"
+        "app=web,tier|false",
+        "size>1,size<10|true",
+        "size>3|false",
+        "app>1|false",
+        "example.com/empty in ()|true"
       })
   void selectsAsKubectlDoes(String selector, boolean matches) {
-    assertThat(LabelSelector.parse(selector).matches(Map.of("app", "web", "example.com/empty", "")))
+    assertThat(
+            LabelSelector.parse(selector)
+                .matches(Map.of("app", "web", "size", "3", "example.com/empty", "")))
         .isEqualTo(matches);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"app:web", "app in web", "=web", "app web", "size>1"})
+  @ValueSource(
+      strings = {
+        "app:web",
+        "app in web",
+        "=web",
+        "app web",
+        "size>big",
+        "app=a=b",
+        "app=a b",
+        "app=-web",
+        "app=web;",
+        "-app",
+        "a/b/c",
+        "Example.com/app",
+        "app in (a b)",
+        "app in (a",
+        "!app=web",
+        "app=(web)"
+      })
   void namesTheInvalidTerm(String term) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> LabelSelector.parse("a=b," + term))
         .withMessageContaining('"' + term + '"');
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a=b,", ",a=b", "a,,b", ","})
+  void quotesASelectorWithAnEmptyTerm(String selector) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> LabelSelector.parse(selector))
+        .withMessageContaining('"' + selector + "\"; remove the comma");
   }
 }

@@ -36,9 +36,10 @@ class PodHealthAnnotationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {STORED, "", "[]", "{"})
-  void aCopiedOrMalformedAnnotationIsOnlyAProblem(String annotation) {
-    assertThat(pod("b", annotation).annotatedHealth()).isEmpty();
+  @ValueSource(strings = {STORED, "", "[]", "{", "{\"podUid\": \"b\", \"volumeHealth\": 5}"})
+  void aCopiedAnnotationIsIgnoredAndAMalformedOneIsUnknown(String annotation) {
+    assertThat(PodStorageHealth.of(pod("b", annotation), List.of(), List.of(), null).state())
+        .isEqualTo(annotation.equals(STORED) ? HealthState.NOT_REPORTED : HealthState.UNKNOWN);
     assertThat(pod("b", annotation).problems())
         .isNotEmpty()
         .allMatch(problem -> problem.contains(PodHealthAnnotation.NAME));

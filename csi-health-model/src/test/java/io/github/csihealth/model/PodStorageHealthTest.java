@@ -12,6 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PodStorageHealthTest {
   private static final Instant TIME = Instant.parse("2026-03-01T10:00:00Z");
@@ -128,5 +129,41 @@ class PodStorageHealthTest {
             null);
     assertThat(storage.state()).isEqualTo(HealthState.REPORTED_HEALTHY);
     assertThat(storage.since()).contains(TIME);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'metadata': {'name': 'n'}, 'spec': {'drivers': [{'name': 'd'}]}, 'status': 5}",
+        "{'metadata': {'name': 'n'}, 'spec': {'drivers': [{'name': 'd'}]}, 'status': {'storageHealth': 'x'}}",
+        "{'metadata': {'name': 'n'}, 'spec': {'drivers': [{'name': 'd'}]}, 'status': {'storageHealth': [7]}}",
+        "{'metadata': {'name': 'n'}, 'spec': 5, 'status': {'storageHealth': [{'name': 'd', 'healthConditions': 5}]}}",
+        "{'metadata': 5, 'spec': {'drivers': [{'name': 'd'}]}, 'status': {'storageHealth': {}}}",
+        "{'kind': 'Status', 'code': 500}"
+      })
+  void aMalformedCsiNodeIsUnknown(String json) {
+    CsiNode node = CsiNode.parse(json.replace('\'', '"'));
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), claim("shop", "", NONE), VOLUMES, node).state())
+        .isEqualTo(HealthState.UNKNOWN);
+    assertThat(
+            PodStorageHealth.ofAll(
+                List.of(pod(PVC, NONE)), claim("shop", "", NONE), VOLUMES, List.of(node)))
+        .extracting(PodStorageHealth::state)
+        .containsExactly(HealthState.UNKNOWN);
+  }
+
+  @Test
+  void manyPodsGetWhatEachWouldGetAlone() {
+    List<Pod> pods =
+        List.of(pod(PVC, SLOW), pod("'persistentVolumeClaim': {'claimName': 'other'}", NONE));
+    List<Claim> claims = List.of(claim("bank", "", NONE).get(0), claim("shop", "", SLOW).get(0));
+    CsiNode node = node("drivers", "volumeMode", "Filesystem");
+    assertThat(PodStorageHealth.ofAll(pods, claims, VOLUMES, List.of(node)))
+        .isEqualTo(
+            pods.stream().map(pod -> PodStorageHealth.of(pod, claims, VOLUMES, node)).toList())
+        .first()
+        .satisfies(health -> assertThat(health.findings()).hasSize(3));
+    assertThat(node.storageHealth().get("d").conditions())
+        .hasToString("[StorageUnreachable/NoRoute volumeMode=Filesystem]");
   }
 }
