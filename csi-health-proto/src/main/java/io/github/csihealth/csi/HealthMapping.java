@@ -21,6 +21,9 @@ import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.Alpha;
+import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.HealthReport;
+import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatusType;
@@ -62,23 +65,44 @@ public final class HealthMapping {
   private static final int ABNORMAL = 1;
   private static final int MESSAGE = 2;
 
+  /** Beside other entries, these say that a check has failed, so that more may be wrong. */
+  private static final VolumeHealthEntry CHECK_FAILED =
+      VolumeHealthEntry.newBuilder().setReason("HealthUnknown").build();
+
+  private static final StorageBackendHealth STORAGE_CHECK_FAILED =
+      StorageBackendHealth.newBuilder().setReason(CHECK_FAILED.getReason()).build();
+
   private HealthMapping() {}
 
   /**
    * The health of a volume. It is unknown for the empty message that protobuf returns if a response
-   * has no {@code volume_health}.
+   * has no {@code volume_health}, and partly unknown with the entry that {@link #toMessage(String,
+   * VolumeHealthReport)} adds for a failed check.
    */
   public static VolumeHealthReport toReport(VolumeHealth health) {
-    return health.getHealthStatusesCount() == 0
-        ? (health.getVolumeId().isEmpty() ? VolumeHealthReport.UNKNOWN : VolumeHealthReport.HEALTHY)
-        : shared(
-            VolumeHealthReport.of(
-                health.getHealthStatusesList().stream()
-                    .map(
-                        entry ->
-                            new VolumeHealthCondition(
-                                status(entry), entry.getReason(), entry.getMessage()))
-                    .toList()));
+    if (health.getHealthStatusesCount() == 0) {
+      return health.getVolumeId().isEmpty()
+          ? VolumeHealthReport.UNKNOWN
+          : VolumeHealthReport.HEALTHY;
+    }
+    var conditions =
+        health.getHealthStatusesList().stream()
+            .map(
+                entry ->
+                    new VolumeHealthCondition(status(entry), entry.getReason(), entry.getMessage()))
+            .toList();
+    VolumeHealthReport report = VolumeHealthReport.of(conditions);
+    return shared(
+        report.isUnknown() || !health.getHealthStatusesList().contains(CHECK_FAILED)
+            ? report
+            : VolumeHealthReport.combine(
+                List.of(
+                    VolumeHealthReport.of(withoutUnknown(conditions)),
+                    VolumeHealthReport.UNKNOWN)));
+  }
+
+  private static <C extends HealthCondition<C>> List<C> withoutUnknown(List<C> conditions) {
+    return conditions.stream().filter(HealthCondition::isKnown).toList();
   }
 
   private static VolumeHealthReport shared(VolumeHealthReport report) {
@@ -123,8 +147,14 @@ public final class HealthMapping {
 
   /** The health of the storage backends of a driver, as a node sees them. */
   public static StorageHealthReport toReport(NodeGetStorageHealthResponse response) {
-    return StorageHealthReport.of(
-        response.getBackendHealthList().stream().map(HealthMapping::toCondition).toList());
+    var conditions =
+        response.getBackendHealthList().stream().map(HealthMapping::toCondition).toList();
+    StorageHealthReport report = StorageHealthReport.of(conditions);
+    return report.isUnknown() || !response.getBackendHealthList().contains(STORAGE_CHECK_FAILED)
+        ? report
+        : StorageHealthReport.combine(
+            List.of(
+                StorageHealthReport.of(withoutUnknown(conditions)), StorageHealthReport.UNKNOWN));
   }
 
   private static StorageHealthCondition toCondition(StorageBackendHealth backend) {
@@ -174,13 +204,14 @@ public final class HealthMapping {
 
   /**
    * The message that tells the health of a volume. It has shorter texts than a report can have: CSI
-   * allows 128 bytes.
+   * allows 128 bytes. If one check failed and another found something, the last entry has status 0
+   * and the reason {@code HealthUnknown}.
    *
-   * @throws StatusRuntimeException if the health is unknown, since a message without conditions
-   *     would mean healthy
+   * @throws StatusRuntimeException if nothing is known, since a message without conditions would
+   *     mean healthy
    */
   public static VolumeHealth toMessage(String volumeId, VolumeHealthReport report) {
-    requireKnown(report.isUnknown(), "volume " + volumeId);
+    requireKnown(report, "volume " + volumeId);
     var message = VolumeHealth.newBuilder().setVolumeId(volumeId);
     for (VolumeHealthCondition condition : report.conditions()) {
       message
@@ -189,7 +220,7 @@ public final class HealthMapping {
           .setReason(shortReason(condition.reason()))
           .setMessageBytes(shortMessage(condition.message()));
     }
-    return message.build();
+    return (report.isUnknown() ? message.addHealthStatuses(CHECK_FAILED) : message).build();
   }
 
   private static VolumeHealthErrorType type(VolumeHealthStatusType status) {
@@ -263,19 +294,22 @@ public final class HealthMapping {
 
   /**
    * The message that tells the health of a driver's storage backends. Of more than 16 conditions it
-   * has the worst: the kubelet would drop them all.
+   * has the worst: the kubelet would drop them all. A failed check is marked as for a volume.
    *
-   * @throws StatusRuntimeException if the health is unknown, since a message without conditions
-   *     would mean healthy
+   * @throws StatusRuntimeException if nothing is known, since a message without conditions would
+   *     mean healthy
    */
   public static NodeGetStorageHealthResponse toMessage(StorageHealthReport report) {
-    requireKnown(report.isUnknown(), "the storage");
+    requireKnown(report, "the storage");
+    var failed =
+        report.isUnknown() ? List.of(STORAGE_CHECK_FAILED) : List.<StorageBackendHealth>of();
     return NodeGetStorageHealthResponse.newBuilder()
         .addAllBackendHealth(
             report.conditions().stream()
                 .flatMap(HealthMapping::toBackends)
-                .limit(MAX_BACKENDS)
+                .limit(MAX_BACKENDS - failed.size())
                 .toList())
+        .addAllBackendHealth(failed)
         .build();
   }
 
@@ -335,8 +369,8 @@ public final class HealthMapping {
         });
   }
 
-  private static void requireKnown(boolean isUnknown, String what) {
-    if (isUnknown) {
+  private static void requireKnown(HealthReport<?> report, String what) {
+    if (report.state() == HealthState.UNKNOWN) {
       throw Status.INTERNAL
           .withDescription("the driver reports only unknown conditions for " + what)
           .asRuntimeException();

@@ -130,9 +130,10 @@ public final class HealthPoller {
   /**
    * Declares that the controller knows every polled volume. {@link #missingVolumes} then includes
    * volumes that this poller has never seen, such as those deleted before it started. Because
-   * health lists omit healthy volumes, each poll also checks that up to 32 of those still exist.
-   * While these checks only fail, one is tried after every 60 polls. If ListVolumes uses other IDs
-   * than the volume handles, a volume must still have been seen.
+   * health lists omit healthy volumes, each poll also checks that up to 32 of those still exist,
+   * and reports any fault that it finds. While these checks only fail, one is tried after every 60
+   * polls. If ListVolumes uses other IDs than the volume handles, a volume must still have been
+   * seen.
    *
    * @param isCentral false by default. Leave it so for a controller that runs on each node, or the
    *     volumes of other nodes are reported missing
@@ -290,14 +291,30 @@ public final class HealthPoller {
       missing.notFound(responses.notFound(), foundOthers);
     }
 
+    // Healthy audited volumes are left out, so that the result does not vary with the sample.
+    Map<String, VolumeHealthReport> found =
+        Maps.filterEntries(
+            responses.reports(),
+            entry -> inDoubt.contains(entry.getKey()) || !entry.getValue().isHealthy());
     Map<String, VolumeHealthReport> reports =
         health.completed(
             listed,
-            Maps.filterKeys(responses.reports(), inDoubt::contains),
+            found,
             listsAll ? List.of() : Sets.difference(responses.unimplemented(), audited));
     told(Maps.filterKeys(reports, responses.unimplemented()::contains));
+    Set<String> omitted =
+        Maps.filterValues(found, report -> !report.conditions().isEmpty()).keySet();
+    // A list that omits one unhealthy volume does not prove that the others are healthy.
+    boolean provesAbsent = !listsAll && (!audits || omitted.isEmpty());
+    if (audits) {
+      omitted.forEach(volume -> problems.add("the list", "it omits an unhealthy volume", volume));
+    }
     Set<String> unproven = Sets.union(inDoubt, responses.notFound());
-    confirmed = volume -> reports.containsKey(volume) || (!listsAll && !unproven.contains(volume));
+    confirmed =
+        volume ->
+            reports.containsKey(volume)
+                || responses.reports().containsKey(volume)
+                || (provesAbsent && !unproven.contains(volume));
     return reports;
   }
 
@@ -335,13 +352,11 @@ public final class HealthPoller {
     return reports;
   }
 
-  /**
-   * Audited volumes are only checked to exist, so that the result does not vary with the sample.
-   */
+  /** Of audited volumes, only bad news is passed on: the list vouches for the rest. */
   private GetCalls.Result<String> get(Poll poll, Set<String> volumes, Set<String> audited) {
     BiConsumer<String, VolumeHealthReport> onReport =
         (volume, report) -> {
-          if (!audited.contains(volume)) {
+          if (!audited.contains(volume) || !report.isHealthy()) {
             tell(volume, report);
           }
         };

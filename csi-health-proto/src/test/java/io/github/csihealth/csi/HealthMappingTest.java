@@ -1,7 +1,6 @@
 package io.github.csihealth.csi;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.csi.v1.ListVolumesResponse.VolumeStatus;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
@@ -17,7 +16,6 @@ import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeMode;
-import io.grpc.StatusRuntimeException;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -158,7 +156,8 @@ class HealthMappingTest {
             List.of(
                 VolumeHealthReport.UNKNOWN,
                 VolumeHealthReport.of(VolumeHealthCondition.abnormal(""))));
-    assertThatThrownBy(() -> HealthMapping.toMessage("v", partial))
-        .isInstanceOf(StatusRuntimeException.class);
+    VolumeHealthReport received = HealthMapping.toReport(HealthMapping.toMessage("v1", partial));
+    assertThat(received.isUnknown()).isTrue();
+    assertThat(received.conditions()).isEqualTo(partial.conditions());
   }
 }

@@ -11,6 +11,7 @@ import static io.github.csihealth.csi.ScriptedDriver.page;
 import static io.github.csihealth.csi.ScriptedDriver.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,6 +139,25 @@ class MissingVolumesTest {
       assertThat(missingAfter(1)).isEmpty();
       assertThat(missingAfter(3)).containsExactly("v1");
     }
+  }
+
+  @Test
+  void aFaultThatOnlyAnAuditShowsIsReportedAndDiscreditsTheList() {
+    var told = new ArrayList<String>();
+    poller = poller.withCentralController(true).onReport((volume, report) -> told.add(volume));
+    driver.capabilities = List.of(GET, ScriptedDriver.LIST);
+    driver.answers.putAll(
+        Map.of(
+            "v1",
+            health(
+                "v1", VolumeHealthEntry.newBuilder().setStatusValue(1).setReason("Broken").build()),
+            "v2",
+            Status.UNAVAILABLE));
+    driver.lists(page(""));
+    assertThat(poller.poll(VOLUMES, List.of()).get("v1").conditions()).hasSize(1);
+    assertThat(told).containsExactly("v1");
+    assertThat(poller.isConfirmed("v2")).isFalse();
+    assertThat(poller.problem().orElseThrow()).contains("omits an unhealthy volume");
   }
 
   @Test

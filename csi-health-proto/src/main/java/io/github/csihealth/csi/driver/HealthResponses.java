@@ -30,7 +30,8 @@ import java.util.function.Supplier;
  *
  * <p>As with {@link HealthService}, requests are validated, texts are truncated to CSI's limits,
  * and the request's secrets are redacted from reports. Capabilities, threads and timeouts are up to
- * the driver. All methods are thread-safe.
+ * the driver. So is repeating earlier findings while a check fails: see {@link
+ * VolumeHealthReport#after}. All methods are thread-safe.
  */
 @Alpha("the health calls are alpha in CSI v1.14")
 public final class HealthResponses {
@@ -47,7 +48,7 @@ public final class HealthResponses {
    *
    * @param report empty if the volume does not exist
    * @throws StatusRuntimeException INVALID_ARGUMENT without a volume ID, NOT_FOUND without a
-   *     report, INTERNAL if the health is unknown
+   *     report, INTERNAL if nothing is known
    */
   public static ControllerGetVolumeHealthResponse volume(
       ControllerGetVolumeHealthRequest request, Optional<VolumeHealthReport> report) {
@@ -91,11 +92,12 @@ public final class HealthResponses {
   /**
    * Builds the response to NodeGetStorageHealth, with at most the 16 worst conditions.
    *
-   * @throws StatusRuntimeException INTERNAL if the health is unknown
+   * @throws StatusRuntimeException INTERNAL if nothing is known
    */
   public static NodeGetStorageHealthResponse storage(
       NodeGetStorageHealthRequest request, StorageHealthReport report) {
-    return storageResponse(HealthRequest.of(request), report, STORAGE_LOG);
+    return HealthMapping.toMessage(
+        new SafeReports(HealthRequest.of(request), STORAGE_LOG).storage(report));
   }
 
   /**
@@ -115,7 +117,7 @@ public final class HealthResponses {
     observer.onCompleted();
   }
 
-  static Optional<VolumeHealth> health(
+  private static Optional<VolumeHealth> health(
       HealthRequest request, Optional<VolumeHealthReport> report, ProblemLog log) {
     return report
         .map(found -> new SafeReports(request, log).volume(request.volumeId(), found))
@@ -128,11 +130,6 @@ public final class HealthResponses {
 
   static NodeGetVolumeHealthResponse nodeVolumeResponse(Optional<VolumeHealth> health) {
     return NodeGetVolumeHealthResponse.newBuilder().setVolumeHealth(existing(health)).build();
-  }
-
-  static NodeGetStorageHealthResponse storageResponse(
-      HealthRequest request, StorageHealthReport report, ProblemLog log) {
-    return HealthMapping.toMessage(new SafeReports(request, log).storage(report));
   }
 
   static VolumeHealth existing(Optional<VolumeHealth> health) {

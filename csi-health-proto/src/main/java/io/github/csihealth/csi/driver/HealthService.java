@@ -6,6 +6,7 @@ import static io.github.csihealth.csi.v1.ControllerServiceCapability.RPC.Type.GE
 import static io.github.csihealth.csi.v1.ControllerServiceCapability.RPC.Type.LIST_VOLUME_HEALTH_VALUE;
 
 import com.google.common.collect.ImmutableList;
+import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.NodeServiceCapability;
@@ -20,6 +21,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -149,10 +151,14 @@ public final class HealthService {
    */
   public HealthService storage(HealthSource<StorageHealthReport> source) {
     var log = new ProblemLog("storage");
+    var findings = new LastFindings<StorageHealthReport>(StorageHealthReport::after);
     var calls =
         calls(
             "storage",
-            request -> HealthResponses.storageResponse(request, source.get(request), log));
+            request -> {
+              var safe = new SafeReports(request, log).storage(source.get(request));
+              return HealthMapping.toMessage(findings.continued("", safe));
+            });
     return with(
         NodeGrpc.getNodeGetStorageHealthMethod(),
         NodeServiceCapability.RPC.Type.GET_STORAGE_HEALTH_VALUE,
@@ -166,7 +172,22 @@ public final class HealthService {
   private SourceCalls<Optional<VolumeHealth>> volumeCalls(
       String name, HealthSource<Optional<VolumeHealthReport>> source) {
     var log = new ProblemLog(name);
-    return calls(name, request -> HealthResponses.health(request, source.get(request), log));
+    var findings = new LastFindings<VolumeHealthReport>(VolumeHealthReport::after);
+    return calls(
+        name,
+        request -> {
+          Object volume = List.of(request.volumeId(), request.volumePublishPath());
+          Optional<VolumeHealthReport> report = source.get(request);
+          if (report.isEmpty()) {
+            findings.forget(volume);
+          }
+          return report
+              .map(found -> new SafeReports(request, log).volume(request.volumeId(), found))
+              .map(
+                  safe ->
+                      HealthMapping.toMessage(
+                          request.volumeId(), findings.continued(volume, safe)));
+        });
   }
 
   private <Q, A> HealthService with(

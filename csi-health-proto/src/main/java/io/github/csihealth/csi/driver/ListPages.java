@@ -10,6 +10,7 @@ import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -112,7 +113,7 @@ final class ListPages {
 
   /** Left out of a list, a volume whose health is not known would count as healthy. */
   private static VolumeHealth health(String volumeId, VolumeHealthReport report) {
-    return report.isUnknown()
+    return report.state() == HealthState.UNKNOWN
         ? UNKNOWN.toBuilder().setVolumeId(volumeId).build()
         : HealthMapping.toMessage(volumeId, report);
   }

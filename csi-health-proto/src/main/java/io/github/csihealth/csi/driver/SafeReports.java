@@ -52,10 +52,13 @@ final class SafeReports {
       log(volumeId, report.problems());
     }
     var conditions = safe(report.conditions(), report.problems());
-    // Nothing of an unknown report is sent.
-    return report.isUnknown() || conditions.equals(report.conditions())
-        ? report
-        : VolumeHealthReport.of(conditions);
+    if (conditions.equals(report.conditions())) {
+      return report; // Its unknown conditions are not sent.
+    }
+    var safe = VolumeHealthReport.of(conditions);
+    return report.isUnknown()
+        ? VolumeHealthReport.combine(List.of(safe, VolumeHealthReport.UNKNOWN))
+        : safe;
   }
 
   StorageHealthReport storage(StorageHealthReport report) {
@@ -63,9 +66,13 @@ final class SafeReports {
       log("", report.problems());
     }
     var conditions = safe(report.conditions(), report.problems());
-    return report.isUnknown() || conditions.equals(report.conditions())
-        ? report
-        : StorageHealthReport.of(conditions);
+    if (conditions.equals(report.conditions())) {
+      return report;
+    }
+    var safe = StorageHealthReport.of(conditions);
+    return report.isUnknown()
+        ? StorageHealthReport.combine(List.of(safe, StorageHealthReport.UNKNOWN))
+        : safe;
   }
 
   private void log(String volumeId, List<String> problems) {

@@ -13,6 +13,7 @@ import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.csi.driver.HealthSource;
 import io.github.csihealth.csi.mount.PathCheck.Options;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.grpc.Status;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -106,12 +107,32 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   }
 
   /**
-   * Adds a driver's own check, which also decides whether the volume exists. The result has the
-   * conditions of both, and is healthy only if both are. If {@code own} throws, the RPC fails.
+   * Adds a driver's own check, which also decides whether the volume exists. The results are
+   * {@linkplain VolumeHealthReport#combine combined}: what one check finds is reported, and one
+   * that fails clears nothing. If {@code own} throws and the mounts have no fault, the RPC fails.
    */
   public HealthSource<Optional<VolumeHealthReport>> and(
       HealthSource<Optional<VolumeHealthReport>> own) {
-    return request -> own.get(request).map(report -> report.plus(mountsOf(request)));
+    return request -> {
+      Optional<VolumeHealthReport> ofDriver;
+      try {
+        ofDriver = own.get(request);
+      } catch (InterruptedException e) {
+        throw e;
+      } catch (Exception e) {
+        boolean isGone = Status.fromThrowable(e).getCode() == Status.Code.NOT_FOUND;
+        VolumeHealthReport ofMounts = isGone ? VolumeHealthReport.HEALTHY : mountsOf(request);
+        if (ofMounts.conditions().isEmpty()) {
+          throw e;
+        }
+        // Its message may hold a secret.
+        var failed =
+            MountFault.CHECK_FAILED.report(
+                "the driver's own check threw " + e.getClass().getName());
+        return Optional.of(VolumeHealthReport.combine(List.of(failed, ofMounts)));
+      }
+      return ofDriver.map(report -> VolumeHealthReport.combine(List.of(report, mountsOf(request))));
+    };
   }
 
   /**
@@ -191,7 +212,9 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
       Map<Path, VolumeHealthReport> reports = confirmed(paths, TABLE_AGE);
       lastReports.putAll(reports);
       reports.keySet().retainAll(inUse(stagingPath)); // Unstaging in the meantime is no fault.
-      return reports.values().stream().reduce(VolumeHealthReport.HEALTHY, VolumeHealthReport::plus);
+      return reports.isEmpty()
+          ? VolumeHealthReport.HEALTHY
+          : VolumeHealthReport.combine(List.copyOf(reports.values()));
     } catch (IOException e) {
       return noTable(e);
     }

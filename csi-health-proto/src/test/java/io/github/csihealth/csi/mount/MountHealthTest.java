@@ -2,6 +2,7 @@ package io.github.csihealth.csi.mount;
 
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Ticker;
 import com.google.common.collect.Iterables;
@@ -218,6 +219,28 @@ class MountHealthTest {
     assertThat(mounts.and(any -> Optional.of(own)).get(request).orElseThrow().conditions())
         .extracting(VolumeHealthCondition::reason)
         .containsExactly("FilesystemErrors", "VolumeConditionAbnormal");
+  }
+
+  @Test
+  void aFailedCheckOfTheDriverNeitherClearsNorHidesAFault() throws Exception {
+    var request = new HealthRequest("id", volume.toString(), "", Map.of());
+    table("2 1 253:3 / @ rw - ext4 a rw");
+    var throwing =
+        mounts.and(
+            any -> {
+              throw new IOException("secret");
+            });
+    assertThatThrownBy(() -> throwing.get(request)).isInstanceOf(IOException.class);
+    write("sys/fs/ext4/dm-3/errors_count", "3\n");
+    for (var source :
+        List.of(throwing, mounts.and(any -> Optional.of(VolumeHealthReport.UNKNOWN)))) {
+      VolumeHealthReport report = source.get(request).orElseThrow();
+      assertThat(report.conditions())
+          .extracting(VolumeHealthCondition::reason)
+          .containsExactly("FilesystemErrors");
+      assertThat(report.isUnknown()).isTrue();
+      assertThat(report.toString()).doesNotContain("secret");
+    }
   }
 
   @ParameterizedTest

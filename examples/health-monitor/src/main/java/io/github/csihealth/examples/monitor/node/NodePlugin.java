@@ -94,13 +94,14 @@ final class NodePlugin implements AutoCloseable {
         Map.of(), Optional.empty(), false, true, true, Optional.of(problem));
   }
 
-  /** The last report; unknown if the call failed, and empty if the driver has no such call. */
-  Optional<VolumeHealthReport> report(NodeVolume volume) {
-    return Optional.of(last)
-        .filter(NodeHealthPoller.Result::offersVolumeHealth)
-        .map(
-            result ->
-                result.volumes().getOrDefault(volume.published(), VolumeHealthReport.UNKNOWN));
+  /**
+   * The last report; unknown if the call failed, and without conditions if there is no such call.
+   */
+  VolumeHealthReport report(NodeVolume volume) {
+    NodeHealthPoller.Result result = last;
+    return result.offersVolumeHealth()
+        ? result.volumes().getOrDefault(volume.published(), VolumeHealthReport.UNKNOWN)
+        : VolumeHealthReport.HEALTHY;
   }
 
   StorageHealthReport storage() {

@@ -84,7 +84,7 @@ final class VolumeChecks implements AutoCloseable {
           continued(volume, Objects.requireNonNull(reports.get(volume.path())));
       var checks = new HashMap<>(Map.of(MOUNT, mount));
       Optional.ofNullable(plugins.get(volume.driver()))
-          .flatMap(plugin -> plugin.report(volume))
+          .map(plugin -> plugin.report(volume))
           .ifPresent(report -> checks.put("driver", report));
       controller.report(volume.pod().uid(), volume.spec().name(), checks, now);
       warnIfUnknown(volume.pod(), volume.spec(), mount);
