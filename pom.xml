@@ -377,6 +377,7 @@
             <configuration>
               <!-- The compiler has checked it. -->
               <doclint>none</doclint>
+              <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
             </configuration>
             <executions>
               <execution>
@@ -451,8 +452,14 @@
                 </includeModules>
                 <accessModifier>protected</accessModifier>
                 <excludes>
+                  <!-- Not exported. -->
+                  <exclude>io.github.csihealth.reconcile.internal</exclude>
                   <!-- Its check of constructors ignores the access modifier. Only package-private ones may be here. -->
                   <exclude>io.github.csihealth.reconcile.ClaimWrite#ClaimWrite(io.github.csihealth.reconcile.ClaimHealthWriter,io.github.csihealth.model.Claim,io.github.csihealth.model.VolumeHealthStatus,io.github.csihealth.model.VolumeHealthStatus,java.time.Instant)</exclude>
+                  <exclude>io.github.csihealth.reconcile.ClaimWrite#ClaimWrite(io.github.csihealth.reconcile.ClaimHealthWriter,io.github.csihealth.model.Claim,io.github.csihealth.model.VolumeHealthStatus,io.github.csihealth.model.VolumeHealthStatus,io.github.csihealth.model.HealthPlace,io.github.csihealth.model.VolumeHealthStatus,java.time.Instant)</exclude>
+                  <exclude>io.github.csihealth.reconcile.ControllerRequest#ControllerRequest(java.lang.String,java.lang.String,java.lang.String,java.util.function.Consumer)</exclude>
+                  <exclude>io.github.csihealth.reconcile.HealthController#HealthController()</exclude>
+                  <exclude>io.github.csihealth.reconcile.Heartbeat#Heartbeat(java.lang.String,java.lang.String,java.time.Instant,java.lang.String,java.util.BitSet)</exclude>
                 </excludes>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>

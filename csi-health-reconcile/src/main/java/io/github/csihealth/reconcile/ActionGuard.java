@@ -2,15 +2,12 @@ package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.Iterables;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -31,11 +28,7 @@ public final class ActionGuard {
   /** The default time that a driver's other volumes must be stable after an outage. */
   public static final Duration DEFAULT_SETTLE_TIME = Duration.ofMinutes(10);
 
-  private final OutageRule outages;
-  private final ConditionAges ages = new ConditionAges();
-  private final Map<String, FailureHistory> historyByUid = new HashMap<>();
-  private final Map<String, String> driverByUid = new HashMap<>();
-  private final Map<String, Instant> lastDeletionByDriver = new HashMap<>();
+  private final ObservedFailures failures;
 
   /** A guard with the {@link #DEFAULT_SETTLE_TIME}. */
   public ActionGuard() {
@@ -50,49 +43,27 @@ public final class ActionGuard {
    */
   public ActionGuard(Duration settleTime) {
     checkArgument(!settleTime.isNegative(), "settleTime must not be negative: %s", settleTime);
-    outages = new OutageRule(settleTime);
+    failures = new ObservedFailures(settleTime);
   }
 
   /** Records a PVC from a watch event. */
   public synchronized void observe(Claim claim, Instant now) {
-    ages.observe(claim, now);
-    history(claim).observe(claim, now, false);
+    failures.observe(claim, now, false);
   }
 
   /** Records the driver of a PV. Until then, its PVC counts toward an outage of any driver. */
   public synchronized void observe(PersistentVolume volume) {
-    if (volume.isBound() || historyByUid.containsKey(volume.claimUid())) {
-      driverByUid.put(volume.claimUid(), volume.driver());
-    }
+    failures.observe(volume);
   }
 
   /** Records a PVC from a list, before which changes may have been missed. */
   public synchronized void observeListed(Claim claim, Instant now) {
-    ages.observeListed(claim, now);
-    history(claim).observe(claim, now, true);
-  }
-
-  private FailureHistory history(Claim claim) {
-    return historyByUid.computeIfAbsent(claim.uid(), uid -> new FailureHistory(ages, claim));
+    failures.observe(claim, now, true);
   }
 
   /** Forgets a deleted or Terminating PVC, and its PV. Deleting PVCs does not shorten an outage. */
   public synchronized void forget(Claim claim, Instant now) {
-    FailureHistory history = historyByUid.remove(claim.uid());
-    if (history != null
-        && isUnhealthy(history, now.minus(outages.settleTime()))
-        && Iterables.any(peers(claim), peer -> isUnhealthy(peer, now))) {
-      lastDeletionByDriver.put(driver(claim), now);
-    }
-    driverByUid.remove(claim.uid());
-    ages.forget(claim);
-  }
-
-  private static boolean isUnhealthy(FailureHistory history, Instant after) {
-    return history
-        .latest(EnumSet.allOf(VolumeHealthStatusType.class))
-        .filter(period -> period.end().isAfter(after))
-        .isPresent();
+    failures.forget(claim, now);
   }
 
   /**
@@ -100,10 +71,7 @@ public final class ActionGuard {
    * a fresh list of PVCs with this: a stalled watch can hide an outage.
    */
   public synchronized boolean hasObserved(Claim claim) {
-    FailureHistory history = historyByUid.get(claim.uid());
-    return history != null
-        && history.last().health().equals(claim.health())
-        && history.last().nodeHealth().equals(claim.nodeHealth());
+    return failures.hasObserved(claim);
   }
 
   /**
@@ -119,10 +87,7 @@ public final class ActionGuard {
     checkArgument(
         !statuses.contains(VolumeHealthStatusType.UNKNOWN),
         "UNKNOWN is no evidence of a failure; remove it from the statuses");
-    FailureHistory history = historyByUid.get(claim.uid());
-    return history == null
-        ? Decision.of(Decision.Reason.TOO_EARLY, "The PVC has not been observed yet")
-        : history.checkAge(claim, statuses, minAge, now);
+    return failures.checkAge(claim, statuses, minAge, now);
   }
 
   /**
@@ -134,26 +99,6 @@ public final class ActionGuard {
   public synchronized Decision checkLoneFailure(
       Claim claim, Set<VolumeHealthStatusType> statuses, Duration minAge, Instant now) {
     Decision age = checkAge(claim, statuses, minAge, now);
-    if (!age.isSafe()) {
-      return age;
-    }
-    Instant lastDeletion = lastDeletionByDriver.getOrDefault(driver(claim), Instant.MIN);
-    return outages.objection(history(claim), peers(claim), statuses, lastDeletion, now).orElse(age);
-  }
-
-  private String driver(Claim claim) {
-    return driverByUid.getOrDefault(claim.uid(), "");
-  }
-
-  private Iterable<FailureHistory> peers(Claim claim) {
-    String driver = driverByUid.get(claim.uid());
-    return Iterables.filter(
-        historyByUid.values(),
-        peer -> {
-          Claim other = peer.last();
-          return other.isBound()
-              && !other.uid().equals(claim.uid())
-              && (driver == null || driver.equals(driverByUid.getOrDefault(other.uid(), driver)));
-        });
+    return age.isSafe() ? failures.outage(claim, statuses, now).orElse(age) : age;
   }
 }

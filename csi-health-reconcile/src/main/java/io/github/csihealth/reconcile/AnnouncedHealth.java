@@ -3,6 +3,8 @@ package io.github.csihealth.reconcile;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.reconcile.internal.events.HealthEvent;
+import io.github.csihealth.reconcile.internal.queue.ResourceVersions;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Collection;

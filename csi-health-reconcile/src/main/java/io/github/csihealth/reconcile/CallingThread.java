@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile;
 
+import io.github.csihealth.reconcile.internal.queue.Response;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 
@@ -7,18 +8,14 @@ import java.util.concurrent.Callable;
 final class CallingThread {
   private CallingThread() {}
 
-  static boolean isInterrupted() {
-    return Thread.currentThread().isInterrupted();
-  }
-
-  static ApiAnswer send(Callable<ApiAnswer> sender) {
+  static Response send(Callable<ApiAnswer> sender) {
     try {
-      return Objects.requireNonNull(sender.call(), "the sender returned null");
+      return Response.of(Objects.requireNonNull(sender.call(), "the sender returned null"));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return ApiAnswer.none(e);
+      return Response.none(e);
     } catch (Exception e) {
-      return ApiAnswer.none(e);
+      return Response.none(e);
     }
   }
 }

@@ -5,20 +5,23 @@ import static com.google.common.base.Preconditions.checkArgument;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.internal.claims.ClaimStorage;
+import io.github.csihealth.reconcile.internal.claims.HeartbeatPublisher;
+import io.github.csihealth.reconcile.internal.claims.TrackedClaims;
+import io.github.csihealth.reconcile.internal.events.EventRecorder;
+import io.github.csihealth.reconcile.internal.events.EventSubject;
+import io.github.csihealth.reconcile.internal.events.HealthEvent;
+import io.github.csihealth.reconcile.internal.queue.RateLimit;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,31 +42,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClaimHealthController extends HealthController {
   private final TrackedClaims claims;
-  private final ClaimPatches patches;
-  private final Cleanup cleanup;
-  private final EventHistory history;
   private final EventRecorder events;
   private final Optional<HeartbeatPublisher> heartbeat;
   private final boolean missingVolumeCondition;
 
   private ClaimHealthController(Builder options) {
+    super(options.log);
     missingVolumeCondition = options.missingVolumeCondition;
-    var log = new ControllerLog(options.log, time);
     var own = addQueue(new RateLimit(Double.POSITIVE_INFINITY, 1), 2);
+    int factor = EventRecorder.RATE_FACTOR;
     var ofEvents =
         addQueue(
-            new RateLimit(
-                EventRecorder.RATE_FACTOR * options.qps,
-                (long) EventRecorder.RATE_FACTOR * options.burst),
+            new RateLimit(factor * options.qps, (long) factor * options.burst),
             options.maxConcurrent);
     var ofPatches = addQueue(new RateLimit(options.qps, options.burst), options.maxConcurrent);
-
-    var writer = new ClaimHealthWriter(options.driver, options.annotations, options.explicitHealth);
-    claims = new TrackedClaims(options.driver, writer, time, log, this::changed);
-    patches = new ClaimPatches(writer, ofPatches, time, log, claims::refresh);
-    cleanup = new Cleanup(writer, ofPatches, time, log);
-    history = new EventHistory(options.eventSource, own, time, log);
-    events = new EventRecorder(options.eventSource, history, ofEvents, time, log);
+    events = new EventRecorder(options.eventSource, ofEvents, own);
     events.inherit(options.openWarnings);
     if (options.eventHistory) {
       events.loadHistory();
@@ -73,13 +66,10 @@ public final class ClaimHealthController extends HealthController {
             .map(
                 namespace ->
                     new HeartbeatPublisher(
-                        namespace,
-                        options.driver,
-                        options.shard,
-                        options.pollInterval,
-                        own,
-                        time,
-                        log));
+                        namespace, options.driver, options.shard, options.pollInterval, own));
+    var storage =
+        new ClaimStorage(options.driver, options.annotations, options.explicitHealth, time);
+    claims = new TrackedClaims(storage, ofPatches, events, heartbeat);
   }
 
   /** A controller with default options for the volumes of this CSI driver. */
@@ -92,11 +82,10 @@ public final class ClaimHealthController extends HealthController {
     return new Builder(driver);
   }
 
-  private void changed(TrackedClaim claim) {
-    patches.schedule(claim);
-    cleanup.schedule(claim);
-    claim.announce(events);
-    heartbeat.ifPresent(publisher -> publisher.update(claim));
+  @Override
+  void tidyUp() {
+    claims.tidyUp();
+    events.tidyUp();
   }
 
   /** Records a PVC that was added or changed. It replaces an earlier one with the same name. */
@@ -119,7 +108,9 @@ public final class ClaimHealthController extends HealthController {
     claims.observeAll(allClaims, allVolumes);
   }
 
-  /** Records that a PVC was deleted, or no longer matches your selector. */
+  /**
+   * Records that a PVC was deleted, or no longer matches your selector. Its last report goes too.
+   */
   public synchronized void forgetClaim(String uid) {
     claims.forgetClaim(uid);
   }
@@ -131,7 +122,7 @@ public final class ClaimHealthController extends HealthController {
 
   /** The handles of the driver's bound volumes, those without a report first. */
   public synchronized List<String> volumes() {
-    return handles(claims.monitored().sorted(Comparator.comparing(TrackedClaim::isReported)));
+    return claims.volumes();
   }
 
   /**
@@ -139,16 +130,7 @@ public final class ClaimHealthController extends HealthController {
    * stored or announced as unhealthy or unknown, then those to be marked Healthy.
    */
   public synchronized List<String> unhealthyVolumes() {
-    return handles(
-        Stream.concat(
-            claims
-                .monitored()
-                .filter(claim -> claim.isUnhealthy() || events.hasListedWarning(claim.reference())),
-            claims.monitored().filter(patches::awaitsHealthyReport)));
-  }
-
-  private static List<String> handles(Stream<TrackedClaim> claims) {
-    return claims.map(TrackedClaim::handle).distinct().toList();
+    return claims.unhealthyVolumes();
   }
 
   /**
@@ -202,7 +184,7 @@ public final class ClaimHealthController extends HealthController {
    */
   public synchronized void confirm(Predicate<String> isConfirmed, Instant now) {
     time.advance(now);
-    heartbeat.ifPresent(publisher -> publisher.polled(claims.all(), claims.confirm(isConfirmed)));
+    heartbeat.ifPresent(publisher -> claims.confirm(isConfirmed));
   }
 
   /**
@@ -210,7 +192,7 @@ public final class ClaimHealthController extends HealthController {
    * during a restart may be announced one poll later.
    */
   public synchronized boolean isReadyToPoll() {
-    return !history.isLoading();
+    return !events.isLoadingHistory();
   }
 
   /**
@@ -219,28 +201,12 @@ public final class ClaimHealthController extends HealthController {
    * successor.
    */
   public synchronized Optional<ControllerRequest> withdrawHeartbeat() {
-    return heartbeat.flatMap(HeartbeatPublisher::withdrawal);
+    return heartbeat.flatMap(HeartbeatPublisher::withdrawal).map(ControllerRequest::new);
   }
 
   /** The current state, for metrics. It visits every PVC. */
   public synchronized ControllerSnapshot snapshot() {
-    var unhealthy = new LinkedHashMap<String, VolumeHealthStatus>();
-    claims
-        .monitored()
-        .filter(claim -> !claim.health().isHealthy())
-        .forEach(claim -> unhealthy.put(claim.toString(), claim.health()));
-    return new ControllerSnapshot(
-        unhealthy,
-        claims.monitored().count(),
-        claims.monitored().filter(patches::isPending).count(),
-        claims.monitored().filter(patches::isFailing).count(),
-        events.pending(),
-        patches.stored(),
-        patches.dropped(),
-        events.accepted(),
-        claims.unknownReports(),
-        claims.conflicts(),
-        claims.monitored().filter(TrackedClaim::isMissing).map(TrackedClaim::toString).toList());
+    return claims.snapshot();
   }
 
   /** The options of a controller. An invalid value causes an {@link IllegalArgumentException}. */

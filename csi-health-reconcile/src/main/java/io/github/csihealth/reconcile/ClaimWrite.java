@@ -1,20 +1,12 @@
 package io.github.csihealth.reconcile;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.base.Preconditions;
-import io.github.csihealth.model.Claim;
-import io.github.csihealth.model.HealthAnnotation;
-import io.github.csihealth.model.HealthPatch;
-import io.github.csihealth.model.HealthPlace;
-import io.github.csihealth.model.HealthState;
-import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.VolumeHealthStatus;
-import java.time.Duration;
-import java.time.Instant;
+import io.github.csihealth.reconcile.internal.claims.ClaimPatch;
+import io.github.csihealth.reconcile.internal.claims.ClaimWriter;
+import io.github.csihealth.reconcile.internal.queue.Response;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * A patch to send to the API server. {@link Plan#send} does all that is necessary. Who sends it in
@@ -23,44 +15,19 @@ import java.util.stream.Stream;
  */
 public final class ClaimWrite {
 
-  /** A write that is not answered within this time is given up. */
-  static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
+  final ClaimWriter writer;
+  final ClaimPatch write;
+  private final ClaimHealthWriter owner;
 
-  private final ClaimHealthWriter writer;
-  private final Claim claim;
-  private final VolumeHealthStatus stored;
-  private final VolumeHealthStatus health;
-  private final HealthPlace place;
-  private final VolumeHealthStatus content;
-  private final Instant planned;
-
-  /**
-   * A write to one of the places where a claim can store health.
-   *
-   * @param content the health that this place gets: the same as the claim, or none if it is stored
-   *     in the other place now
-   */
-  ClaimWrite(
-      ClaimHealthWriter writer,
-      Claim claim,
-      VolumeHealthStatus stored,
-      VolumeHealthStatus health,
-      HealthPlace place,
-      VolumeHealthStatus content,
-      Instant planned) {
+  ClaimWrite(ClaimHealthWriter owner, ClaimWriter writer, ClaimPatch write) {
+    this.owner = owner;
     this.writer = writer;
-    this.claim = claim;
-    this.stored = stored;
-    this.health = health;
-    this.place = place;
-    this.content = content;
-    this.planned = planned;
+    this.write = write;
   }
 
   /** The path on the API server, for a PATCH request. */
   public String path() {
-    String claims = "/api/v1/namespaces/" + claim.namespace() + "/persistentvolumeclaims/";
-    return claims + claim.name() + (place == HealthPlace.ANNOTATION ? "" : "/status");
+    return write.patch().path();
   }
 
   /** The value of the Content-Type header. */
@@ -70,25 +37,17 @@ public final class ClaimWrite {
 
   /** The patch. The API server refuses it if the claim was deleted and created again. */
   public String body() {
-    if (place == HealthPlace.STATUS) {
-      return HealthPatch.ofClaim(claim, content, KubernetesVersion.V1_38).body();
-    }
-    var patch = JsonNodeFactory.instance.objectNode();
-    var metadata = patch.putObject("metadata").put("uid", claim.uid());
-    if (place == HealthPlace.ANNOTATION) {
-      HealthAnnotation.of(content, claim.uid()).forEach(metadata.putObject("annotations")::put);
-    }
-    return patch.toString();
+    return write.patch().body();
   }
 
   /** The health that the claim had before. */
   public VolumeHealthStatus stored() {
-    return stored;
+    return write.stored();
   }
 
   /** The health that the claim gets. */
   public VolumeHealthStatus health() {
-    return health;
+    return write.health();
   }
 
   /**
@@ -97,7 +56,7 @@ public final class ClaimWrite {
    * what the claim stores.
    */
   public HealthChange change() {
-    return HealthChange.between(stored, health);
+    return write.change();
   }
 
   /**
@@ -108,7 +67,11 @@ public final class ClaimWrite {
    * @return what to do next about the claim
    */
   public Plan completed(int status, Map<String, List<String>> headers, String body) {
-    return writer.completed(this, new ApiAnswer(status, headers, body));
+    return completed(Response.of(new ApiAnswer(status, headers, body)));
+  }
+
+  Plan completed(Response response) {
+    return owner.completed(this, response);
   }
 
   /**
@@ -117,7 +80,7 @@ public final class ClaimWrite {
    * @return what to do next about the claim
    */
   public Plan failed(Throwable cause) {
-    return writer.completed(this, ApiAnswer.none(cause));
+    return completed(Response.none(cause));
   }
 
   /**
@@ -126,9 +89,7 @@ public final class ClaimWrite {
    * @see ClaimHealthWriter#withExplicitHealth
    */
   public boolean isLowPriority() {
-    return place == HealthPlace.STATUS
-        && !content.equals(stored)
-        && (content.isReportedHealthy() || content.state() == HealthState.UNKNOWN);
+    return write.isExplicit();
   }
 
   /**
@@ -139,73 +100,6 @@ public final class ClaimWrite {
   public void postpone() {
     Preconditions.checkState(
         isLowPriority(), "only a low-priority write can be postponed; send this one");
-    writer.postponed(this);
-  }
-
-  Claim claim() {
-    return claim;
-  }
-
-  Instant planned() {
-    return planned;
-  }
-
-  HealthPlace place() {
-    return place;
-  }
-
-  /** What the right to patch is for. */
-  String resource() {
-    return "persistentvolumeclaims" + (place == HealthPlace.ANNOTATION ? "" : "/status");
-  }
-
-  /** Whether this changes nothing, and is sent because the answer to each patch is the claim. */
-  boolean isQuestion() {
-    return place == HealthPlace.NONE;
-  }
-
-  /** Whether the place gets no health. */
-  boolean isRemoval() {
-    return content.conditions().isEmpty();
-  }
-
-  /** Whether the status has no health yet. Only then does a closed feature gate drop the patch. */
-  boolean isFirst() {
-    return place == HealthPlace.STATUS
-        && !isRemoval()
-        && claim.healthIn(place).equals(VolumeHealthStatus.ABSENT);
-  }
-
-  /** Whether the API server answered with a claim that has the health in this place. */
-  boolean isKept(Claim answer) {
-    return isRemoval() || !answer.healthIn(place).equals(VolumeHealthStatus.ABSENT);
-  }
-
-  /**
-   * The next write on the way to a claim whose health is in one place only: first to where it
-   * belongs, then away from where it does not. Empty if the claim is so.
-   */
-  Optional<ClaimWrite> nextStep(boolean belongsInStatus) {
-    var home =
-        belongsInStatus
-            ? to(HealthPlace.STATUS, health)
-            : to(HealthPlace.ANNOTATION, AnnotationSpace.fitting(health, claim));
-    var other =
-        to(
-            belongsInStatus ? HealthPlace.ANNOTATION : HealthPlace.STATUS,
-            VolumeHealthStatus.ABSENT);
-    return Stream.of(home, other).filter(ClaimWrite::changesSomething).findFirst();
-  }
-
-  private ClaimWrite to(HealthPlace place, VolumeHealthStatus content) {
-    return new ClaimWrite(writer, claim, stored, health, place, content, planned);
-  }
-
-  private boolean changesSomething() {
-    return (place == HealthPlace.ANNOTATION && isRemoval())
-        ? claim.annotations().containsKey(HealthAnnotation.HEALTH) // That of another claim, too.
-        : HealthChange.between(claim.healthIn(place), content) != HealthChange.NONE
-            || claim.healthIn(place).state() != content.state()
-            || (!isRemoval() && !claim.healthIn(place).equals(content));
+    owner.postponed(this);
   }
 }

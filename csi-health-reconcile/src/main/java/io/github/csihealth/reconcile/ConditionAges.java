@@ -1,18 +1,10 @@
 package io.github.csihealth.reconcile;
 
 import io.github.csihealth.model.Claim;
-import io.github.csihealth.model.HealthPlace;
-import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
-import java.time.Duration;
+import io.github.csihealth.reconcile.internal.safety.AgeStore;
 import java.time.Instant;
-import java.util.EnumMap;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Since when claims have had a health status. The API stores one transition time for all conditions
@@ -38,35 +30,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConditionAges {
 
-  /**
-   * An earlier time is an error, such as an unset clock. Kubernetes stores health since 2026; the
-   * year before is for tests, whose clocks often begin with that year.
-   */
-  private static final Instant EARLIEST = Instant.parse("2025-01-01T00:00:00Z");
-
-  /** A watch shows a transition sooner. */
-  private static final Duration LATE = Duration.ofMinutes(1);
-
-  /**
-   * The health that a claim had last, and since when it has had each status.
-   *
-   * @param mayBeCopied whether the health may describe another object, and so passes its age to no
-   *     other
-   */
-  record Observation(
-      VolumeHealthStatus health,
-      Map<VolumeHealthStatusType, Instant> starts,
-      boolean mayBeCopied) {}
-
-  /** By the uid of the claim; only claims with conditions. */
-  private final Map<String, Observation> observations = new ConcurrentHashMap<>();
+  private final AgeStore ages = new AgeStore();
 
   /** No claim has been observed yet. */
   public ConditionAges() {}
 
   /** Notes the conditions that a claim has now, as a watch shows them. */
   public void observe(Claim claim, Instant now) {
-    observe(claim, now, false);
+    ages.observe(claim, now, false);
   }
 
   /**
@@ -75,63 +46,7 @@ public final class ConditionAges {
    * informer shows between {@code onBeforeList} and {@code onList}.
    */
   public void observeListed(Claim claim, Instant now) {
-    observe(claim, now, true);
-  }
-
-  private void observe(Claim claim, Instant now, boolean isListed) {
-    if (!claim.uid().isEmpty()) {
-      observations.compute(claim.uid(), (uid, before) -> observe(before, claim, now, isListed));
-    }
-  }
-
-  private static @Nullable Observation observe(
-      @Nullable Observation before, Claim claim, Instant now, boolean isListed) {
-    boolean mayBeCopied = claim.place() == HealthPlace.VSPHERE || claim.mayHaveCopiedHealth();
-    return claim.health().isHealthy()
-        ? null
-        : next(before, claim.health(), mayBeCopied, now, isListed);
-  }
-
-  static Observation next(
-      @Nullable Observation before,
-      VolumeHealthStatus health,
-      boolean mayBeCopied,
-      Instant now,
-      boolean isListed) {
-    Instant stored = plausibleTime(health, now);
-    Instant storedBefore = before == null ? null : plausibleTime(before.health, now);
-    // A time that did not move on is not that of a new condition.
-    boolean isNew = stored != null && (storedBefore == null || stored.isAfter(storedBefore));
-    Instant start = isNew ? stored : now;
-    Map<VolumeHealthStatusType, Instant> known =
-        before == null
-                || (before.mayBeCopied && !before.health.equals(health))
-                || mayHaveRecovered(before.health, health, now, isListed)
-            ? Map.of()
-            : before.starts;
-    var starts = new EnumMap<VolumeHealthStatusType, Instant>(VolumeHealthStatusType.class);
-    for (VolumeHealthCondition condition : health.conditions()) {
-      starts.put(condition.status(), known.getOrDefault(condition.status(), start));
-    }
-    return new Observation(health, starts, mayBeCopied);
-  }
-
-  /** Whether a status that both have may have been gone in between. */
-  private static boolean mayHaveRecovered(
-      VolumeHealthStatus before, VolumeHealthStatus health, Instant now, boolean isListed) {
-    Instant stored = plausibleTime(health, now);
-    if (Objects.equals(health.lastTransitionTime(), before.lastTransitionTime())) {
-      return isListed && stored == null;
-    }
-    return isListed
-        || (stored != null && stored.isBefore(now.minus(LATE)))
-        // The same conditions with another time went and came back.
-        || HealthChange.between(before, health) != HealthChange.CONDITIONS;
-  }
-
-  static @Nullable Instant plausibleTime(VolumeHealthStatus health, Instant now) {
-    Instant stored = health.lastTransitionTime();
-    return stored == null || stored.isBefore(EARLIEST) || stored.isAfter(now) ? null : stored;
+    ages.observe(claim, now, true);
   }
 
   /**
@@ -143,28 +58,11 @@ public final class ConditionAges {
    * counts from that transition.
    */
   public Optional<Instant> since(Claim claim, VolumeHealthStatusType status) {
-    Observation last = observations.get(claim.uid());
-
-    if (!claim.health().has(status) || last == null) {
-      return Optional.empty();
-    }
-    Instant observed = last.health.lastTransitionTime();
-    Instant given = claim.health().lastTransitionTime();
-    if (given == null && observed != null) {
-      return Optional.empty();
-    }
-    boolean isNewer = given != null && (observed == null || given.isAfter(observed));
-    return Optional.ofNullable(last.starts.get(status))
-        .map(start -> isNewer ? later(start, given) : start)
-        .map(start -> later(start, claim.healthNotBefore()));
-  }
-
-  static Instant later(Instant time, @Nullable Instant other) {
-    return other != null && other.isAfter(time) ? other : time;
+    return ages.since(claim, status);
   }
 
   /** Forgets a claim that was deleted. */
   public void forget(Claim claim) {
-    observations.remove(claim.uid());
+    ages.forget(claim.uid());
   }
 }

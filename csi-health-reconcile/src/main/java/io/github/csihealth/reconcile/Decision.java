@@ -39,14 +39,6 @@ public record Decision(Reason reason, String message, Optional<Duration> checkAg
     REPLICA_UNAVAILABLE
   }
 
-  static Decision of(Reason reason, String message) {
-    return new Decision(reason, message, Optional.empty());
-  }
-
-  static Decision waitFor(Duration delay, Reason reason, String message) {
-    return new Decision(reason, message, Optional.of(delay));
-  }
-
   /** Whether it is safe to act. */
   public boolean isSafe() {
     return reason == Reason.SAFE;

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.internal.safety.Decisions;
 import java.util.List;
 
 /**
@@ -63,7 +64,7 @@ public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
   public Decision check() {
     for (Budget budget : budgets) {
       if (!budget.allowsEviction()) {
-        return Decision.of(
+        return Decisions.of(
             Reason.DISRUPTION_BUDGET,
             "PodDisruptionBudget %s does not allow the disruption: %s pods healthy, %s required"
                 .formatted(budget.name, budget.currentHealthy, budget.desiredHealthy));
@@ -71,11 +72,12 @@ public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
     }
     for (Replica replica : otherReplicas) {
       if (!replica.isReady) {
-        return Decision.of(Reason.REPLICA_UNAVAILABLE, "Replica " + replica.name + " is not Ready");
+        return Decisions.of(
+            Reason.REPLICA_UNAVAILABLE, "Replica " + replica.name + " is not Ready");
       }
     }
     return otherReplicas.isEmpty() || otherReplicas.stream().anyMatch(Replica::hasWorkingVolumes)
-        ? Decision.of(Reason.SAFE, "The workload tolerates the disruption")
-        : Decision.of(Reason.REPLICA_UNAVAILABLE, "No other replica has a working volume");
+        ? Decisions.of(Reason.SAFE, "The workload tolerates the disruption")
+        : Decisions.of(Reason.REPLICA_UNAVAILABLE, "No other replica has a working volume");
   }
 }

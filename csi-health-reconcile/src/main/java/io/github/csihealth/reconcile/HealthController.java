@@ -1,5 +1,10 @@
 package io.github.csihealth.reconcile;
 
+import io.github.csihealth.reconcile.internal.queue.ControllerLog;
+import io.github.csihealth.reconcile.internal.queue.RateLimit;
+import io.github.csihealth.reconcile.internal.queue.RequestQueue;
+import io.github.csihealth.reconcile.internal.queue.Response;
+import io.github.csihealth.reconcile.internal.queue.Timeline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -7,21 +12,32 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** The output side of a controller: the requests that it wants sent, and their outcomes. */
 public abstract sealed class HealthController permits ClaimHealthController, NodeHealthController {
   private static final Duration MAX_SEND_TIME = Duration.ofSeconds(10);
 
-  final Timeline time = new Timeline();
+  private static final Duration BETWEEN_TIDY_UPS = Duration.ofMinutes(1);
+
+  final Timeline time = new Timeline(true);
+  final ControllerLog log;
 
   /** They take turns: the one that sent last goes to the end. */
   private final List<RequestQueue> queues = new ArrayList<>();
 
-  HealthController() {}
+  private Instant nextTidyUp = Instant.MIN;
+
+  HealthController(BiConsumer<System.Logger.Level, Supplier<String>> log) {
+    this.log = new ControllerLog(log, time);
+  }
+
+  /** Work that needs the time but no request. It runs at most once a minute. */
+  void tidyUp() {}
 
   final RequestQueue addQueue(RateLimit rate, int maxConcurrent) {
-    var queue = new RequestQueue(time, rate, maxConcurrent);
+    var queue = new RequestQueue(time, log, rate, maxConcurrent);
     queues.add(queue);
     return queue;
   }
@@ -34,8 +50,12 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
   public synchronized Optional<ControllerRequest> next(Instant now) {
     time.set(now);
     queues.forEach(RequestQueue::expire);
+    if (time.hasReached(nextTidyUp)) {
+      nextTidyUp = time.after(BETWEEN_TIDY_UPS);
+      tidyUp();
+    }
     for (int i = 0; i < queues.size(); i++) {
-      Optional<ControllerRequest> request = queues.get(i).next();
+      Optional<ControllerRequest> request = queues.get(i).next().map(ControllerRequest::new);
       if (request.isPresent()) {
         queues.add(queues.remove(i));
         return request;
@@ -45,15 +65,18 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
   }
 
   /** Records a response, whatever its status code. A second outcome of a request is ignored. */
-  public synchronized void completed(ControllerRequest request, ApiAnswer response, Instant now) {
-    Objects.requireNonNull(response, "response");
+  public void completed(ControllerRequest request, ApiAnswer response, Instant now) {
+    end(request, Response.of(Objects.requireNonNull(response, "response")), now);
+  }
+
+  private synchronized void end(ControllerRequest request, Response response, Instant now) {
     time.advance(now);
-    queues.forEach(queue -> queue.completed(request, response));
+    queues.forEach(queue -> queue.completed(request.sent, response));
   }
 
   /** Records that no response came. The API server may have applied the request. */
   public void failed(ControllerRequest request, Throwable cause, Instant now) {
-    completed(request, ApiAnswer.none(cause), now);
+    end(request, Response.none(cause), now);
   }
 
   /**
@@ -62,7 +85,8 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
    */
   public synchronized Optional<Instant> nextWakeUp() {
     return queues.stream()
-        .flatMap(queue -> queue.nextWakeUp().stream())
+        .map(RequestQueue::nextWakeUp)
+        .filter(Instant.MAX::isAfter)
         .min(Comparator.naturalOrder())
         .map(time::toWall);
   }
@@ -76,12 +100,12 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
    */
   public void sendDue(RequestSender sender, Supplier<Instant> clock) {
     Instant end = clock.get().plus(MAX_SEND_TIME);
-    while (!CallingThread.isInterrupted() && clock.get().isBefore(end)) {
+    while (!Thread.currentThread().isInterrupted() && clock.get().isBefore(end)) {
       ControllerRequest request = next(clock.get()).orElse(null);
       if (request == null) {
         return;
       }
-      completed(request, CallingThread.send(() -> sender.send(request)), clock.get());
+      end(request, CallingThread.send(() -> sender.send(request)), clock.get());
     }
   }
 }

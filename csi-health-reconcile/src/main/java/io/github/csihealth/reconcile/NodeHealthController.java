@@ -11,6 +11,13 @@ import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.internal.events.EventRecorder;
+import io.github.csihealth.reconcile.internal.node.NodeContext;
+import io.github.csihealth.reconcile.internal.node.NodeObject;
+import io.github.csihealth.reconcile.internal.node.TrackedPod;
+import io.github.csihealth.reconcile.internal.node.TrackedStorage;
+import io.github.csihealth.reconcile.internal.queue.RateLimit;
+import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.util.Collection;
@@ -49,26 +56,23 @@ public final class NodeHealthController extends HealthController {
   private static final String EVENT_SOURCE = "health-monitor-node";
 
   private final String node;
-  private final HealthPlace place;
-  private final EventRecorder events;
-  private final Supplier<TrackedPod> newPod;
+  private final NodeContext context;
   private final Map<String, TrackedPod> pods = new LinkedHashMap<>();
+  private final Map<String, String> uidByName = new HashMap<>();
   private final TrackedStorage storage;
+  private boolean hasHadPods;
 
   private NodeHealthController(Builder options) {
+    super(options.log);
     node = options.node;
-    place = options.place;
-    KubernetesVersion version = options.version;
-    var log = new ControllerLog(options.log, time);
     RequestQueue ofEvents = addQueue(new RateLimit(QPS, BURST), MAX_CONCURRENT);
     RequestQueue ofPatches = addQueue(new RateLimit(QPS, BURST), MAX_CONCURRENT);
     // The history is never loaded: every node would list the Events of the whole cluster.
-    events =
-        new EventRecorder(
-            EVENT_SOURCE, new EventHistory(EVENT_SOURCE, ofEvents, time, log), ofEvents, time, log);
-    Map<String, String> checkByReason = Map.copyOf(options.checkByReason);
-    newPod = () -> new TrackedPod(place, version, checkByReason, events, ofPatches, time, log);
-    storage = new TrackedStorage(version, ofPatches, time, log);
+    var events = new EventRecorder(EVENT_SOURCE, ofEvents, ofEvents);
+    context =
+        new NodeContext(
+            options.place, options.version, Map.copyOf(options.checkByReason), events, ofPatches);
+    storage = new TrackedStorage(context);
   }
 
   /** Configures a controller for the pods of this node. */
@@ -77,21 +81,34 @@ public final class NodeHealthController extends HealthController {
   }
 
   /**
-   * Records a pod that was added or changed. Pods of other nodes are ignored.
+   * Records a pod that was added or changed. It replaces an earlier one with the same name. Pods of
+   * other nodes are ignored.
    *
    * @param pod as the API server sent it; a typed client may drop the health fields
    * @throws IllegalArgumentException if it has no UID or resourceVersion
    */
   public synchronized void observePod(JsonNode pod) {
     requireStored(pod);
+    String uid = pod.at("/metadata/uid").asText();
+    String name = pod.at("/metadata/namespace").asText() + "/" + pod.at("/metadata/name").asText();
+    String predecessor = uidByName.getOrDefault(name, uid);
+    if (!predecessor.equals(uid)) {
+      forgetPod(predecessor);
+    }
     if (pod.at("/spec/nodeName").asText().equals(node)) {
-      pods.computeIfAbsent(pod.at("/metadata/uid").asText(), uid -> newPod.get()).observe(pod);
+      hasHadPods = true;
+      uidByName.put(name, uid);
+      pods.computeIfAbsent(uid, key -> new TrackedPod(uid, context)).observe(pod);
     }
   }
 
   /** Records that a pod was deleted. */
   public synchronized void forgetPod(String uid) {
-    Optional.ofNullable(pods.remove(uid)).ifPresent(TrackedPod::forget);
+    TrackedPod gone = pods.remove(uid);
+    if (gone != null) {
+      uidByName.remove(gone.pod().namespace() + "/" + gone.pod().name());
+      gone.forget();
+    }
   }
 
   /**
@@ -99,7 +116,8 @@ public final class NodeHealthController extends HealthController {
    */
   public synchronized void observeCsiNode(JsonNode csiNode) {
     requireStored(csiNode);
-    if (place == HealthPlace.STATUS && csiNode.at("/metadata/name").asText().equals(node)) {
+    if (context.place() == HealthPlace.STATUS
+        && csiNode.at("/metadata/name").asText().equals(node)) {
       storage.observe(csiNode);
     }
   }
@@ -121,8 +139,8 @@ public final class NodeHealthController extends HealthController {
    *
    * @param volume its name in the pod
    * @param checks by names of your choice, such as "mount" and "driver". Pass {@link
-   *     VolumeHealthReport#UNKNOWN} for one that failed: its earlier conditions stay, and those of
-   *     the others can still clear
+   *     VolumeHealthReport#UNKNOWN} for one that failed. A check that failed or is omitted keeps
+   *     its earlier conditions, and those of the others can still clear
    * @throws IllegalArgumentException if the pod has no such volume, or there is no check
    */
   public synchronized void report(
@@ -132,6 +150,13 @@ public final class NodeHealthController extends HealthController {
         "there is no check of volume %s; pass UNKNOWN for one that failed",
         volume);
     time.advance(now);
+    if (!hasHadPods) {
+      log.warnOnce(
+          "pods",
+          "no health can be written: no pod of node \""
+              + node
+              + "\" was observed. Pass its pods to observePod, and check the node name");
+    }
     pod(podUid).ifPresent(pod -> pod.report(volume, checks, now));
   }
 
@@ -146,6 +171,13 @@ public final class NodeHealthController extends HealthController {
    */
   public synchronized void reportStorage(String driver, StorageHealthReport report, Instant now) {
     time.advance(now);
+    if (context.place() == HealthPlace.STATUS && !storage.isObserved()) {
+      log.warnOnce(
+          "CSINode",
+          "no storage health can be written: pass the CSINode \""
+              + node
+              + "\" to observeCsiNode first");
+    }
     storage.report(driver, report, now);
   }
 
@@ -161,14 +193,13 @@ public final class NodeHealthController extends HealthController {
 
   /** The number of volumes with a transition that no Event has announced yet. */
   public synchronized long pendingEvents() {
-    return events.pending();
+    return context.events().pending();
   }
 
   /** The number of objects with a transition that is not stored yet. */
   public synchronized long pendingWrites() {
     return Stream.concat(pods.values().stream(), Stream.of(storage))
-        .flatMap(target -> target.missingWrite().stream())
-        .filter(write -> write.change() != HealthChange.MESSAGES)
+        .filter(NodeObject::hasPendingWrite)
         .count();
   }
 

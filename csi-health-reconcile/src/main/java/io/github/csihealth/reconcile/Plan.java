@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile;
 
 import com.google.common.annotations.VisibleForTesting;
+import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -99,20 +100,8 @@ public record Plan(
     this(write, lookAgain, problem, write.isPresent() ? Reason.WRITE : Reason.UP_TO_DATE);
   }
 
-  static Plan write(ClaimWrite write) {
-    return new Plan(Optional.of(write), Optional.empty(), Optional.empty(), Reason.WRITE);
-  }
-
   static Plan done(Reason reason) {
     return new Plan(Optional.empty(), Optional.empty(), Optional.empty(), reason);
-  }
-
-  static Plan lookAgain(Duration delay, Reason reason) {
-    return new Plan(Optional.empty(), Optional.of(delay), Optional.empty(), reason);
-  }
-
-  Plan because(String problem) {
-    return new Plan(write, lookAgain, Optional.of(problem), reason);
   }
 
   /**
@@ -123,11 +112,7 @@ public record Plan(
    */
   public Plan sendInline(PatchSender sender) {
     return write
-        .map(
-            patch -> {
-              ApiAnswer answer = CallingThread.send(() -> sender.send(patch));
-              return patch.completed(answer.status(), answer.headers(), answer.body());
-            })
+        .map(patch -> patch.completed(CallingThread.send(() -> sender.send(patch))))
         .orElse(this);
   }
 
@@ -141,7 +126,7 @@ public record Plan(
    * @return what to do next about the claim; this plan itself if there is nothing to send
    */
   public Plan send(PatchSender sender) {
-    return send(sender, ClaimWrite.ANSWER_LIMIT);
+    return send(sender, RequestQueue.TIMEOUT);
   }
 
   @VisibleForTesting

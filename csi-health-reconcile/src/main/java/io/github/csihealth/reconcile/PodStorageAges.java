@@ -1,13 +1,14 @@
 package io.github.csihealth.reconcile;
 
+import com.google.common.collect.Maps;
 import io.github.csihealth.model.PodStorageHealth;
 import io.github.csihealth.model.PodStorageHealth.Finding;
 import io.github.csihealth.model.PodStorageHealth.Source;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.reconcile.ConditionAges.Observation;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.internal.safety.AgeStore;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +25,7 @@ import java.util.stream.Collectors;
  */
 public final class PodStorageAges {
 
-  private final Map<String, Map<List<?>, Observation>> observationsByPod = new HashMap<>();
+  private final AgeStore ages = new AgeStore();
 
   /** No pod has been observed yet. */
   public PodStorageAges() {}
@@ -43,25 +44,20 @@ public final class PodStorageAges {
     return observe(storage, now, true);
   }
 
-  private synchronized PodStorageHealth observe(
-      PodStorageHealth storage, Instant now, boolean isListed) {
-    Map<List<?>, Observation> before = observationsByPod.getOrDefault(storage.podUid(), Map.of());
-    var after = new HashMap<List<?>, Observation>();
-    storage.findings().stream()
-        .collect(Collectors.groupingBy(PodStorageAges::key))
-        .forEach(
-            (key, findings) ->
-                after.put(
-                    key,
-                    ConditionAges.next(before.get(key), status(findings), false, now, isListed)));
-    forget(storage.podUid());
-    if (!after.isEmpty() && !storage.podUid().isEmpty()) {
-      observationsByPod.put(storage.podUid(), after);
-    }
+  private PodStorageHealth observe(PodStorageHealth storage, Instant now, boolean isListed) {
+    Map<Object, List<Finding>> parts =
+        storage.findings().stream().collect(Collectors.groupingBy(PodStorageAges::key));
+    var starts =
+        ages.observe(
+            storage.podUid(),
+            Maps.transformValues(parts, PodStorageAges::status),
+            false,
+            now,
+            isListed);
     return new PodStorageHealth(
         storage.podUid(),
         storage.findings().stream()
-            .map(finding -> aged(finding, Objects.requireNonNull(after.get(key(finding)))))
+            .map(finding -> aged(finding, Objects.requireNonNull(starts.get(key(finding)))))
             .toList(),
         storage.isReportedHealthy(),
         storage.healthySince());
@@ -85,19 +81,19 @@ public final class PodStorageAges {
         findings.get(0).since());
   }
 
-  private static Finding aged(Finding finding, Observation observation) {
+  private static Finding aged(Finding finding, Map<VolumeHealthStatusType, Instant> starts) {
     return new Finding(
         finding.volume(),
         finding.claimName(),
         finding.source(),
         finding.severity(),
         finding.condition(),
-        observation.starts().get(finding.severity()),
+        starts.get(finding.severity()),
         finding.lastChecked());
   }
 
   /** Forgets a pod that was deleted. */
-  public synchronized void forget(String podUid) {
-    observationsByPod.remove(podUid);
+  public void forget(String podUid) {
+    ages.forget(podUid);
   }
 }

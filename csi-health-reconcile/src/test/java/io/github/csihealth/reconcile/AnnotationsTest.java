@@ -64,7 +64,7 @@ class AnnotationsTest {
   void whileTheGateIsClosedTheAnnotationHoldsTheSame() {
     cluster.gateIsOpen = false;
     Plan last = reconcile(degraded("Slow"), 0);
-    assertThat(last).isEqualTo(Plan.lookAgain(Duration.ofMinutes(5), Reason.UP_TO_DATE));
+    assertThat(last).isEqualTo(Cluster.lookAgain(Duration.ofMinutes(5), Reason.UP_TO_DATE));
     assertThat(cluster.annotations)
         .containsEntry(HealthAnnotation.HEALTH, SLOW.toJson())
         .containsEntry(HealthAnnotation.CLAIM_UID, "u1");
@@ -90,9 +90,14 @@ class AnnotationsTest {
     assertThat(cluster.health).isEqualTo(SLOW);
 
     cluster.gateIsOpen = false;
-    var other = new Cluster("u2");
-    other.gateIsOpen = false;
-    other.send(other.plan(writer, degraded("New"), T0.plusSeconds(400)));
+    for (Cluster other : List.of(new Cluster("u2"), new Cluster("u3"))) {
+      reconcile(degraded("Slow"), 400);
+      assertThat(claim().healthByPlace())
+          .as("without evidence")
+          .containsOnlyKeys(HealthPlace.STATUS);
+      other.gateIsOpen = false;
+      other.send(other.plan(writer, degraded("New"), T0.plusSeconds(400)));
+    }
     reconcile(degraded("Slow"), 401);
     assertThat(claim().healthByPlace()).containsOnlyKeys(HealthPlace.ANNOTATION);
     assertThat(claim().health()).isEqualTo(SLOW);
@@ -145,7 +150,7 @@ class AnnotationsTest {
   void anAnnotationThatIsDroppedIsNotSentAgainAndAgain() {
     cluster.gateIsOpen = false;
     assertThat(cluster.send(cluster.plan(writer, degraded("Slow"), T0)))
-        .isEqualTo(Plan.lookAgain(Duration.ZERO, Reason.GATE_CLOSED));
+        .isEqualTo(Cluster.lookAgain(Duration.ZERO, Reason.GATE_CLOSED));
     Plan toAnnotation = cluster.plan(writer, degraded("Slow"), T0);
     Plan dropped = Cluster.answer(toAnnotation, 200, cluster.claim());
     assertThat(dropped.lookAgain()).hasValue(Duration.ofSeconds(1));

@@ -35,7 +35,7 @@ class ClaimHealthWriterTest {
   }
 
   private static Plan wait(long seconds, Reason reason) {
-    return Plan.lookAgain(Duration.ofSeconds(seconds), reason);
+    return Cluster.lookAgain(Duration.ofSeconds(seconds), reason);
   }
 
   private static Optional<Duration> seconds(long seconds) {
@@ -185,7 +185,8 @@ class ClaimHealthWriterTest {
   void refusedContentIsNotSentAgainForAnHour(int status) {
     Plan next = answer(plan(degraded("Slow:1"), 0), status, "{\"message\": \"bad reason\"}");
     assertThat(next.lookAgain()).isEqualTo(seconds(3600));
-    assertThat(next.problem()).hasValue("the API server returned " + status + ": bad reason");
+    assertThat(next.problem().orElseThrow())
+        .startsWith("the API server returned " + status + ": bad reason");
     assertThat(next.reason().concernsAllClaims()).isFalse();
     assertThat(plan(degraded("Slow:1"), 3599)).isEqualTo(wait(1, Reason.REFUSED));
     assertThat(plan(degraded("Slow:1"), 3600).write()).isPresent();
@@ -293,7 +294,7 @@ class ClaimHealthWriterTest {
     assertThat(plan(degraded("Slow:2"), 59)).isEqualTo(wait(1, Reason.UP_TO_DATE));
     Plan question = plan(degraded("Slow:2"), 60);
     assertThat(answer(question, 200, cluster.claim()))
-        .isEqualTo(Plan.lookAgain(Duration.ZERO, Reason.BUSY));
+        .isEqualTo(Cluster.lookAgain(Duration.ZERO, Reason.BUSY));
     assertThat(cluster.send(plan(degraded("Slow:2"), 60)).reason()).isEqualTo(Reason.STORED);
   }
 

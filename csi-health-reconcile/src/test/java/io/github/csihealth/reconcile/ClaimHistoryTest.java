@@ -127,7 +127,7 @@ class ClaimHistoryTest {
       claim.send(claim.plan(writer, degraded("A:1"), now));
       claim.send(claim.plan(writer, degraded("A:2"), now)); // Remembered for five minutes.
       claim.plan(writer, degraded("A:2"), now); // The caller has got the claim with its health.
-      assertThat(writer.memories).hasSizeLessThan(10);
+      assertThat(writer.writers).hasSizeLessThan(10);
     }
   }
 }

@@ -59,7 +59,8 @@ class CleanupTest {
     assertThat(rig.warnings)
         .anyMatch(
             line ->
-                line.contains("cannot remove the unmaintained health annotation of PVC shop/data"));
+                line.contains(
+                    "PVC shop/data is not written: cannot remove its unmaintained health"));
   }
 
   @Test

@@ -94,7 +94,7 @@ class ClientThatDropsHealthTest {
     cluster.health = SLOW;
     Cluster.answer(plan(claimWithOwners(), HEALTHY, 0), 503, "");
     assertThat(plan(claimWithOwners(), HEALTHY, 0))
-        .isEqualTo(Plan.lookAgain(Duration.ofSeconds(1), Reason.UNAVAILABLE));
+        .isEqualTo(Cluster.lookAgain(Duration.ofSeconds(1), Reason.UNAVAILABLE));
     assertThat(plan(claimWithOwners(), HEALTHY, 1).write()).isPresent();
   }
 
@@ -102,7 +102,7 @@ class ClientThatDropsHealthTest {
   @Test
   void healthThatTheApiServerDroppedIsNoFaultOfTheClient() {
     assertThat(Cluster.answer(plan(claimWithOwners(), HEALTHY, 0), 200, claimWithOwners()))
-        .isEqualTo(Plan.lookAgain(Duration.ZERO, Reason.BUSY));
+        .isEqualTo(Cluster.lookAgain(Duration.ZERO, Reason.BUSY));
     assertThat(plan(claimWithOwners(), HEALTHY, 0)).isEqualTo(Plan.done(Reason.UP_TO_DATE));
   }
 

@@ -6,9 +6,11 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** One claim, its volume, and an API server that stores patches as a real one does. */
@@ -94,6 +96,10 @@ final class Cluster {
   Plan send(Plan plan) {
     ClaimWrite write = plan.write().orElseThrow();
     return write.completed(200, Map.of(), patch(write));
+  }
+
+  static Plan lookAgain(Duration delay, Plan.Reason reason) {
+    return new Plan(Optional.empty(), Optional.of(delay), Optional.empty(), reason);
   }
 
   static Plan answer(Plan plan, int status, String body) {

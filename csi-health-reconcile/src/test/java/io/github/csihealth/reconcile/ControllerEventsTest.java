@@ -51,7 +51,7 @@ class ControllerEventsTest {
 
   @Test
   void aLostResponseDuplicatesNothing() {
-    rig.network = request -> ApiAnswer.none(rig.api.handle(request).status());
+    rig.network = request -> new ApiAnswer(0, Map.of(), "lost " + rig.api.handle(request).status());
     announce(SLOW);
     rig.heal();
     rig.run(60);
@@ -133,7 +133,7 @@ class ControllerEventsTest {
 
   @Test
   void aWarningThatMayHaveArrivedIsFollowedByItsRecovery() {
-    rig.network = request -> ApiAnswer.none(rig.api.handle(request).status());
+    rig.network = request -> new ApiAnswer(0, Map.of(), "lost " + rig.api.handle(request).status());
     announce(SLOW);
     rig.fail(EVENTS, SimulatedApi.status(403));
     announce(HEALTHY);

@@ -1,19 +1,17 @@
 package io.github.csihealth.reconcile;
 
-import com.google.common.collect.Comparators;
+import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 
-/** A controller on a {@link SimulatedApi}. It runs only at the times that it asks for. */
-final class ControllerRig {
+/** A PVC controller on a {@link SimulatedApi}. */
+final class ControllerRig extends Rig {
   static final Instant T0 = Instant.parse("2026-01-01T00:00:00Z");
   static final String PATCHES = "/persistentvolumeclaims/";
   static final String EVENTS = "/shop/events";
@@ -26,26 +24,13 @@ final class ControllerRig {
       VolumeHealthReport.of(
           new VolumeHealthCondition(VolumeHealthStatusType.DATA_LOSS, "Lost", ""));
 
-  record Sent(ControllerRequest request, Instant time) {}
-
-  final SimulatedApi api = new SimulatedApi();
-  final List<Sent> sent = new ArrayList<>();
-  final List<String> warnings = new ArrayList<>();
   final ClaimHealthController.Builder options =
-      ClaimHealthController.builder(Cluster.DRIVER)
-          .log(
-              (level, message) -> {
-                if (level == System.Logger.Level.WARNING) {
-                  warnings.add(message.get());
-                }
-              });
+      ClaimHealthController.builder(Cluster.DRIVER).log(this::log);
 
-  /** Returns null for a request that hangs. */
-  Function<ControllerRequest, ApiAnswer> network = api::handle;
+  /** The PVCs that do not match the controller's selector. */
+  final Set<String> deselected = new HashSet<>();
 
   ClaimHealthController controller = options.build();
-  Instant now = T0;
-  boolean isWatching = true;
 
   ControllerRig(String... claims) {
     List.of(claims).forEach(this::create);
@@ -61,7 +46,7 @@ final class ControllerRig {
     controller = options.build();
     api.watch.clear();
     for (String name : api.claims.keySet()) {
-      controller.observe(api.claim(name));
+      observe(api.claim(name));
       controller.observe(api.volume(name));
     }
     run(0);
@@ -78,51 +63,24 @@ final class ControllerRig {
     }
   }
 
-  void fail(String path, ApiAnswer response) {
-    network = request -> request.path().contains(path) ? response : api.handle(request);
-  }
-
-  void heal() {
-    network = api::handle;
-  }
-
-  void run(long seconds) {
-    Instant end = now.plusSeconds(seconds);
-    while (true) {
-      deliver();
-      Optional<ControllerRequest> request = controller.next(now);
-      if (request.isPresent()) {
-        send(request.get());
-        continue;
-      }
-      Instant wakeUp = controller.nextWakeUp().orElse(Instant.MAX);
-      if (!wakeUp.isAfter(now)) {
-        throw new AssertionError("busy loop at " + now);
-      }
-      now = Comparators.min(wakeUp, end);
-      if (wakeUp.isAfter(end)) {
-        api.expireEvents(now);
-        return;
-      }
+  void observe(Claim claim) {
+    if (deselected.contains(claim.name())) {
+      controller.forgetClaim(claim.uid());
+    } else {
+      controller.observe(claim);
     }
   }
 
-  private void send(ControllerRequest request) {
-    sent.add(new Sent(request, now));
-    ApiAnswer response = network.apply(request);
-    if (response != null) {
-      controller.completed(request, response, now);
-    }
+  @Override
+  HealthController controller() {
+    return controller;
   }
 
-  private void deliver() {
+  @Override
+  void deliver() {
     while (isWatching && !api.watch.isEmpty()) {
-      controller.observe(api.watch.remove());
+      observe(api.watch.remove());
     }
-  }
-
-  List<Sent> sent(String path) {
-    return sent.stream().filter(each -> each.request.path().contains(path)).toList();
   }
 
   VolumeHealthStatus stored(String name) {

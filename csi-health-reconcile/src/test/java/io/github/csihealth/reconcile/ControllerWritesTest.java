@@ -166,8 +166,7 @@ class ControllerWritesTest {
     rig.reportMany(20, SLOW);
     rig.run(2);
     for (String path : List.of(PATCHES, EVENTS)) {
-      assertThat(rig.sent(path).stream().map(ControllerRig.Sent::time).distinct())
-          .hasSizeGreaterThan(15);
+      assertThat(rig.sent(path).stream().map(Rig.Sent::time).distinct()).hasSizeGreaterThan(15);
     }
     assertThat(rig.warnings).hasSize(2);
   }

@@ -76,10 +76,16 @@ class ExplicitHealthTest {
   @ValueSource(booleans = {false, true})
   void aServerThatDoesNotStoreThemIsLoggedOnceAndRetriedHourly(boolean drops) {
     for (int hour = 0; hour < 2; hour++) {
-      Plan trial = pvc.plan(writer, HEALTHY, at(60 * hour));
+      Cluster inTurn = hour == 0 ? pvc : other;
+      Plan trial = inTurn.plan(writer, HEALTHY, at(60 * hour));
       Plan result =
-          drops ? Cluster.answer(trial, 200, pvc.claim()) : Cluster.answer(trial, 422, UNSUPPORTED);
+          drops
+              ? Cluster.answer(trial, 200, inTurn.claim())
+              : Cluster.answer(trial, 422, UNSUPPORTED);
       assertThat(result.problem().isPresent()).isEqualTo(hour == 0);
+      if (drops && hour == 0) { // One dropped write may be the work of a webhook.
+        Cluster.answer(other.plan(writer, HEALTHY, at(0)), 200, other.claim());
+      }
       assertThat(other.plan(writer, HEALTHY, at(60 * hour + 59)).write()).isEmpty();
       assertThat(writer.awaitsHealthyReport(Claim.parse(other.claim()), at(60 * hour + 59)))
           .isFalse();

@@ -29,6 +29,11 @@ class FeatureGateTest {
     return cluster.plan(writer, degraded("Slow:" + seconds), T0.plusSeconds(seconds));
   }
 
+  private void drop(Cluster cluster, long seconds) {
+    cluster.gateIsOpen = false;
+    assertThat(cluster.send(plan(cluster, seconds)).reason()).isEqualTo(Reason.GATE_CLOSED);
+  }
+
   @Test
   void whileItIsClosedOneWriteInFiveMinutesStandsForAllClaims() throws Exception {
     List<Cluster> clusters = IntStream.range(0, 100).mapToObj(i -> new Cluster("u" + i)).toList();
@@ -37,8 +42,9 @@ class FeatureGateTest {
     try {
       for (int second = 0; second < 900; second += 20) {
         reconcile(clusters, second, threads);
+        reconcile(clusters, second, threads); // A PVC may have waited for another's turn.
         assertThat(clusters.stream().mapToInt(cluster -> cluster.writes).sum())
-            .isEqualTo(1 + second / 300);
+            .isEqualTo(2 + second / 300);
       }
       clusters.forEach(cluster -> cluster.gateIsOpen = true);
       reconcile(clusters, 900, threads);
@@ -68,7 +74,7 @@ class FeatureGateTest {
   @Test
   void theFirstWriteGoesAloneAndTheOthersWaitForItsAnswer() {
     Plan first = plan(one, 0);
-    assertThat(plan(other, 0)).isEqualTo(Plan.lookAgain(Duration.ofSeconds(1), Reason.BUSY));
+    assertThat(plan(other, 0)).isEqualTo(Cluster.lookAgain(Duration.ofSeconds(1), Reason.BUSY));
     one.send(first);
     assertThat(plan(other, 1).write()).isPresent();
     assertThat(plan(new Cluster("u3"), 1).write()).isPresent();
@@ -81,13 +87,15 @@ class FeatureGateTest {
     assertThat(next.lookAgain()).hasValue(Duration.ofMinutes(5));
     assertThat(next.problem().orElseThrow()).contains("feature gate CSIVolumeHealth");
     assertThat(next.reason().concernsAllClaims()).isTrue();
+    other.gateIsOpen = false;
+    other.send(plan(other, 0));
     for (Cluster waiting : List.of(one, other)) {
       assertThat(plan(waiting, 10))
-          .isEqualTo(Plan.lookAgain(Duration.ofSeconds(290), Reason.GATE_CLOSED));
+          .isEqualTo(Cluster.lookAgain(Duration.ofSeconds(290), Reason.GATE_CLOSED));
     }
     assertThat(plan(one, 300).write()).isPresent();
     assertThat(plan(other, 300))
-        .isEqualTo(Plan.lookAgain(Duration.ofSeconds(1), Reason.GATE_CLOSED));
+        .isEqualTo(Cluster.lookAgain(Duration.ofSeconds(1), Reason.GATE_CLOSED));
   }
 
   @Test
@@ -123,8 +131,8 @@ class FeatureGateTest {
   @Test
   void aTrialWithoutAnAnswerIsGivenUp() {
     assertThat(plan(one, 0).write()).isPresent();
-    assertThat(plan(other, 29).write()).isEmpty();
-    assertThat(plan(other, 30).write()).isPresent();
+    assertThat(plan(other, 4).write()).isEmpty();
+    assertThat(plan(other, 5).write()).isPresent();
   }
 
   @Test
@@ -132,6 +140,7 @@ class FeatureGateTest {
     Plan early = plan(one, 0);
     other.gateIsOpen = false;
     other.send(plan(other, 30)); // The trial before it was given up.
+    drop(new Cluster("u3"), 30);
     Cluster.answer(early, 500, "{}");
     assertThat(plan(one, 40).write()).isEmpty();
   }
@@ -139,9 +148,10 @@ class FeatureGateTest {
   @Test
   void anOpenGateCanCloseAgain() {
     one.send(plan(one, 0));
-    other.gateIsOpen = false;
-    other.send(plan(other, 1));
-    assertThat(plan(new Cluster("u3"), 2))
-        .isEqualTo(Plan.lookAgain(Duration.ofSeconds(299), Reason.GATE_CLOSED));
+    drop(other, 1);
+    drop(new Cluster("u4"), 1);
+    assertThat(plan(other, 2))
+        .isEqualTo(Cluster.lookAgain(Duration.ofSeconds(299), Reason.GATE_CLOSED));
+    assertThat(plan(new Cluster("u3"), 2).write()).as("a PVC that was never dropped").isPresent();
   }
 }

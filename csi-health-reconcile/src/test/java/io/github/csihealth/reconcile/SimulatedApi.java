@@ -7,9 +7,11 @@ import com.google.common.collect.Iterables;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeMode;
+import io.github.csihealth.reconcile.internal.queue.Response;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +20,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * An API server for PVCs, Events and one Lease, without threads or a clock. A PVC, its PV and its
- * volume handle have one name.
+ * An API server for PVCs, pods, CSINodes, Events and one Lease, without threads or a clock. A PVC,
+ * its PV and its volume handle have one name. Its namespace is what comes before a dot, or "shop".
  */
 final class SimulatedApi {
   final Map<String, ObjectNode> claims = new TreeMap<>();
@@ -30,6 +32,17 @@ final class SimulatedApi {
   /** PVC changes that the informer has not delivered yet. */
   final Queue<Claim> watch = new ArrayDeque<>();
 
+  /** Pods and CSINodes, which the node controller writes. */
+  final Map<String, ObjectNode> nodeObjects = new TreeMap<>();
+
+  final Queue<JsonNode> nodeWatch = new ArrayDeque<>();
+
+  /** The PVCs and namespaces for which a webhook drops the health status from each write. */
+  final Set<String> stripped = new HashSet<>();
+
+  /** The PVCs and namespaces for which a webhook rejects each write. */
+  final Set<String> rejected = new HashSet<>();
+
   ObjectNode lease;
   boolean gateEnabled = true;
   boolean mayListEvents = true;
@@ -39,18 +52,59 @@ final class SimulatedApi {
     claims.put(name, JsonNodeFactory.instance.objectNode());
     patch(
         name,
-        "{'metadata': {'namespace': 'shop', 'name': '%s', 'uid': 'uid-%d'}, 'spec': {'volumeName': '%1$s'}, 'status': {'phase': 'Bound'}}"
-            .formatted(name, version));
+        "{'metadata': {'namespace': '%3$s', 'name': '%s', 'uid': 'uid-%d'}, 'spec': {'volumeName': '%1$s'}, 'status': {'phase': 'Bound'}}"
+            .formatted(name, version, namespaceOf(name)));
+  }
+
+  private static String namespaceOf(String name) {
+    return name.contains(".") ? name.substring(0, name.indexOf('.')) : "shop";
+  }
+
+  static boolean selects(Set<String> webhook, String name) {
+    return webhook.contains(name) || webhook.contains(namespaceOf(name));
+  }
+
+  /** Creates or replaces a pod or a CSINode. */
+  void createNodeObject(String name, String json) {
+    nodeObjects.put(name, JsonNodeFactory.instance.objectNode());
+    ObjectNode object = (ObjectNode) Response.parse(json.replace('\'', '"'));
+    object.withObject("/metadata").put("name", name).put("uid", "uid-" + version);
+    patchNodeObject(name, object);
+  }
+
+  ObjectNode patchNodeObject(String name, JsonNode patch) {
+    ObjectNode after = merge(nodeObjects.get(name).deepCopy(), patch);
+    if (!after.equals(nodeObjects.get(name))) {
+      nodeObjects.put(name, versioned(after));
+      nodeWatch.add(after);
+    }
+    return after;
+  }
+
+  private ApiAnswer handleNodeObject(String name, JsonNode patch) {
+    JsonNode wanted = patch.path("metadata");
+    JsonNode actual = nodeObjects.get(name).path("metadata");
+    if (wanted.has("resourceVersion")
+        && !wanted.get("resourceVersion").equals(actual.get("resourceVersion"))) {
+      return status(409);
+    }
+    return wanted.has("uid") && !wanted.get("uid").equals(actual.get("uid"))
+        ? otherUid()
+        : respond(200, patchNodeObject(name, patch));
+  }
+
+  private static ApiAnswer otherUid() {
+    return respond(422, "{\"details\": {\"causes\": [{\"field\": \"metadata.uid\"}]}}");
   }
 
   void patch(String name, String json) {
-    patch(name, ApiAnswer.parse(json.replace('\'', '"')));
+    patch(name, Response.parse(json.replace('\'', '"')));
   }
 
   private ObjectNode patch(String name, JsonNode patch) {
     ObjectNode before = claims.get(name);
     ObjectNode after = merge(before.deepCopy(), patch);
-    if (!gateEnabled && !before.path("status").has("healthStatus")) {
+    if ((!gateEnabled && !before.path("status").has("healthStatus")) || selects(stripped, name)) {
       after.withObject("/status").remove("healthStatus");
     }
     if (!after.equals(before)) {
@@ -92,7 +146,7 @@ final class SimulatedApi {
   }
 
   ApiAnswer handle(ControllerRequest request) {
-    JsonNode body = ApiAnswer.parse(request.body());
+    JsonNode body = Response.parse(request.body());
     String name = request.path().replace("/status", "").replaceFirst(".*/", "");
     if (request.path().contains("/leases")) {
       return handleLease(request.method(), body);
@@ -100,9 +154,15 @@ final class SimulatedApi {
     if (request.path().contains("/events")) {
       return handleEvent(request.method(), name, body);
     }
+    if (selects(rejected, name)) {
+      return respond(403, "{\"message\": \"admission webhook \\\"policy\\\" denied the request\"}");
+    }
+    if (!request.path().contains("/persistentvolumeclaims/")) {
+      return handleNodeObject(name, body);
+    }
     return claims.get(name).at("/metadata/uid").equals(body.at("/metadata/uid"))
         ? respond(200, patch(name, body))
-        : respond(422, "{\"details\": {\"causes\": [{\"field\": \"metadata.uid\"}]}}");
+        : otherUid();
   }
 
   private ApiAnswer handleEvent(String method, String name, JsonNode body) {

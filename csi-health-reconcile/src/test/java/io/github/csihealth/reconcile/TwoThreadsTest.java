@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class TwoThreadsTest {
 
   private static final Instant T0 = Instant.parse("2026-01-01T00:00:00Z");
-  private static final Plan BUSY = Plan.lookAgain(Duration.ofSeconds(1), Reason.BUSY);
+  private static final Plan BUSY = Cluster.lookAgain(Duration.ofSeconds(1), Reason.BUSY);
 
   private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(Cluster.DRIVER);
   private final Cluster cluster = new Cluster("u1");

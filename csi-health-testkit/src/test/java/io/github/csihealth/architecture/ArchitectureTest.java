@@ -10,6 +10,8 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which packages may use which others and which libraries. */
 class ArchitectureTest {
@@ -64,6 +66,40 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage(TESTKIT)
+        .check(CLASSES);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "claims, write|events|queue",
+    "node, write|events|queue",
+    "write, queue",
+    "events, queue",
+    "safety, none",
+    "queue, none"
+  })
+  void theInternalsOfTheEngineDependOneWay(String name, String allowed) {
+    String internal = "io.github.csihealth.reconcile.internal.";
+    String forbidden =
+        ".*\\.reconcile\\.(internal\\.(?!(%s|%s)\\.).*|\\w*(Controller|Writer|Guard|Ages))"
+            .formatted(name, allowed);
+    noClasses()
+        .that()
+        .resideInAPackage(internal + name)
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(forbidden)
+        .check(CLASSES);
+  }
+
+  @Test
+  void onlyTheEngineUsesItsInternals() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(RECONCILE)
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.github.csihealth.reconcile.internal..")
         .check(CLASSES);
   }
 

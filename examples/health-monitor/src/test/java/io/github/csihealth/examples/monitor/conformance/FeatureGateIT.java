@@ -14,7 +14,7 @@ class FeatureGateIT {
   @AutoClose private final Scene scene = new Scene();
 
   @Test
-  void oneWriteStandsForAllNewClaimsAndThoseWithHealthAreKeptUpToDate() throws Exception {
+  void twoWritesStandForAllNewClaimsAndThoseWithHealthAreKeptUpToDate() throws Exception {
     scene.bind("holder", degraded("DiskSlow"));
     scene.seed("holder", timeIn(Duration.ofHours(-1)), "DiskSlow", "");
     scene.api.setVolumeHealthEnabled(false);
@@ -22,11 +22,11 @@ class FeatureGateIT {
       scene.bind("new-" + i, degraded("DiskSlow"));
     }
     scene.start("--worker-threads=50");
-    scene.until("a new claim is written", () -> newClaimsWritten() > 0);
+    scene.until("two new PVCs are written", () -> newClaimsWritten() > 1);
     scene.report("holder", degraded("PathLost"));
     scene.untilStored("holder", "Degraded/PathLost");
     Thread.sleep(3000); // Claims that wait for a trial are looked at again after a second.
-    assertThat(newClaimsWritten()).isEqualTo(1);
+    assertThat(newClaimsWritten()).isEqualTo(2);
   }
 
   private long newClaimsWritten() {

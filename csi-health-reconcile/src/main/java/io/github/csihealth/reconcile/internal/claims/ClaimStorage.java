@@ -1,0 +1,73 @@
+package io.github.csihealth.reconcile.internal.claims;
+
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.Plan.Reason;
+import io.github.csihealth.reconcile.internal.queue.Timeline;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** What the writers of all PVCs share: their options, and what they found out about the cluster. */
+public final class ClaimStorage {
+  static final Duration BETWEEN_TRIALS = Duration.ofMinutes(5);
+  static final Duration AFTER_REJECTION = Duration.ofHours(1);
+
+  final String driver;
+  final boolean annotates;
+  final boolean isExplicit;
+  final Timeline time;
+  final FeatureGate gate;
+
+  /** The same for Healthy and Unknown, which need Kubernetes v1.38. */
+  final FeatureGate explicitGate;
+
+  /** Until then, adverse conditions wait for a trial, and Healthy must not overtake them. */
+  Instant explicitWaitsUntil = Instant.MIN;
+
+  /** Problems that concern all PVCs, and so are reported once. */
+  final Set<String> reported = new HashSet<>();
+
+  public ClaimStorage(String driver, boolean annotates, boolean isExplicit, Timeline time) {
+    this.driver = driver;
+    this.annotates = annotates;
+    this.isExplicit = isExplicit;
+    this.time = time;
+    gate = new FeatureGate(time, BETWEEN_TRIALS);
+    explicitGate = new FeatureGate(time, AFTER_REJECTION);
+  }
+
+  /** Why the health of this PV is not ours to put on this PVC; empty if it is. */
+  public Optional<Reason> mismatch(Claim claim, PersistentVolume volume) {
+    if (!volume.isBoundTo(claim)) {
+      return Optional.of(Reason.NOT_BOUND);
+    }
+    return volume.driver().equals(driver) ? Optional.empty() : Optional.of(Reason.OTHER_DRIVER);
+  }
+
+  /** Whether the PVC would be marked Healthy, given a report. */
+  public boolean awaitsHealthyReport(Claim claim) {
+    return isExplicit
+        && maintained(claim).state() == HealthState.NOT_REPORTED
+        && !explicitGate.holdsBack(claim);
+  }
+
+  /** The health in the places that the writers maintain. */
+  VolumeHealthStatus maintained(Claim claim) {
+    return annotates ? visible(claim) : claim.healthIn(HealthPlace.STATUS);
+  }
+
+  /** Our health as readers see it, which includes an annotation that is no longer maintained. */
+  static VolumeHealthStatus visible(Claim claim) {
+    return claim.healthIn(hasStatus(claim) ? HealthPlace.STATUS : HealthPlace.ANNOTATION);
+  }
+
+  static boolean hasStatus(Claim claim) {
+    return !claim.healthIn(HealthPlace.STATUS).equals(VolumeHealthStatus.ABSENT);
+  }
+}

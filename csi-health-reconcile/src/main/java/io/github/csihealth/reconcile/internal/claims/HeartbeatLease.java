@@ -1,0 +1,95 @@
+package io.github.csihealth.reconcile.internal.claims;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hashing;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.reconcile.internal.queue.ResourceVersions;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.Base64;
+import java.util.BitSet;
+import java.util.Locale;
+import java.util.stream.IntStream;
+
+/**
+ * The stored form of a {@link Heartbeat}.
+ *
+ * @param upToVersion empty if it vouches for nothing
+ * @param exceptions a Bloom filter, which nobody may change
+ */
+public record HeartbeatLease(
+    String namespace, String driver, Instant renewTime, String upToVersion, BitSet exceptions) {
+  public static final Duration DURATION = Duration.ofMinutes(1);
+  public static final String DRIVER = "csihealth.github.io/driver";
+
+  static final int FILTER_BITS = 1 << 16;
+
+  private static final String UP_TO = "csihealth.github.io/claims-up-to";
+  private static final String EXCEPT = "csihealth.github.io/claims-except";
+  private static final DateTimeFormatter MICRO_TIME =
+      new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
+
+  public static HeartbeatLease read(JsonNode lease) {
+    JsonNode annotations = lease.at("/metadata/annotations");
+    String namespace = lease.at("/metadata/namespace").asText();
+    String driver = annotations.path(DRIVER).asText();
+    try {
+      return new HeartbeatLease(
+          namespace,
+          driver,
+          Instant.parse(lease.at("/spec/renewTime").asText()),
+          annotations.path(UP_TO).asText(),
+          BitSet.valueOf(Base64.getDecoder().decode(annotations.required(EXCEPT).asText())));
+    } catch (DateTimeException | IllegalArgumentException e) {
+      return new HeartbeatLease(namespace, driver, Instant.EPOCH, "", new BitSet());
+    }
+  }
+
+  public boolean covers(Claim claim) {
+    return !claim.resourceVersion().isEmpty()
+        && !ResourceVersions.isOlder(upToVersion, claim.resourceVersion())
+        && !filterBits(claim.uid(), claim.health().isHealthy()).allMatch(exceptions::get);
+  }
+
+  /**
+   * Healthy and unhealthy PVCs have half of the filter each, so that many exceptions among the
+   * former do not make the latter stale.
+   */
+  static IntStream filterBits(String uid, boolean isHealthy) {
+    long hash = Hashing.murmur3_128().hashString(uid, UTF_8).asLong();
+    int half = FILTER_BITS / 2;
+    return IntStream.of(0, 16, 32)
+        .map(shift -> Math.floorMod(hash >>> shift, half) + (isHealthy ? half : 0));
+  }
+
+  String toJson(String name, String resourceVersion) {
+    ObjectNode lease =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("apiVersion", "coordination.k8s.io/v1")
+            .put("kind", "Lease");
+    ObjectNode metadata = lease.putObject("metadata").put("namespace", namespace).put("name", name);
+    if (!resourceVersion.isEmpty()) {
+      metadata.put("resourceVersion", resourceVersion);
+    }
+    metadata.putObject("labels").put(Heartbeat.LABEL, "true");
+    metadata
+        .putObject("annotations")
+        .put(DRIVER, driver)
+        .put(UP_TO, upToVersion)
+        .put(EXCEPT, Base64.getEncoder().encodeToString(exceptions.toByteArray()));
+    lease
+        .putObject("spec")
+        .put("renewTime", MICRO_TIME.format(renewTime))
+        .put("leaseDurationSeconds", DURATION.toSeconds());
+    return lease.toString();
+  }
+}

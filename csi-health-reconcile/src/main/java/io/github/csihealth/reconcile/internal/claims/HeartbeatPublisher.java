@@ -1,0 +1,178 @@
+package io.github.csihealth.reconcile.internal.claims;
+
+import com.google.common.base.Strings;
+import com.google.common.collect.Comparators;
+import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.reconcile.internal.queue.Priority;
+import io.github.csihealth.reconcile.internal.queue.Request;
+import io.github.csihealth.reconcile.internal.queue.RequestQueue;
+import io.github.csihealth.reconcile.internal.queue.ResourceVersions;
+import io.github.csihealth.reconcile.internal.queue.Response;
+import io.github.csihealth.reconcile.internal.queue.Retry;
+import io.github.csihealth.reconcile.internal.queue.Timeline;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the {@link Heartbeat} Lease up to date. It needs only the verbs of leader election: get,
+ * create and update.
+ */
+public final class HeartbeatPublisher implements RequestQueue.Task {
+  private static final Duration RENEWAL = HeartbeatLease.DURATION.dividedBy(3);
+
+  /** The time between two writes if the heartbeat can vouch for more PVCs. */
+  private static final Duration EXTENSION = Duration.ofSeconds(5);
+
+  /** The same if it must stop vouching for one. */
+  private static final Duration WITHDRAWAL = Duration.ofSeconds(1);
+
+  private final String namespace;
+  private final String driver;
+  private final String name;
+  private final Duration maxPollAge;
+  private final RequestQueue queue;
+  private final Timeline time;
+  private final Retry retry;
+
+  private final Map<String, List<Boolean>> halvesByUid = new HashMap<>();
+  private final int[] claimsPerBit = new int[HeartbeatLease.FILTER_BITS];
+  private final BitSet exceptions = new BitSet();
+  private String upToVersion = "";
+  private Instant pollExpires = Instant.MIN;
+
+  /** Of the Lease: null if it has to be read, empty if there is none. */
+  private @Nullable String resourceVersion;
+
+  private Instant sentAt = Instant.MIN;
+  private Duration interval = RENEWAL;
+
+  public HeartbeatPublisher(
+      String namespace, String driver, String shard, Duration pollInterval, RequestQueue queue) {
+    this.namespace = namespace;
+    this.driver = driver;
+    this.queue = queue;
+    time = queue.time;
+    name = Heartbeat.leaseName(driver, shard);
+    retry = new Retry(time, name);
+    maxPollAge = pollInterval.multipliedBy(2).plusMinutes(1);
+    sendWithin(RENEWAL);
+  }
+
+  void polled(Collection<TrackedClaim> claims, Collection<TrackedClaim> changed) {
+    if (time.hasReached(pollExpires)) {
+      sendWithin(WITHDRAWAL);
+    }
+    pollExpires = time.after(maxPollAge);
+    upToVersion = ""; // Versions go back when a cluster is restored from a backup.
+    claims.forEach(this::raiseVersion);
+    changed.forEach(this::update);
+  }
+
+  public Optional<RequestQueue.InFlight> withdrawal() {
+    pollExpires = Instant.MIN;
+    return Strings.isNullOrEmpty(resourceVersion)
+        ? Optional.empty()
+        : nextRequest().map(last -> new RequestQueue.InFlight(this, last, Instant.MAX));
+  }
+
+  private boolean raiseVersion(TrackedClaim claim) {
+    String version = claim.observed().resourceVersion();
+    boolean isNewer = claim.isObserved() && ResourceVersions.isOlder(upToVersion, version);
+    if (isNewer) {
+      upToVersion = version;
+    }
+    return isNewer;
+  }
+
+  void update(TrackedClaim claim) {
+    if (raiseVersion(claim) && claim.isMonitored()) {
+      sendWithin(EXTENSION);
+    }
+    List<Boolean> halves = exceptedAs(claim);
+    List<Boolean> before = halvesByUid.getOrDefault(claim.uid(), List.of());
+    if (!halves.equals(before)) {
+      halvesByUid.compute(claim.uid(), (uid, old) -> halves.isEmpty() ? null : halves);
+      halves.forEach(
+          isHealthy ->
+              HeartbeatLease.filterBits(claim.uid(), isHealthy).forEach(bit -> count(bit, 1)));
+      before.forEach(
+          isHealthy ->
+              HeartbeatLease.filterBits(claim.uid(), isHealthy).forEach(bit -> count(bit, -1)));
+    }
+  }
+
+  private void count(int bit, int change) {
+    claimsPerBit[bit] += change;
+    if (exceptions.get(bit) != (claimsPerBit[bit] > 0)) {
+      exceptions.flip(bit);
+      sendWithin(change > 0 ? WITHDRAWAL : EXTENSION);
+    }
+  }
+
+  /** The halves of the filter that must hold the PVC: true for that of healthy PVCs. */
+  private static List<Boolean> exceptedAs(TrackedClaim claim) {
+    return switch (claim.binding()) {
+      case MONITORED, BROKEN ->
+          claim.isCurrent() || !claim.observed().isBound()
+              ? List.of()
+              : List.of(claim.observed().health().isHealthy());
+      case UNOBSERVED -> List.of(true, false);
+      case FOREIGN, GONE -> List.of();
+    };
+  }
+
+  private void sendWithin(Duration limit) {
+    interval = Comparators.min(interval, limit);
+    queue.schedule(this, Priority.ROUTINE, Comparators.max(sentAt.plus(interval), retry.due()));
+  }
+
+  @Override
+  public Optional<Request> nextRequest() {
+    String leases = "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
+    if (resourceVersion == null) {
+      return Optional.of(new Request("GET", leases + "/" + name, "", this::completed));
+    }
+    sentAt = time.now();
+    interval = RENEWAL;
+    String lease =
+        new HeartbeatLease(
+                namespace,
+                driver,
+                time.wall(),
+                time.hasReached(pollExpires) ? "" : upToVersion,
+                exceptions)
+            .toJson(name, resourceVersion);
+    return Optional.of(
+        resourceVersion.isEmpty()
+            ? new Request("POST", leases, lease, this::completed)
+            : new Request("PUT", leases + "/" + name, lease, this::completed));
+  }
+
+  private void completed(Response response) {
+    boolean wasRead = resourceVersion == null;
+    String version =
+        response.isSuccess() ? response.json().at("/metadata/resourceVersion").asText() : "";
+    if (!version.isEmpty() || (wasRead && response.status() == 404)) {
+      resourceVersion = version;
+      if (!wasRead) {
+        retry.reset();
+      }
+      sendWithin(RENEWAL);
+      return;
+    }
+    queue.log.warnThrottled(
+        "heartbeat",
+        "cannot publish the heartbeat Lease %s/%s, so readers cannot tell that health is fresh: %s"
+            .formatted(namespace, name, response.problem("get, create and update on leases")));
+    resourceVersion = null;
+    retry.backOff(response.retryAfter());
+    sendWithin(WITHDRAWAL);
+  }
+}

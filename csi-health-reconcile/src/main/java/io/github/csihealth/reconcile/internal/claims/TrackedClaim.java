@@ -1,0 +1,301 @@
+package io.github.csihealth.reconcile.internal.claims;
+
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.HealthChange;
+import io.github.csihealth.reconcile.HealthReconciler;
+import io.github.csihealth.reconcile.Plan.Reason;
+import io.github.csihealth.reconcile.internal.events.EventRecorder;
+import io.github.csihealth.reconcile.internal.events.EventSubject;
+import io.github.csihealth.reconcile.internal.events.HealthEvent;
+import io.github.csihealth.reconcile.internal.queue.Priority;
+import io.github.csihealth.reconcile.internal.queue.RequestQueue;
+import io.github.csihealth.reconcile.internal.write.AdverseHealth;
+import io.github.csihealth.reconcile.internal.write.WriteTask;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** What is known about one PVC UID: its binding, what the driver reported, and what it stores. */
+final class TrackedClaim {
+  /** How the PVC relates to the driver. */
+  enum Binding {
+    /** The PVC and a PV of the driver are bound to each other. */
+    MONITORED,
+
+    /** They are not, or the PV is not known. */
+    BROKEN,
+
+    /** The PV belongs to another driver. */
+    FOREIGN,
+
+    /** A bound PV of the driver names this UID, but the PVC is not observed. */
+    UNOBSERVED,
+
+    /** Neither is left. */
+    GONE
+  }
+
+  private static final Set<Reason> FAILURES =
+      Set.of(
+          Reason.REFUSED,
+          Reason.FORBIDDEN,
+          Reason.UNAVAILABLE,
+          Reason.CLIENT_DROPS_HEALTH,
+          Reason.GATE_CLOSED);
+
+  final ClaimWriter writer;
+  private final ClaimStorage storage;
+  private final WriteTask<ClaimPatch> task;
+  private Binding binding = Binding.UNOBSERVED;
+  private String handle = "";
+
+  /** The health in the places that the writer maintains. */
+  private VolumeHealthStatus stored = VolumeHealthStatus.ABSENT;
+
+  private @Nullable VolumeHealthReport report;
+  private Instant reportedAt = Instant.EPOCH;
+
+  /** The adverse conditions that follow from the reports so far; without any, the stored ones. */
+  private VolumeHealthStatus health = VolumeHealthStatus.ABSENT;
+
+  /**
+   * Whether a transition between two reports is not stored yet. Then an older stored time is wrong,
+   * even with the same conditions.
+   */
+  private boolean hasUnstoredTransition;
+
+  private boolean isConfirmed;
+  private boolean isMissing;
+
+  TrackedClaim(
+      String uid,
+      ClaimStorage storage,
+      RequestQueue queue,
+      BiConsumer<TrackedClaim, Reason> onResponse) {
+    this.storage = storage;
+    writer = new ClaimWriter(storage, uid);
+    task = new WriteTask<>(writer, queue, reason -> onResponse.accept(this, reason));
+  }
+
+  void bind(String volumeHandle) {
+    unbind(Binding.MONITORED);
+    handle = volumeHandle;
+  }
+
+  /** A report does not outlive its binding: nobody polls the volume until the PVC returns. */
+  void unbind(Binding reason) {
+    binding = reason;
+    report = null;
+    isConfirmed = false;
+  }
+
+  /**
+   * Follows the newest copy of the PVC, from a watch or a response.
+   *
+   * @param isInLastPoll whether the last poll had a report for the volume
+   * @return whether another writer has undone health that has to be restored
+   */
+  boolean update(boolean isInLastPoll) {
+    boolean wasStored = AdverseHealth.isSame(stored, health);
+    stored = storage.maintained(newest());
+    boolean isForeignChange =
+        wasStored && !AdverseHealth.isSame(stored, health) && !writer.hasSent(stored);
+    if (isForeignChange && !stored.isHealthy() && (!isInLastPoll || isUnknown())) {
+      report = null; // The other writer may know more than an old or unknown report.
+    }
+    if (report == null) {
+      isConfirmed &= AdverseHealth.isSame(health, visible());
+      health = AdverseHealth.of(visible());
+      hasUnstoredTransition = false;
+    } else if (isStored()) {
+      health = health.since(stored.lastTransitionTime());
+      hasUnstoredTransition = false;
+    }
+    return isForeignChange && report != null;
+  }
+
+  boolean hasReport(VolumeHealthReport other) {
+    return !isMissing && other.equals(report);
+  }
+
+  HealthChange report(VolumeHealthReport next, Instant now) {
+    VolumeHealthStatus before = health;
+    health = HealthReconciler.reconcile(before, next, now);
+    if (!AdverseHealth.isSame(before, health)) {
+      hasUnstoredTransition = report != null;
+    }
+    report = next;
+    isMissing = false;
+    reportedAt = now;
+    return HealthChange.between(before, health);
+  }
+
+  /** Clears no adverse condition. Unless it adds one, the health is unknown from now on. */
+  void reportMissing(boolean asCondition, Instant now) {
+    var notFound =
+        VolumeHealthReport.of(
+            new VolumeHealthCondition(
+                asCondition ? VolumeHealthStatusType.INACCESSIBLE : VolumeHealthStatusType.UNKNOWN,
+                "VolumeNotFound",
+                HealthEvent.NOT_FOUND.message()));
+    report(
+        asCondition ? VolumeHealthReport.of(notFound.addedTo(health.conditions())) : notFound, now);
+    isMissing = true;
+  }
+
+  /** Schedules the writes of the report, and the removal of the health in an obsolete place. */
+  void write(HealthPlace obsolete) {
+    // An unknown report must not cancel a write that an earlier report asked for.
+    VolumeHealthReport effective =
+        isUnknown() && !isStored() ? VolumeHealthReport.of(health.conditions()) : report;
+    writer.want(
+        effective == null ? null : new TimedReport(effective, since(), hasUnstoredTransition),
+        obsolete);
+    if (report != null || obsolete != HealthPlace.NONE) {
+      task.schedule(report == null ? Priority.ROUTINE : priority());
+    } else {
+      task.cancel();
+    }
+  }
+
+  /** Whether a write is missing, unless the cluster has no place for it. */
+  boolean isPending() {
+    return isReported() && !isStored() && canStore();
+  }
+
+  boolean isFailing() {
+    return isReported()
+        && FAILURES.contains(task.state())
+        && priority() != Priority.OPTIONAL
+        && canStore();
+  }
+
+  private boolean canStore() {
+    return storage.annotates || !storage.gate.hasOnlyDropped() || ClaimStorage.hasStatus(newest());
+  }
+
+  private Instant since() {
+    return health.isHealthy()
+        ? reportedAt
+        : Objects.requireNonNullElse(health.lastTransitionTime(), reportedAt);
+  }
+
+  void announce(EventRecorder events) {
+    if (!isObserved()) {
+      events.forget(reference());
+    } else if (report == null) {
+      events.suspend(reference());
+    } else if (isMissing) {
+      events.announce(reference(), HealthEvent.NOT_FOUND, () -> HealthEvent.ofStored(visible()));
+    } else {
+      events.announce(
+          reference(),
+          isUnknown() && report.conditions().isEmpty()
+              ? HealthEvent.unknown(health)
+              : HealthEvent.of(health),
+          () -> HealthEvent.ofStored(visible()));
+    }
+  }
+
+  /** Whether the PVC stores the reported conditions. Messages may lag. */
+  boolean isStored() {
+    return AdverseHealth.isSame(stored, health)
+        && (isUnknown() || !stored.has(VolumeHealthStatusType.UNKNOWN))
+        && !(hasUnstoredTransition && TimedReport.isOlder(stored, since()));
+  }
+
+  private Priority priority() {
+    if (!isStored()) {
+      return Priority.of(health);
+    }
+    boolean isOutdated =
+        HealthChange.between(stored, health) == HealthChange.MESSAGES
+            || (isUnknown() && stored.isReportedHealthy());
+    return isOutdated ? Priority.ROUTINE : Priority.OPTIONAL;
+  }
+
+  boolean isUnhealthy() {
+    return !health.isHealthy() || !visible().isHealthy() || isUnknown();
+  }
+
+  /** Returns whether that is a change. */
+  boolean confirm(boolean wasChecked) {
+    boolean isChange = isConfirmed != wasChecked;
+    isConfirmed = wasChecked;
+    return isChange;
+  }
+
+  /** Whether the last poll checked the volume, and the observed PVC shows the result. */
+  boolean isCurrent() {
+    return isConfirmed
+        && !isUnknown()
+        && isStored()
+        && AdverseHealth.isSame(observed().health(), health);
+  }
+
+  VolumeHealthStatus visible() {
+    return ClaimStorage.visible(newest());
+  }
+
+  Binding binding() {
+    return binding;
+  }
+
+  boolean isMonitored() {
+    return binding == Binding.MONITORED;
+  }
+
+  boolean isObserved() {
+    return binding != Binding.UNOBSERVED && binding != Binding.GONE;
+  }
+
+  boolean isReported() {
+    return report != null;
+  }
+
+  boolean isMissing() {
+    return report != null && isMissing;
+  }
+
+  boolean isUnknown() {
+    return report != null && report.isUnknown();
+  }
+
+  String uid() {
+    return observed().uid();
+  }
+
+  /** The volume that is or was monitored; empty if there never was one. */
+  String handle() {
+    return handle;
+  }
+
+  Claim observed() {
+    return writer.observed();
+  }
+
+  Claim newest() {
+    return writer.newest();
+  }
+
+  VolumeHealthStatus health() {
+    return report == null ? visible() : health;
+  }
+
+  EventSubject reference() {
+    return new EventSubject(
+        "PersistentVolumeClaim", observed().namespace(), observed().name(), uid());
+  }
+
+  @Override
+  public String toString() {
+    return observed().namespace() + "/" + observed().name();
+  }
+}

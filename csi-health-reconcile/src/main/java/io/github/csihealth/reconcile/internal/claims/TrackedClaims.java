@@ -1,0 +1,411 @@
+package io.github.csihealth.reconcile.internal.claims;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.base.Preconditions;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.Multiset;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.ControllerSnapshot;
+import io.github.csihealth.reconcile.HealthChange;
+import io.github.csihealth.reconcile.Plan.Reason;
+import io.github.csihealth.reconcile.internal.claims.TrackedClaim.Binding;
+import io.github.csihealth.reconcile.internal.events.EventRecorder;
+import io.github.csihealth.reconcile.internal.queue.ControllerLog;
+import io.github.csihealth.reconcile.internal.queue.RequestQueue;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins PVCs, PVs and reports. Status, annotations, Events and metrics all rely on the binding that
+ * is checked here.
+ */
+public final class TrackedClaims {
+  /** A report waits this long for its PVC to be bound. */
+  private static final Duration MAX_REPORT_AGE = Duration.ofMinutes(10);
+
+  private record Arrival(VolumeHealthReport report, Instant time) {}
+
+  private final ClaimStorage storage;
+  private final RequestQueue queue;
+  private final ControllerLog log;
+  private final EventRecorder events;
+  private final Optional<HeartbeatPublisher> heartbeat;
+  private final Cleanup cleanup;
+  private final SetupCheck setup;
+  private final Map<String, TrackedClaim> byUid = new LinkedHashMap<>();
+  private final Map<String, String> uidByName = new HashMap<>();
+  private final ListMultimap<String, TrackedClaim> byHandle =
+      MultimapBuilder.hashKeys().arrayListValues(1).build();
+  private final Map<String, PersistentVolume> volumes = new HashMap<>();
+
+  /** The PVC UIDs that the driver's bound PVs name. */
+  private final Multiset<String> reserved = HashMultiset.create();
+
+  /** By volume handle, for PVCs that are bound before the next poll. */
+  private final Map<String, Arrival> lastPoll = new HashMap<>();
+
+  private long unknownReports;
+  private long conflicts;
+  private long storedWrites;
+  private long droppedWrites;
+  private boolean wasGateDisabled;
+
+  public TrackedClaims(
+      ClaimStorage storage,
+      RequestQueue queue,
+      EventRecorder events,
+      Optional<HeartbeatPublisher> heartbeat) {
+    this.storage = storage;
+    this.queue = queue;
+    this.events = events;
+    this.heartbeat = heartbeat;
+    log = queue.log;
+    cleanup = new Cleanup(storage, queue, this::refresh);
+    setup = new SetupCheck(storage.driver, log);
+  }
+
+  public void observeAll(Collection<Claim> claims, Collection<PersistentVolume> allVolumes) {
+    Set<String> missingVolumes = new LinkedHashSet<>(volumes.keySet());
+    Set<String> missingClaims = new LinkedHashSet<>(byUid.keySet());
+    for (PersistentVolume volume : allVolumes) {
+      observe(volume);
+      missingVolumes.remove(volume.name());
+    }
+    for (Claim claim : claims) {
+      observe(claim);
+      missingClaims.remove(claim.uid());
+    }
+    missingClaims.forEach(this::forgetClaim);
+    missingVolumes.forEach(this::forgetVolume);
+  }
+
+  public void observe(Claim claim) {
+    checkArgument(
+        !claim.uid().isEmpty(),
+        "PVC \"%s\" has no metadata.uid; pass it as the API server sent it %s",
+        claim.name(),
+        claim.problems());
+    TrackedClaim tracked = track(claim.uid());
+    tracked.writer.observe(storage.annotates ? claim : withoutOtherAnnotations(claim), false);
+    String predecessor = uidByName.put(tracked.toString(), tracked.uid());
+    if (predecessor != null && !predecessor.equals(claim.uid())) {
+      forgetClaim(predecessor);
+    }
+    rebind(tracked, true);
+  }
+
+  private TrackedClaim track(String uid) {
+    return byUid.computeIfAbsent(
+        uid, key -> new TrackedClaim(uid, storage, queue, this::responded));
+  }
+
+  /** They can be large, and matter only for the space that they leave for ours. */
+  private static Claim withoutOtherAnnotations(Claim claim) {
+    return claim.annotations().isEmpty()
+        ? claim
+        : new Claim(
+            claim.namespace(),
+            claim.name(),
+            claim.uid(),
+            claim.resourceVersion(),
+            claim.volumeName(),
+            claim.isBound(),
+            claim.health(),
+            List.of(),
+            claim.healthByPlace(),
+            Map.of(),
+            Map.of());
+  }
+
+  public void forgetClaim(String uid) {
+    TrackedClaim claim = byUid.get(uid);
+    if (claim != null) {
+      uidByName.remove(claim.toString(), uid);
+      boolean wasObserved = claim.isObserved();
+      rebind(claim, false);
+      if (wasObserved) {
+        forgetReport(claim.handle());
+      }
+    }
+  }
+
+  public void observe(PersistentVolume volume) {
+    checkArgument(
+        !volume.name().isEmpty(),
+        "a PV has no metadata.name; pass it as the API server sent it %s",
+        volume.problems());
+    PersistentVolume before = volumes.put(volume.name(), volume);
+    if (reserves(volume)) {
+      reserved.add(volume.claimUid());
+      track(volume.claimUid());
+    }
+    release(before);
+    rebindClaimOf(volume);
+  }
+
+  public void forgetVolume(String name) {
+    PersistentVolume volume = volumes.remove(name);
+    release(volume);
+    if (volume != null) {
+      forgetReport(volume.volumeHandle());
+    }
+  }
+
+  private void forgetReport(String handle) {
+    if (!byHandle.containsKey(handle)) {
+      lastPoll.remove(handle);
+    }
+  }
+
+  private void release(@Nullable PersistentVolume volume) {
+    if (volume != null) {
+      if (reserves(volume)) {
+        reserved.remove(volume.claimUid());
+      }
+      rebindClaimOf(volume);
+    }
+  }
+
+  private boolean reserves(PersistentVolume volume) {
+    return volume.isBound() && volume.driver().equals(storage.driver);
+  }
+
+  private void rebindClaimOf(PersistentVolume volume) {
+    TrackedClaim claim = byUid.get(volume.claimUid());
+    if (claim != null) {
+      rebind(claim, claim.isObserved());
+    }
+  }
+
+  private void rebind(TrackedClaim claim, boolean isObserved) {
+    PersistentVolume volume = volumes.get(claim.observed().volumeName());
+    if (isObserved && volume != null && storage.mismatch(claim.observed(), volume).isEmpty()) {
+      bind(claim, volume.volumeHandle());
+      return;
+    }
+    byHandle.remove(claim.handle(), claim);
+    if (isObserved) {
+      claim.unbind(
+          volume == null || volume.driver().equals(storage.driver)
+              ? Binding.BROKEN
+              : Binding.FOREIGN);
+    } else if (reserved.contains(claim.uid())) {
+      claim.unbind(Binding.UNOBSERVED);
+    } else {
+      claim.unbind(Binding.GONE);
+      byUid.remove(claim.uid());
+    }
+    refresh(claim);
+  }
+
+  private void bind(TrackedClaim claim, String handle) {
+    if (claim.isMonitored() && claim.handle().equals(handle)) {
+      refresh(claim);
+      return;
+    }
+    byHandle.remove(claim.handle(), claim);
+    byHandle.put(handle, claim);
+    claim.bind(handle);
+    log.debug(() -> "PVC " + claim + " is bound to volume " + handle);
+    refresh(claim);
+    Arrival arrival = lastPoll.get(handle);
+    if (arrival != null && isRecent(arrival)) {
+      apply(claim, arrival.report, arrival.time);
+    }
+  }
+
+  private boolean isRecent(Arrival arrival) {
+    return arrival.time.plus(MAX_REPORT_AGE).isAfter(queue.time.wall());
+  }
+
+  /** Call this about once a minute. */
+  public void tidyUp() {
+    lastPoll
+        .entrySet()
+        .removeIf(entry -> !isRecent(entry.getValue()) && !byHandle.containsKey(entry.getKey()));
+    setup.check(byUid.values(), volumes.values(), lastPoll.keySet());
+  }
+
+  private void responded(TrackedClaim claim, Reason reason) {
+    storedWrites += reason == Reason.STORED ? 1 : 0;
+    droppedWrites += reason == Reason.GATE_CLOSED && !storage.annotates ? 1 : 0;
+    if (wasGateDisabled != storage.gate.isDisabled()) {
+      wasGateDisabled = !wasGateDisabled;
+      logFeatureGate();
+    } else if (reason == Reason.GATE_CLOSED && !wasGateDisabled) {
+      log.warnThrottled(
+          "dropped",
+          "the API server dropped the health status of PVC "
+              + claim
+              + ", although it has stored that of others. Look for a mutating admission webhook with older API types, and check that the API server still has its feature gate CSIVolumeHealth enabled");
+    }
+    refresh(claim);
+  }
+
+  private void logFeatureGate() {
+    if (!wasGateDisabled) {
+      log.info("the API server stores health in the PVC status now");
+    } else if (storage.annotates) {
+      log.info("the CSIVolumeHealth feature gate is disabled; storing health in PVC annotations");
+    } else {
+      log.warn(
+          "the API server does not store health in the PVC status, which needs Kubernetes v1.37 and its feature gate CSIVolumeHealth. Only Events, metrics and this log show health, unless you enable annotations (--annotate-claims in the health monitor). If the feature gate is enabled, look for a mutating admission webhook with older API types");
+    }
+  }
+
+  /** Follows a change of the PVC, its binding, its report, or what its writer knows. */
+  private void refresh(TrackedClaim claim) {
+    if (claim.update(lastPoll.containsKey(claim.handle()))) {
+      conflicts++;
+      log.warn(
+          "conflict: another writer removed or replaced the health of PVC "
+              + claim
+              + "; restoring it with backoff. Look for a second monitor, or an operator that rewrites the PVC");
+    }
+    claim.write(cleanup.update(claim));
+    // A response can come after its PVC was replaced by a copy with the same UID.
+    if (byUid.getOrDefault(claim.uid(), claim) == claim) {
+      claim.announce(events);
+      heartbeat.ifPresent(publisher -> publisher.update(claim));
+    }
+  }
+
+  public void report(Map<String, VolumeHealthReport> reports, Instant now) {
+    lastPoll.keySet().retainAll(reports.keySet());
+    reports.forEach((handle, report) -> report(handle, report, now));
+  }
+
+  public void report(String handle, VolumeHealthReport report, Instant now) {
+    lastPoll.put(
+        handle,
+        new Arrival(
+            Preconditions.checkNotNull(
+                report, "the report for volume %s is null; omit the volume instead", handle),
+            now));
+    byHandle.get(handle).forEach(claim -> apply(claim, report, now));
+  }
+
+  public void reportFailure(String handle) {
+    for (TrackedClaim claim : byHandle.get(handle)) {
+      claim.confirm(false);
+      refresh(claim);
+    }
+  }
+
+  public void reportMissing(String handle, boolean asCondition, Instant now) {
+    lastPoll.remove(handle);
+    for (TrackedClaim claim : byHandle.get(handle)) {
+      if (!claim.isMissing()) {
+        log.warn(
+            "the driver no longer finds the volume of PVC "
+                + claim
+                + "; check whether it was deleted on the storage backend");
+        claim.reportMissing(asCondition, now);
+        refresh(claim);
+      }
+    }
+  }
+
+  private void apply(TrackedClaim claim, VolumeHealthReport report, Instant now) {
+    setup.hasWorked();
+    if (claim.hasReport(report)) {
+      return;
+    }
+    if (!report.problems().isEmpty()) {
+      // The problem of an unknown status says "not written", but explicit health stores it.
+      String problem =
+          switch (report.state()) {
+            case UNKNOWN ->
+                "has only unrecognized statuses, or its check failed: "
+                    + report.unknownConditions();
+            default ->
+                (report.isUnknown() ? "is incomplete: " : "is not valid: ") + report.problems();
+          };
+      log.warn("the report about PVC " + claim + " " + problem);
+    }
+    if (report.isUnknown() && !claim.isUnknown()) {
+      unknownReports++;
+    }
+    if (claim.report(report, now) != HealthChange.NONE) {
+      log.info(
+          "PVC "
+              + claim
+              + " has "
+              + (claim.health().isHealthy() ? "recovered" : claim.health().conditions()));
+    }
+    refresh(claim);
+  }
+
+  /** Notes which volumes the last poll checked, for the heartbeat. */
+  public void confirm(Predicate<String> isConfirmed) {
+    var changed = new ArrayList<TrackedClaim>();
+    for (TrackedClaim claim : byUid.values()) {
+      // Absence from a list confirms only that a healthy volume still is.
+      if (claim.isMonitored()
+          && claim.confirm(
+              isConfirmed.test(claim.handle())
+                  && (lastPoll.containsKey(claim.handle()) || !claim.isUnhealthy()))) {
+        changed.add(claim);
+      }
+    }
+    heartbeat.ifPresent(publisher -> publisher.polled(byUid.values(), changed));
+  }
+
+  public List<String> volumes() {
+    return handles(monitored().sorted(Comparator.comparing(TrackedClaim::isReported)));
+  }
+
+  public List<String> unhealthyVolumes() {
+    return handles(
+        Stream.concat(
+            monitored()
+                .filter(claim -> claim.isUnhealthy() || events.hasListedWarning(claim.reference())),
+            monitored().filter(claim -> storage.awaitsHealthyReport(claim.newest()))));
+  }
+
+  private static List<String> handles(Stream<TrackedClaim> claims) {
+    return claims.map(TrackedClaim::handle).distinct().toList();
+  }
+
+  private Stream<TrackedClaim> monitored() {
+    return byUid.values().stream().filter(TrackedClaim::isMonitored);
+  }
+
+  public ControllerSnapshot snapshot() {
+    var unhealthy = new LinkedHashMap<String, VolumeHealthStatus>();
+    monitored()
+        .filter(claim -> !claim.health().isHealthy())
+        .forEach(claim -> unhealthy.put(claim.toString(), claim.health()));
+    return new ControllerSnapshot(
+        unhealthy,
+        monitored().count(),
+        monitored().filter(TrackedClaim::isPending).count(),
+        monitored().filter(TrackedClaim::isFailing).count(),
+        events.pending(),
+        storedWrites,
+        droppedWrites,
+        events.accepted(),
+        unknownReports,
+        conflicts,
+        monitored().filter(TrackedClaim::isMissing).map(TrackedClaim::toString).toList());
+  }
+}

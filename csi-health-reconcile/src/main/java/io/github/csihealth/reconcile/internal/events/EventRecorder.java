@@ -1,0 +1,301 @@
+package io.github.csihealth.reconcile.internal.events;
+
+import com.google.common.collect.Comparators;
+import io.github.csihealth.reconcile.internal.queue.Priority;
+import io.github.csihealth.reconcile.internal.queue.RateLimit;
+import io.github.csihealth.reconcile.internal.queue.Request;
+import io.github.csihealth.reconcile.internal.queue.RequestQueue;
+import io.github.csihealth.reconcile.internal.queue.Response;
+import io.github.csihealth.reconcile.internal.queue.Retry;
+import io.github.csihealth.reconcile.internal.queue.Timeline;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Emits Events until the last one that the API server accepted for each object shows its current
+ * state.
+ */
+public final class EventRecorder {
+  /**
+   * Events may be sent this many times as fast as patches. While they fail, they slow down to the
+   * rate of patches.
+   */
+  public static final int RATE_FACTOR = 10;
+
+  /** By default the API server deletes an Event an hour after its last update. */
+  private static final Duration LIFETIME = Duration.ofHours(1);
+
+  private static final Duration RENEWAL = Duration.ofMinutes(25);
+
+  /** For a Warning from before a restart, whose age is not known. */
+  private static final Duration FIRST_RENEWAL = Duration.ofMinutes(10);
+
+  /** Event objects per subject whose count is raised when their state returns. */
+  private static final int MAX_SERIES = 4;
+
+  private final String source;
+  private final EventHistory history;
+  private final RequestQueue queue;
+  private final Timeline time;
+  private final Map<EventSubject, Announcer> announcers = new LinkedHashMap<>();
+
+  /** The last Warnings of a predecessor in this process, which stand in for a list of Events. */
+  private final Map<EventSubject, HealthEvent> inherited = new HashMap<>();
+
+  private Instant historyExpires = Instant.MAX;
+  private long sequence;
+  private long accepted;
+
+  /** Earlier Events are listed through a queue of their own, so that no backlog delays that. */
+  public EventRecorder(String source, RequestQueue queue, RequestQueue historyQueue) {
+    this.source = source;
+    this.queue = queue;
+    history = new EventHistory(source, historyQueue);
+    time = queue.time;
+  }
+
+  /** Holds Events back until those from before a restart are listed. */
+  public void loadHistory() {
+    history.load(() -> announcers.values().forEach(Announcer::resume));
+  }
+
+  public boolean isLoadingHistory() {
+    return history.isLoading();
+  }
+
+  /** Forgets the Events from before a restart once they have expired: their objects may be gone. */
+  public void tidyUp() {
+    historyExpires = Comparators.min(historyExpires, time.after(LIFETIME));
+    if (time.hasReached(historyExpires)) {
+      history.forgetAll();
+      inherited.clear();
+    }
+  }
+
+  /**
+   * Sets the state to announce.
+   *
+   * @param presumed what counts as announced before a restart, unless a listed Event says otherwise
+   */
+  public void announce(EventSubject subject, HealthEvent event, Supplier<HealthEvent> presumed) {
+    announcers.computeIfAbsent(subject, key -> newAnnouncer(key, presumed.get())).want(event);
+  }
+
+  private Announcer newAnnouncer(EventSubject subject, HealthEvent presumed) {
+    HealthEvent warning = inherited.remove(subject);
+    if (warning == null || presumed.isWarning() || history.isComplete()) {
+      return new Announcer(subject, presumed);
+    }
+    var announcer = new Announcer(subject, warning);
+    announcer.isInDoubt = true; // Another replica may have emitted Events since.
+    return announcer;
+  }
+
+  public void inherit(Map<EventSubject, HealthEvent> warnings) {
+    inherited.putAll(warnings);
+  }
+
+  /** The Warnings that no recovery has followed. */
+  public Map<EventSubject, HealthEvent> openWarnings() {
+    var open = new HashMap<>(inherited);
+    announcers.forEach(
+        (subject, announcer) -> {
+          if (announcer.announced.isWarning()) {
+            open.put(subject, announcer.announced);
+          }
+        });
+    return open;
+  }
+
+  /** Emits nothing about the subject until the next {@link #announce}. */
+  public void suspend(EventSubject subject) {
+    Announcer announcer = announcers.get(subject);
+    if (announcer != null) {
+      announcer.isSuspended = true;
+      queue.cancel(announcer);
+    }
+  }
+
+  public void forget(EventSubject subject) {
+    suspend(subject);
+    announcers.remove(subject);
+    inherited.remove(subject);
+    history.forget(subject);
+  }
+
+  /** Whether the last Event before a restart was a Warning, and no state has been set since. */
+  public boolean hasListedWarning(EventSubject subject) {
+    return history.isComplete()
+        ? history.latest(subject).filter(last -> last.event().isWarning()).isPresent()
+        : inherited.containsKey(subject);
+  }
+
+  public long pending() {
+    return announcers.values().stream()
+        .filter(announcer -> !announcer.isSuspended && announcer.hasNews())
+        .count();
+  }
+
+  public long accepted() {
+    return accepted;
+  }
+
+  private final class Announcer implements RequestQueue.Task {
+    private final EventSubject subject;
+    private final List<EventOccurrence> series = new ArrayList<>(0);
+    private HealthEvent wanted;
+
+    /** The worst state that ended before it could be announced. It goes first. */
+    private @Nullable HealthEvent missed;
+
+    /** Sent, and retried unchanged until the API server accepts or rejects it. */
+    private @Nullable EventOccurrence unconfirmed;
+
+    private HealthEvent announced;
+    private Instant announcedAt;
+    private boolean isPresumed = true;
+
+    /** Whether {@link #announced} may not be the last Event on the server. */
+    private boolean isInDoubt;
+
+    private boolean isSuspended = true;
+    private boolean isRejected;
+    private final Retry retry;
+
+    Announcer(EventSubject subject, HealthEvent presumed) {
+      this.subject = subject;
+      retry = new Retry(time, subject.uid());
+      wanted = presumed;
+      announced = presumed;
+      announcedAt = time.after(FIRST_RENEWAL.minus(RENEWAL));
+    }
+
+    void want(HealthEvent event) {
+      if (!isSuspended && event.equals(wanted)) {
+        return;
+      }
+      if (!wanted.isSameState(event)
+          && !wanted.isSameState(announced)
+          && (missed == null || wanted.isWorseThan(missed))) {
+        missed = wanted;
+      }
+      if (missed != null
+          && (missed.isSameState(event) || (missed.isWarning() && event.isWorseThan(missed)))) {
+        missed = null;
+      }
+      wanted = event;
+      isSuspended = false;
+      resume();
+    }
+
+    /** Continues from the Events before a restart, if they are known by now. */
+    void resume() {
+      if (isPresumed && history.isComplete()) {
+        isPresumed = false;
+        history
+            .latest(subject)
+            .ifPresentOrElse(this::remember, () -> isInDoubt |= announced.isWarning());
+      }
+      if (history.isComplete()) {
+        history.forget(subject);
+      }
+      schedule();
+    }
+
+    boolean hasNews() {
+      return missed != null || isInDoubt || !wanted.isSameState(announced);
+    }
+
+    private void schedule() {
+      if (isSuspended || history.isLoading()) {
+        return;
+      }
+      if (hasNews()) {
+        Priority priority =
+            Comparators.min(wanted.priority(), (missed == null ? wanted : missed).priority());
+        queue.schedule(this, isRejected ? Priority.ROUTINE : priority, retry.due());
+      } else if (wanted.isWarning()) {
+        Duration delay =
+            wanted.message().equals(announced.message()) ? RENEWAL : RateLimit.BETWEEN_MESSAGES;
+        queue.schedule(
+            this, Priority.ROUTINE, Comparators.max(retry.due(), announcedAt.plus(delay)));
+      } else {
+        queue.cancel(this);
+      }
+    }
+
+    @Override
+    public Optional<Request> nextRequest() {
+      EventOccurrence next =
+          unconfirmed == null ? occurrence(missed == null ? wanted : missed) : unconfirmed;
+      unconfirmed = next;
+      return Optional.of(
+          next.request(subject, source, time.wall(), response -> completed(next, response)));
+    }
+
+    private EventOccurrence occurrence(HealthEvent event) {
+      return series.stream()
+          .filter(earlier -> earlier.event().isSameState(event))
+          .findFirst()
+          .map(earlier -> earlier.next(event, time.now()))
+          .orElseGet(() -> EventOccurrence.first(subject, event, sequence++, time.now()));
+    }
+
+    private void completed(EventOccurrence sent, Response response) {
+      isRejected = response.isRejection() && sent.isFirst();
+      if (sent.isAcceptedBy(response)) {
+        queue.log.debug(() -> "Event " + sent.event().reason() + " was accepted for " + subject);
+        accepted++;
+        retry.reset();
+        isPresumed = false;
+        isInDoubt = false;
+        remember(sent);
+        finish(sent);
+      } else if (response.isRejection() && !sent.isFirst()) {
+        // The Event has expired, or may not be patched. The next attempt creates one.
+        series.removeIf(earlier -> earlier.name().equals(sent.name()));
+        unconfirmed = null;
+      } else {
+        queue.log.warnThrottled(
+            "Events " + response.status(),
+            "cannot emit an Event for "
+                + subject
+                + "; retrying: "
+                + response.problem("create and patch on events"));
+        retry.backOff(response.retryAfter());
+        queue.penalize(RATE_FACTOR - 1);
+        if (response.isRejection()) {
+          finish(sent); // An outdated Event that a policy rejects must not block the current one.
+        } else {
+          isInDoubt = true;
+        }
+      }
+      schedule();
+    }
+
+    private void finish(EventOccurrence sent) {
+      unconfirmed = null;
+      if (missed != null && missed.isSameState(sent.event())) {
+        missed = null;
+      }
+    }
+
+    private void remember(EventOccurrence last) {
+      announced = last.event();
+      announcedAt = last.time();
+      series.removeIf(earlier -> earlier.name().equals(last.name()));
+      series.add(last);
+      if (series.size() > MAX_SERIES) {
+        series.remove(0);
+      }
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package io.github.csihealth.reconcile.internal.node;
+
+import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.reconcile.internal.events.EventRecorder;
+import io.github.csihealth.reconcile.internal.queue.RequestQueue;
+import java.util.Map;
+
+/**
+ * What the pods of a node share.
+ *
+ * @param checkByReason the check that reports a reason, where that is declared
+ */
+public record NodeContext(
+    HealthPlace place,
+    KubernetesVersion version,
+    Map<String, String> checkByReason,
+    EventRecorder events,
+    RequestQueue patches) {}

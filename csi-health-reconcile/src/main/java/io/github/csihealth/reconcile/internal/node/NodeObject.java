@@ -1,0 +1,39 @@
+package io.github.csihealth.reconcile.internal.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.reconcile.HealthChange;
+import io.github.csihealth.reconcile.internal.queue.ControllerLog;
+import io.github.csihealth.reconcile.internal.write.ObjectWriter;
+import io.github.csihealth.reconcile.internal.write.WriteTask;
+
+/** A pod or a CSINode, which schedules its own writes. */
+public abstract class NodeObject<T> extends ObjectWriter<T, NodePatch> {
+  final NodeContext node;
+  final ControllerLog log;
+  private final WriteTask<NodePatch> task;
+
+  NodeObject(String uid, T empty, NodeContext node) {
+    super(uid, empty, node.patches().time);
+    this.node = node;
+    log = node.patches().log;
+    task = new WriteTask<>(this, node.patches(), reason -> refresh());
+  }
+
+  public void observe(JsonNode json) {
+    JsonNode metadata = json.path("metadata");
+    observe(metadata.path("uid").asText(), metadata.path("resourceVersion").asText(), read(json));
+    refresh();
+  }
+
+  /** Follows a change of the object or of its desired health. */
+  void refresh() {
+    missingWrites().stream()
+        .findFirst()
+        .map(NodePatch::priority)
+        .ifPresentOrElse(task::schedule, task::cancel);
+  }
+
+  public boolean hasPendingWrite() {
+    return missingWrites().stream().anyMatch(write -> write.change() != HealthChange.MESSAGES);
+  }
+}

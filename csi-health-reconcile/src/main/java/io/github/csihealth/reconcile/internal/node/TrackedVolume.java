@@ -1,0 +1,70 @@
+package io.github.csihealth.reconcile.internal.node;
+
+import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.HealthReconciler;
+import io.github.csihealth.reconcile.internal.write.AdverseHealth;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The health of one volume of a pod, from several checks that fail independently. A check clears
+ * only its own conditions, and only if it succeeds.
+ */
+final class TrackedVolume {
+  /** What each check last reported, with what it has not cleared since. */
+  private final Map<String, VolumeHealthReport> byCheck = new HashMap<>();
+
+  /**
+   * Stored before the first report, by a check that is not known. All must succeed to clear them.
+   */
+  private final Set<VolumeHealthCondition> inherited = new TreeSet<>();
+
+  private VolumeHealthStatus health;
+
+  TrackedVolume(VolumeHealthStatus stored, Map<String, String> checkByReason) {
+    health = stored;
+    for (VolumeHealthCondition condition : AdverseHealth.of(stored).conditions()) {
+      String check = checkByReason.get(condition.reason());
+      if (check == null) {
+        inherited.add(condition);
+      } else {
+        record(
+            check,
+            VolumeHealthReport.combine(
+                List.of(VolumeHealthReport.of(condition), VolumeHealthReport.UNKNOWN)));
+      }
+    }
+  }
+
+  private void record(String check, VolumeHealthReport report) {
+    byCheck.merge(check, report, (last, next) -> next.after(last));
+  }
+
+  void report(Map<String, VolumeHealthReport> checks, KubernetesVersion version, Instant now) {
+    checks.forEach(this::record);
+    VolumeHealthReport all = VolumeHealthReport.combine(List.copyOf(byCheck.values()));
+    inherited.removeIf(
+        condition ->
+            !all.isUnknown() || Collections.binarySearch(all.conditions(), condition) >= 0);
+    List<VolumeHealthCondition> conditions = all.addedTo(List.copyOf(inherited));
+    if (!conditions.isEmpty() || health.state() == HealthState.UNHEALTHY) {
+      health = HealthReconciler.reconcile(health, VolumeHealthReport.of(conditions), now);
+    }
+    if (conditions.isEmpty()) {
+      health = HealthReconciler.reconcile(health, all, now, version); // Healthy or unknown.
+    }
+  }
+
+  VolumeHealthStatus health() {
+    return health;
+  }
+}

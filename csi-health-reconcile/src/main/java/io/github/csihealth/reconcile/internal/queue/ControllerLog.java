@@ -1,0 +1,62 @@
+package io.github.csihealth.reconcile.internal.queue;
+
+import com.google.common.base.CharMatcher;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/** Passes messages to the caller's log. */
+public final class ControllerLog {
+  private static final Duration THROTTLE = Duration.ofMinutes(10);
+
+  private final BiConsumer<Level, Supplier<String>> log;
+  private final Timeline time;
+  private final Map<String, Instant> quietUntil = new HashMap<>();
+
+  public ControllerLog(BiConsumer<Level, Supplier<String>> log, Timeline time) {
+    this.log = log;
+    this.time = time;
+  }
+
+  public void debug(Supplier<String> message) {
+    log(Level.DEBUG, message);
+  }
+
+  public void info(String message) {
+    log(Level.INFO, () -> message);
+  }
+
+  public void warn(String message) {
+    log(Level.WARNING, () -> message);
+  }
+
+  /** Warns once in a while for each of a few topics, and logs the repetitions at DEBUG. */
+  public void warnThrottled(String topic, String message) {
+    if (time.hasReached(quietUntil.getOrDefault(topic, Instant.MIN))) {
+      quietUntil.put(topic, time.after(THROTTLE));
+      warn(message);
+    } else {
+      debug(() -> message);
+    }
+  }
+
+  /** Warns only the first time for each of a few topics. */
+  public void warnOnce(String topic, String message) {
+    if (quietUntil.put(topic, Instant.MAX) == null) {
+      warn(message);
+    }
+  }
+
+  private void log(Level level, Supplier<String> message) {
+    try {
+      // A driver's message must not start a log line of its own.
+      log.accept(level, () -> CharMatcher.javaIsoControl().replaceFrom(message.get(), ' '));
+    } catch (RuntimeException e) {
+      // A broken log must not leave a state change half done, and there is nowhere to report it.
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package io.github.csihealth.reconcile.internal.queue;
+
+import com.google.common.collect.Comparators;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Turns scheduled tasks into requests, within a rate limit and a concurrency limit. A task has one
+ * request in flight at most.
+ */
+public final class RequestQueue {
+  /** A request without a response counts as failed after this time. */
+  public static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** Decides what to send only when its turn has come, so that the request has the newest state. */
+  public interface Task {
+    /** The response handler must schedule the task again if it may have more to do. */
+    Optional<Request> nextRequest();
+  }
+
+  /** A request that awaits its response. */
+  public record InFlight(Task task, Request request, Instant deadline) {}
+
+  public final Timeline time;
+  public final ControllerLog log;
+  private final RateLimit rate;
+  private final int maxConcurrent;
+  private final WorkQueue<Task> tasks = new WorkQueue<>();
+  private final Map<Task, InFlight> inFlight = new LinkedHashMap<>();
+
+  public RequestQueue(Timeline time, ControllerLog log, RateLimit rate, int maxConcurrent) {
+    this.time = time;
+    this.log = log;
+    this.rate = rate;
+    this.maxConcurrent = maxConcurrent;
+  }
+
+  /** Replaces what was scheduled for the task, unless it awaits a response. */
+  public void schedule(Task task, Priority priority, Instant due) {
+    if (!inFlight.containsKey(task)) {
+      tasks.add(task, priority, due, time.now());
+    }
+  }
+
+  public void cancel(Task task) {
+    tasks.remove(task);
+  }
+
+  /** Slows the queue down as if this many requests had been sent. */
+  public void penalize(int requests) {
+    rate.take(requests, time.now());
+  }
+
+  public Optional<InFlight> next() {
+    if (inFlight.size() >= maxConcurrent || !time.hasReached(rate.nextToken())) {
+      return Optional.empty();
+    }
+    for (Task task = tasks.poll(time.now()); task != null; task = tasks.poll(time.now())) {
+      Optional<Request> request = task.nextRequest();
+      if (request.isPresent()) {
+        rate.take(1, time.now());
+        var sent = new InFlight(task, request.get(), time.after(TIMEOUT));
+        inFlight.put(task, sent);
+        return Optional.of(sent);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Ignores a request that is not in flight here. */
+  public void completed(InFlight sent, Response response) {
+    if (inFlight.remove(sent.task, sent)) {
+      sent.request.onResponse().accept(response);
+    }
+  }
+
+  /** Fails the requests whose outcome is overdue. */
+  public void expire() {
+    while (time.hasReached(firstDeadline())) {
+      completed(
+          inFlight.values().iterator().next(),
+          Response.none("timed out after " + TIMEOUT.toSeconds() + " s"));
+    }
+  }
+
+  private Instant firstDeadline() {
+    return inFlight.isEmpty() ? Instant.MAX : inFlight.values().iterator().next().deadline;
+  }
+
+  /** {@link Instant#MAX} if nothing is scheduled or in flight. */
+  public Instant nextWakeUp() {
+    Instant due = inFlight.size() < maxConcurrent ? tasks.nextDue(time.now()) : Instant.MAX;
+    return Comparators.min(Comparators.max(due, rate.nextToken()), firstDeadline());
+  }
+}

@@ -1,0 +1,12 @@
+package io.github.csihealth.reconcile.internal.queue;
+
+/** Compares the resourceVersions of one kind of object, which are whole numbers without a limit. */
+public final class ResourceVersions {
+  private ResourceVersions() {}
+
+  public static boolean isOlder(String version, String other) {
+    return version.length() == other.length()
+        ? version.compareTo(other) < 0
+        : version.length() < other.length();
+  }
+}

@@ -1,0 +1,39 @@
+package io.github.csihealth.reconcile.internal.queue;
+
+import com.google.common.collect.Comparators;
+import java.time.Duration;
+import java.time.Instant;
+
+/** When to repeat something that has failed: exponential backoff, from 1 to 256 seconds. */
+public final class Retry {
+  private static final int MAX_DOUBLINGS = 8;
+
+  private final Timeline time;
+  private final String jitterKey;
+  private int failures;
+  private Instant due = Instant.MIN;
+
+  public Retry(Timeline time, String jitterKey) {
+    this.time = time;
+    this.jitterKey = jitterKey;
+  }
+
+  /** Counts a failure, and waits at least this long, such as for a Retry-After. */
+  public void backOff(Duration atLeast) {
+    Duration delay = Duration.ofSeconds(1L << Math.min(failures++, MAX_DOUBLINGS));
+    due = time.afterJittered(Comparators.max(delay, atLeast), jitterKey);
+  }
+
+  public void reset() {
+    failures = 0;
+    due = Instant.MIN;
+  }
+
+  public int failures() {
+    return failures;
+  }
+
+  public Instant due() {
+    return due;
+  }
+}

@@ -1,0 +1,71 @@
+package io.github.csihealth.reconcile.internal.queue;
+
+import com.google.common.collect.Comparators;
+import com.google.common.hash.Hashing;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * Derives a time that never goes back from the caller's clock, so that setting that clock back
+ * delays nothing.
+ */
+public final class Timeline {
+  /** Threads that read one clock can arrive this much out of order. */
+  private static final Duration DISORDER = Duration.ofSeconds(2);
+
+  private final boolean hasJitter;
+  private Instant now = Instant.EPOCH;
+  private Duration setBack = Duration.ZERO;
+
+  public Timeline(boolean hasJitter) {
+    this.hasJitter = hasJitter;
+  }
+
+  /** Takes a time that may have been read long ago, such as before a poll. */
+  public void advance(Instant wall) {
+    now = Comparators.max(now, wall.plus(setBack));
+  }
+
+  /** Takes the current time. */
+  public void set(Instant wall) {
+    if (wall.plus(DISORDER).isBefore(wall())) {
+      setBack = Duration.between(wall, now);
+    }
+    advance(wall);
+  }
+
+  public Instant now() {
+    return now;
+  }
+
+  public Instant after(Duration delay) {
+    return now.plus(delay);
+  }
+
+  public Duration until(Instant time) {
+    return hasReached(time) ? Duration.ZERO : Duration.between(now, time);
+  }
+
+  public boolean hasReached(Instant time) {
+    return !now.isBefore(time);
+  }
+
+  /** The current time by the caller's clock, for timestamps. */
+  public Instant wall() {
+    return toWall(now);
+  }
+
+  public Instant toWall(Instant time) {
+    return time.minus(setBack);
+  }
+
+  /**
+   * After the delay and up to a fifth more. The jitter differs between keys and times, but is
+   * reproducible.
+   */
+  Instant afterJittered(Duration delay, String key) {
+    int hash =
+        Hashing.murmur3_32_fixed().hashLong(31 * now.toEpochMilli() + key.hashCode()).asInt();
+    return after(delay).plusMillis(hasJitter ? Math.floorMod(hash, delay.toMillis() / 5 + 1) : 0);
+  }
+}

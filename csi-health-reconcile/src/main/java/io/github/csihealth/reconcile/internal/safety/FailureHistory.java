@@ -1,0 +1,146 @@
+package io.github.csihealth.reconcile.internal.safety;
+
+import static io.github.csihealth.reconcile.internal.safety.AgeStore.later;
+
+import com.google.common.collect.Maps;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The failures of one PVC, as far as its observed versions prove them. */
+final class FailureHistory {
+
+  /**
+   * The latest period in which the PVC had a status.
+   *
+   * @param end when it recovered or its report goes stale; {@link Instant#MAX} if neither
+   */
+  record Period(Instant start, Instant end, boolean hasRecovered) {
+    boolean isOngoing(Instant now) {
+      return !hasRecovered && !now.isAfter(end);
+    }
+  }
+
+  /** Lists that follow each other more closely miss no outage. */
+  private static final Duration GAP = Duration.ofMinutes(1);
+
+  private final AgeStore ages;
+  private final Map<VolumeHealthStatusType, Period> periods =
+      new EnumMap<>(VolumeHealthStatusType.class);
+  private Claim last;
+  private Instant lastObserved = Instant.MIN;
+  private Instant nodesNotBefore;
+  private Instant vsphereNotBefore = Instant.MIN;
+  private Instant unwatchedUntil = Instant.MIN;
+
+  FailureHistory(AgeStore ages, Claim first) {
+    this.ages = ages;
+    last = first;
+    // Node reports that arrive later did not come with the object.
+    nodesNotBefore = later(Instant.MIN, first.healthNotBefore());
+  }
+
+  /** Call this after the ages have observed the PVC. */
+  void observe(Claim claim, Instant now, boolean isListed) {
+    boolean isAfterGap = isListed && !now.isBefore(lastObserved.plus(GAP));
+    var nodes = NodeReports.of(claim);
+    Instant renewalDue = NodeReports.of(last).lastCheck().plus(NodeReports.MAX_AGE);
+    if (!last.nodeHealth().isEmpty() && nodes.lastCheck().isAfter(renewalDue)) {
+      nodesNotBefore = later(nodesNotBefore, nodes.lastCheck());
+    }
+    // A time that goes back is that of a backup, applied over the live object.
+    vsphereNotBefore =
+        later(vsphereNotBefore, AgeStore.plausibleTime(claim.healthIn(HealthPlace.VSPHERE), now));
+    for (VolumeHealthStatusType status : VolumeHealthStatusType.values()) {
+      Optional<Instant> since = since(claim, status);
+      Instant end = since.isPresent() ? Instant.MAX : nodes.expiry(status);
+      Period before = periods.get(status);
+      if (!end.equals(Instant.MIN)) {
+        Instant firstSeen = before != null && before.isOngoing(now) ? before.start : now;
+        Instant start = since.orElse(firstSeen);
+        periods.put(status, new Period(start, end, false));
+      } else if (before != null && before.isOngoing(now)) {
+        periods.put(status, new Period(before.start, isAfterGap ? lastObserved : now, true));
+      }
+    }
+    boolean isRelisted = !lastObserved.equals(Instant.MIN);
+    if (isAfterGap
+        && (isRelisted || periods.values().stream().anyMatch(period -> period.isOngoing(now)))) {
+      unwatchedUntil = now;
+    }
+    lastObserved = now;
+    last = claim;
+  }
+
+  Claim last() {
+    return last;
+  }
+
+  /** When a list last ended a gap in the observations, or began them with a failure. */
+  Instant unwatchedUntil() {
+    return unwatchedUntil;
+  }
+
+  /** Of the periods with one of these statuses, the one that ends last. */
+  Optional<Period> latest(Set<VolumeHealthStatusType> statuses) {
+    return Maps.filterKeys(periods, statuses::contains).values().stream()
+        .max(Comparator.comparing(Period::end));
+  }
+
+  Decision checkAge(
+      Claim claim, Set<VolumeHealthStatusType> statuses, Duration minAge, Instant now) {
+    Optional<Duration> age =
+        statuses.stream()
+            .flatMap(status -> ages(claim, status, now))
+            .max(Comparator.naturalOrder());
+    if (age.isEmpty()) {
+      return withoutAge(claim, statuses);
+    }
+    String message =
+        "The failure has lasted %ss; %ss are required"
+            .formatted(age.get().toSeconds(), minAge.toSeconds());
+    return age.get().compareTo(minAge) < 0
+        ? Decisions.waitFor(minAge.minus(age.get()), Reason.TOO_EARLY, message)
+        : Decisions.of(Reason.SAFE, message);
+  }
+
+  private Decision withoutAge(Claim claim, Set<VolumeHealthStatusType> statuses) {
+    if (statuses.stream().anyMatch(claim.health()::has)) {
+      return mayBeCopied(claim)
+          ? Decisions.of(
+              Reason.UNPROVEN,
+              "The health may have come with a copy or a restore of the PVC. Remove it from the PVC so that it is reported again")
+          : Decisions.of(Reason.TOO_EARLY, "The failure has not been observed yet");
+    }
+    return claim.nodeHealth().values().stream()
+            .anyMatch(node -> statuses.stream().anyMatch(node::has))
+        ? Decisions.of(Reason.UNPROVEN, "The node reports are stale, predate the PVC, or disagree")
+        : Decisions.of(Reason.NOT_FAILED, "The PVC has no status to act on");
+  }
+
+  private Stream<Duration> ages(Claim claim, VolumeHealthStatusType status, Instant now) {
+    return Stream.concat(
+        since(claim, status).map(since -> Duration.between(since, now)).stream(),
+        NodeReports.of(claim).age(status, nodesNotBefore, now).stream());
+  }
+
+  private Optional<Instant> since(Claim claim, VolumeHealthStatusType status) {
+    return mayBeCopied(claim) ? Optional.empty() : ages.since(claim, status);
+  }
+
+  private boolean mayBeCopied(Claim claim) {
+    return claim.mayHaveCopiedHealth()
+        || (claim.place() == HealthPlace.VSPHERE
+            && later(Instant.MIN, claim.health().lastTransitionTime()).isBefore(vsphereNotBefore));
+  }
+}

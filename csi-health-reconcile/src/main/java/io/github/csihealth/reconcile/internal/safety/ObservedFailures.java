@@ -1,0 +1,120 @@
+package io.github.csihealth.reconcile.internal.safety;
+
+import com.google.common.collect.Iterables;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.Decision;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The failures of all observed PVCs, by driver. */
+public final class ObservedFailures {
+  /** A PV stays Bound for a moment after its PVC has gone, and must not bring the UID back. */
+  private static final int REMEMBERED_DELETIONS = 1000;
+
+  private final OutageRule outages;
+  private final AgeStore ages = new AgeStore();
+  private final Map<String, FailureHistory> historyByUid = new HashMap<>();
+  private final Map<String, Claim> claimByName = new HashMap<>();
+  private final Map<String, String> driverByUid = new HashMap<>();
+  private final Map<String, Instant> lastDeletionByDriver = new HashMap<>();
+  private final Set<String> deleted = new LinkedHashSet<>();
+
+  public ObservedFailures(Duration settleTime) {
+    outages = new OutageRule(settleTime);
+  }
+
+  public void observe(Claim claim, Instant now, boolean isListed) {
+    Claim last = claim.name().isEmpty() ? null : claimByName.put(name(claim), claim);
+    if (last != null && !last.uid().equals(claim.uid())) {
+      forget(last, now); // A relist shows a PVC that was recreated as an update.
+    }
+    deleted.remove(claim.uid());
+    ages.observe(claim, now, isListed);
+    history(claim).observe(claim, now, isListed);
+  }
+
+  public void observe(PersistentVolume volume) {
+    String uid = volume.claimUid();
+    if (historyByUid.containsKey(uid) || (volume.isBound() && !deleted.contains(uid))) {
+      driverByUid.put(uid, volume.driver());
+    } else {
+      driverByUid.remove(uid);
+    }
+  }
+
+  private static String name(Claim claim) {
+    return claim.namespace() + "/" + claim.name();
+  }
+
+  private FailureHistory history(Claim claim) {
+    return historyByUid.computeIfAbsent(claim.uid(), uid -> new FailureHistory(ages, claim));
+  }
+
+  public void forget(Claim claim, Instant now) {
+    FailureHistory history = historyByUid.remove(claim.uid());
+    if (history != null
+        && isUnhealthy(history, now.minus(outages.settleTime()))
+        && Iterables.any(peers(claim), peer -> isUnhealthy(peer, now))) {
+      lastDeletionByDriver.put(driver(claim), now);
+    }
+    driverByUid.remove(claim.uid());
+    ages.forget(claim.uid());
+    claimByName.computeIfPresent(
+        name(claim), (name, last) -> last.uid().equals(claim.uid()) ? null : last);
+    if (deleted.add(claim.uid()) && deleted.size() > REMEMBERED_DELETIONS) {
+      deleted.remove(deleted.iterator().next());
+    }
+  }
+
+  private static boolean isUnhealthy(FailureHistory history, Instant after) {
+    return history
+        .latest(EnumSet.allOf(VolumeHealthStatusType.class))
+        .filter(period -> period.end().isAfter(after))
+        .isPresent();
+  }
+
+  public boolean hasObserved(Claim claim) {
+    FailureHistory history = historyByUid.get(claim.uid());
+    return history != null
+        && history.last().health().equals(claim.health())
+        && history.last().nodeHealth().equals(claim.nodeHealth());
+  }
+
+  public Decision checkAge(
+      Claim claim, Set<VolumeHealthStatusType> statuses, Duration minAge, Instant now) {
+    FailureHistory history = historyByUid.get(claim.uid());
+    return history == null
+        ? Decisions.of(Decision.Reason.TOO_EARLY, "The PVC has not been observed yet")
+        : history.checkAge(claim, statuses, minAge, now);
+  }
+
+  /** The reason to think that an observed PVC has not failed alone, if there is one. */
+  public Optional<Decision> outage(Claim claim, Set<VolumeHealthStatusType> statuses, Instant now) {
+    Instant lastDeletion = lastDeletionByDriver.getOrDefault(driver(claim), Instant.MIN);
+    return outages.objection(history(claim), peers(claim), statuses, lastDeletion, now);
+  }
+
+  private String driver(Claim claim) {
+    return driverByUid.getOrDefault(claim.uid(), "");
+  }
+
+  private Iterable<FailureHistory> peers(Claim claim) {
+    String driver = driverByUid.get(claim.uid());
+    return Iterables.filter(
+        historyByUid.values(),
+        peer -> {
+          Claim other = peer.last();
+          return other.isBound()
+              && !other.uid().equals(claim.uid())
+              && (driver == null || driver.equals(driverByUid.getOrDefault(other.uid(), driver)));
+        });
+  }
+}

@@ -1,0 +1,36 @@
+package io.github.csihealth.reconcile.internal.write;
+
+import io.github.csihealth.reconcile.Plan.Reason;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What an {@link ObjectWriter} wants done next. The components are those of a public Plan. */
+public record Step<W>(
+    Reason reason, Optional<W> write, Optional<Duration> lookAgain, Optional<String> problem) {
+
+  public static <W> Step<W> send(W write) {
+    return new Step<>(Reason.WRITE, Optional.of(write), Optional.empty(), Optional.empty());
+  }
+
+  public static <W> Step<W> done(Reason reason) {
+    return new Step<>(reason, Optional.empty(), Optional.empty(), Optional.empty());
+  }
+
+  public static <W> Step<W> after(Duration delay, Reason reason) {
+    return new Step<>(reason, Optional.empty(), Optional.of(delay), Optional.empty());
+  }
+
+  public Step<W> because(String problem) {
+    return new Step<>(reason, write, lookAgain, Optional.of(problem));
+  }
+
+  /** Waits for the sooner of both. A reason not to write says more than being up to date. */
+  Step<W> or(Step<W> other) {
+    return new Step<>(
+        reason == Reason.UP_TO_DATE ? other.reason : reason,
+        write,
+        Stream.concat(lookAgain.stream(), other.lookAgain.stream()).min(Duration::compareTo),
+        problem);
+  }
+}

@@ -1,0 +1,3 @@
+/** Patching one object until it stores its desired health. */
+@org.jspecify.annotations.NullMarked
+package io.github.csihealth.reconcile.internal.write;

@@ -1,0 +1,103 @@
+package io.github.csihealth.reconcile.internal.events;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.AnnouncedHealth;
+import io.github.csihealth.reconcile.internal.queue.Response;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class AnnouncedHealthTest {
+  private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
+  private static final EventSubject POD =
+      new EventSubject("Pod", "shop", "web", "uid", "spec.volumes{data}");
+  private static final VolumeHealthCondition SLOW = new VolumeHealthCondition(DEGRADED, "Slow", "");
+
+  private static VolumeHealthStatus health(VolumeHealthCondition... conditions) {
+    return new VolumeHealthStatus(List.of(conditions), NOW);
+  }
+
+  private static AnnouncedHealth emitted(HealthEvent event, String source, String version) {
+    var json =
+        Response.parse(
+            EventOccurrence.first(POD, event, 0, NOW)
+                .request(POD, source, NOW, response -> {})
+                .body());
+    json.withObject("/metadata").put("resourceVersion", version);
+    return AnnouncedHealth.fromEvent(json).orElseThrow();
+  }
+
+  @Test
+  void readsWhatTheControllersEmit() {
+    var health =
+        health(
+            new VolumeHealthCondition(DATA_LOSS, "Disk:1,2", "one, two: three\nfour"),
+            SLOW,
+            SLOW.with("Worn", "90%"));
+    assertThat(emitted(HealthEvent.of("Volume data (PVC orders) has", health), "agent", "7"))
+        .isEqualTo(
+            new AnnouncedHealth(
+                new AnnouncedHealth.Subject("Pod", "shop", "web", "uid", "data", "agent"),
+                health.conditions(),
+                NOW,
+                "7"));
+  }
+
+  @Test
+  void theMessageOfADriverCannotRaiseTheStatus() {
+    var quoting = SLOW.with("Slow", "not yet, DataLoss/Gone: soon");
+    assertThat(emitted(HealthEvent.of(health(quoting)), "", "").conditions())
+        .containsExactly(quoting);
+  }
+
+  @Test
+  void whatIsNotUnderstoodIsUnknown() {
+    assertThat(emitted(HealthEvent.unknown(health(SLOW)), "", "").conditions())
+        .map(VolumeHealthCondition::statusText)
+        .containsExactly("Degraded", "Unknown");
+    assertThat(emitted(HealthEvent.NOT_FOUND, "", "").conditions())
+        .map(VolumeHealthCondition::statusText)
+        .containsExactly("Unknown");
+    assertThat(HealthEvent.parse("VolumeHealthAbnormal", "other words").orElseThrow())
+        .map(VolumeHealthCondition::statusText)
+        .containsExactly("Unknown");
+    assertThat(HealthEvent.parse("Provisioning", "")).isEmpty();
+  }
+
+  @Test
+  void aRecoveryEndsOnlyEarlierWarningsOfItsSource() {
+    var warning = emitted(HealthEvent.of(health(SLOW)), "agent", "9");
+    var recovery = emitted(HealthEvent.of(health()), "agent", "10");
+    assertThat(AnnouncedHealth.latest(List.of(recovery, warning))).containsExactly(recovery);
+    assertThat(
+            AnnouncedHealth.latest(
+                List.of(warning, emitted(HealthEvent.of(health()), "other", "10"))))
+        .contains(warning);
+    assertThat(
+            AnnouncedHealth.latest(
+                List.of(emitted(HealthEvent.of(health()), "agent", ""), warning)))
+        .containsExactly(warning);
+  }
+
+  @Test
+  void readsALegacyEventInTheEventsApi() {
+    var json =
+        Response.parse(
+"""
+{"metadata": {"namespace": "shop"}, "regarding": {"kind": "Pod", "name": "web"}, "reason": "VolumeConditionAbnormal",
+ "note": "Volume data: gone", "deprecatedLastTimestamp": null, "eventTime": "2026-01-01T00:00:00.000000Z", "reportingController": "kubelet"}
+""");
+    assertThat(AnnouncedHealth.fromEvent(json))
+        .contains(
+            new AnnouncedHealth(
+                new AnnouncedHealth.Subject("Pod", "shop", "web", "", "data", "kubelet"),
+                List.of(VolumeHealthCondition.abnormal("Volume data: gone")),
+                NOW,
+                ""));
+  }
+}
