@@ -14,6 +14,7 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,10 @@ final class ClaimSimulation extends Simulation<ControllerRig> {
   private static final List<String> ADMISSION_SCOPES = List.of("a", "b", "shop", "bank", "lab");
 
   final Map<String, VolumeHealthReport> truth = new TreeMap<>();
+
+  /** When each volume last had a report, since its PVC last left or entered the selector. */
+  final Map<String, Instant> reportedAt = new TreeMap<>();
+
   final boolean annotates;
   final boolean lists;
 
@@ -78,7 +83,10 @@ final class ClaimSimulation extends Simulation<ControllerRig> {
     }
   }
 
-  /** While a PVC is away, another monitor may remove its health, and that must stand. */
+  /**
+   * While a PVC is away, another monitor may remove its health. That must stand, unless the driver
+   * has reported since then, and in the last 10 minutes.
+   */
   void select(String name) {
     toggle(rig.deselected, name);
     rig.api.stripHealth(name);
@@ -87,13 +95,17 @@ final class ClaimSimulation extends Simulation<ControllerRig> {
     rig.isWatching = true;
     rig.deliver();
     rig.isWatching = wasWatching;
-    assertThat(reported(name)).as("health of " + name + " without a report").isEmpty();
+    Instant last = reportedAt.remove(name);
+    if (rig.deselected.contains(name) || last == null || !last.plusSeconds(600).isAfter(rig.now)) {
+      assertThat(reported(name)).as("health of " + name + " without a report").isEmpty();
+    }
   }
 
   void failOneCheck(String name) {
     List<VolumeHealthCondition> before = reported(name);
     boolean isMonitored = rig.controller.volumes().contains(name);
     rig.report(name, VolumeHealthReport.combine(List.of(SLOW, UNKNOWN)));
+    reportedAt.put(name, rig.now);
     assertThat(reported(name))
         .as("after a failed check of " + name)
         .isEqualTo(isMonitored ? SLOW.addedTo(before) : before);
@@ -111,13 +123,14 @@ final class ClaimSimulation extends Simulation<ControllerRig> {
   void poll(Predicate<String> responds) {
     List<String> checked = NAMES.stream().filter(responds).toList();
     List<String> asked = lists ? rig.controller.unhealthyVolumes() : rig.controller.volumes();
-    rig.controller.report(
+    Map<String, VolumeHealthReport> reports =
         Maps.filterKeys(
             truth,
             name ->
                 checked.contains(name)
-                    && (asked.contains(name) || (lists && !truth.get(name).isHealthy()))),
-        rig.now);
+                    && (asked.contains(name) || (lists && !truth.get(name).isHealthy())));
+    rig.controller.report(reports, rig.now);
+    reports.keySet().forEach(name -> reportedAt.put(name, rig.now));
     rig.controller.confirm(checked::contains, rig.now);
   }
 

@@ -6,8 +6,11 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** A PVC controller on a {@link SimulatedApi}. */
@@ -29,6 +32,8 @@ final class ControllerRig extends Rig {
 
   /** The PVCs that do not match the controller's selector. */
   final Set<String> deselected = new HashSet<>();
+
+  private final Map<String, String> watchedUids = new HashMap<>();
 
   ClaimHealthController controller = options.build();
 
@@ -64,7 +69,10 @@ final class ControllerRig extends Rig {
   }
 
   void observe(Claim claim) {
+    String before = watchedUids.put(claim.name(), claim.uid());
     if (deselected.contains(claim.name())) {
+      // A real watch has also shown the deletion of a predecessor.
+      Optional.ofNullable(before).ifPresent(controller::forgetClaim);
       controller.forgetClaim(claim.uid());
     } else {
       controller.observe(claim);
