@@ -85,10 +85,12 @@ final class ClaimSimulation extends Simulation<ControllerRig> {
 
   /**
    * While a PVC is away, another monitor may remove its health. That must stand, unless the driver
-   * has reported since then, and in the last 10 minutes.
+   * has reported since then, and in the last 10 minutes. Its Events go too: the controller forgets
+   * them, so only stored health could tell it that a Warning still needs its recovery.
    */
   void select(String name) {
     toggle(rig.deselected, name);
+    rig.api.events.values().removeAll(rig.api.eventsOf(name));
     rig.api.stripHealth(name);
     rig.api.patch(name, "{'metadata': {'labels': {'step': '" + steps.size() + "'}}}");
     boolean wasWatching = rig.isWatching;
