@@ -6,19 +6,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.base.Ascii;
-import com.google.common.primitives.Ints;
 import io.github.csihealth.reconcile.ApiAnswer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 /** What a response of the API server means, and what users can do about a failure. */
 public record Response(int status, Map<String, List<String>> headers, String body) {
   private static final int NO_RESPONSE = 0;
-  private static final int MAX_RETRY_AFTER_SECONDS = 3600;
   private static final int MAX_MESSAGE_LENGTH = 500;
   private static final Set<Integer> REJECTIONS = Set.of(400, 403, 404, 405, 413, 415, 422);
   private static final Pattern ADMISSION =
@@ -82,18 +79,8 @@ public record Response(int status, Map<String, List<String>> headers, String bod
     return status == 403 && isRbac ? "; allow " + permission : "";
   }
 
-  /** The Retry-After header; zero if there is none. */
   public Duration retryAfter() {
-    return headers.entrySet().stream()
-        .filter(header -> "Retry-After".equalsIgnoreCase(header.getKey()))
-        .flatMap(header -> header.getValue().stream())
-        .map(Ints::tryParse)
-        .filter(Objects::nonNull)
-        .map(
-            seconds ->
-                Duration.ofSeconds(Ints.constrainToRange(seconds, 0, MAX_RETRY_AFTER_SECONDS)))
-        .findFirst()
-        .orElse(Duration.ZERO);
+    return new ApiAnswer(status, headers, body).retryAfter();
   }
 
   public JsonNode json() {
