@@ -105,7 +105,7 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
       if (request == null) {
         return;
       }
-      end(request, CallingThread.send(() -> sender.send(request)), clock.get());
+      end(request, Response.from(() -> sender.send(request)), clock.get());
     }
   }
 }

@@ -2,6 +2,7 @@ package io.github.csihealth.reconcile;
 
 import com.google.common.annotations.VisibleForTesting;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
+import io.github.csihealth.reconcile.internal.queue.Response;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -112,7 +113,7 @@ public record Plan(
    */
   public Plan sendInline(PatchSender sender) {
     return write
-        .map(patch -> patch.completed(CallingThread.send(() -> sender.send(patch))))
+        .map(patch -> patch.completed(Response.from(() -> sender.send(patch))))
         .orElse(this);
   }
 
@@ -140,8 +141,7 @@ public record Plan(
     thread.setDaemon(true);
     thread.start();
     try {
-      ApiAnswer answer = task.get(limit.toNanos(), TimeUnit.NANOSECONDS);
-      return patch.completed(answer.status(), answer.headers(), answer.body());
+      return patch.completed(Response.of(task.get(limit.toNanos(), TimeUnit.NANOSECONDS)));
     } catch (ExecutionException e) {
       return patch.failed(e.getCause() == null ? e : e.getCause());
     } catch (TimeoutException e) {

@@ -10,7 +10,9 @@ import io.github.csihealth.reconcile.ApiAnswer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 
 /** What a response of the API server means, and what users can do about a failure. */
@@ -26,6 +28,18 @@ public record Response(int status, Map<String, List<String>> headers, String bod
 
   public static Response of(ApiAnswer answer) {
     return new Response(answer.status(), answer.headers(), answer.body());
+  }
+
+  /** Runs the caller's sender on the caller's thread, and respects its interrupt status. */
+  public static Response from(Callable<ApiAnswer> sender) {
+    try {
+      return of(Objects.requireNonNull(sender.call(), "the sender returned null"));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return none(e);
+    } catch (Exception e) {
+      return none(e);
+    }
   }
 
   /** Stands for a response that never came. */
