@@ -6,7 +6,6 @@ import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.Plan.Reason;
 import io.github.csihealth.reconcile.internal.claims.ClaimPatch;
 import io.github.csihealth.reconcile.internal.claims.ClaimStorage;
@@ -48,22 +47,14 @@ public final class ClaimHealthWriter {
   /** How metadata.managedFields names the health that somebody has written to the status. */
   private static final String OWNED_HEALTH = "\"f:healthStatus\"";
 
-  private final String driver;
-  private final boolean annotates;
-  private final boolean isExplicit;
-
   /** By PVC UID; only for some minutes after a write. */
   @VisibleForTesting final Map<String, ClaimWriter> writers = new HashMap<>();
 
-  private Timeline time = new Timeline(false);
   private ClaimStorage storage;
   private Instant nextSweep = Instant.MIN;
 
   ClaimHealthWriter(String driver, boolean annotates, boolean isExplicit) {
-    this.driver = driver;
-    this.annotates = annotates;
-    this.isExplicit = isExplicit;
-    storage = new ClaimStorage(driver, annotates, isExplicit, time);
+    storage = new ClaimStorage(driver, annotates, isExplicit, new Timeline(false));
   }
 
   /** A writer for the volumes of this CSI driver. */
@@ -77,7 +68,7 @@ public final class ClaimHealthWriter {
    * needs the right to patch claims.
    */
   public ClaimHealthWriter withAnnotations() {
-    return new ClaimHealthWriter(driver, true, isExplicit);
+    return new ClaimHealthWriter(storage.driver, true, storage.isExplicit);
   }
 
   /**
@@ -87,7 +78,7 @@ public final class ClaimHealthWriter {
    * stores only adverse conditions until an hourly retry succeeds.
    */
   public ClaimHealthWriter withExplicitHealth() {
-    return new ClaimHealthWriter(driver, annotates, true);
+    return new ClaimHealthWriter(storage.driver, storage.annotates, true);
   }
 
   /**
@@ -111,9 +102,7 @@ public final class ClaimHealthWriter {
   public Plan plan(
       String claimJson, String volumeJson, Map<String, VolumeHealthReport> reports, Instant now) {
     Claim claim = Claim.parse(claimJson);
-    boolean mayLackHealth =
-        claim.healthIn(HealthPlace.STATUS).equals(VolumeHealthStatus.ABSENT)
-            && claimJson.contains(OWNED_HEALTH);
+    boolean mayLackHealth = !ClaimStorage.hasStatus(claim) && claimJson.contains(OWNED_HEALTH);
     return plan(claim, mayLackHealth, PersistentVolume.parse(volumeJson), reports, now);
   }
 
@@ -142,16 +131,17 @@ public final class ClaimHealthWriter {
   }
 
   private void advance(Instant now) {
-    if (now.plus(BETWEEN_SWEEPS).isBefore(time.now())) {
+    if (now.plus(BETWEEN_SWEEPS).isBefore(storage.time.now())) {
       // The clock was set back, so no time that was noted means anything now.
       writers.clear();
-      time = new Timeline(false);
-      storage = new ClaimStorage(driver, annotates, isExplicit, time);
+      storage =
+          new ClaimStorage(
+              storage.driver, storage.annotates, storage.isExplicit, new Timeline(false));
       nextSweep = Instant.MIN;
     }
-    time.advance(now);
-    if (time.hasReached(nextSweep)) {
-      nextSweep = time.after(BETWEEN_SWEEPS);
+    storage.time.advance(now);
+    if (storage.time.hasReached(nextSweep)) {
+      nextSweep = storage.time.after(BETWEEN_SWEEPS);
       writers.values().stream().filter(ClaimWriter::isIdle).toList().forEach(this::forget);
     }
   }

@@ -18,10 +18,10 @@ public final class ClaimStorage {
   static final Duration BETWEEN_TRIALS = Duration.ofMinutes(5);
   static final Duration AFTER_REJECTION = Duration.ofHours(1);
 
-  final String driver;
-  final boolean annotates;
-  final boolean isExplicit;
-  final Timeline time;
+  public final String driver;
+  public final boolean annotates;
+  public final boolean isExplicit;
+  public final Timeline time;
   final FeatureGate gate;
 
   /** The same for Healthy and Unknown, which need Kubernetes v1.38. */
@@ -67,7 +67,7 @@ public final class ClaimStorage {
     return claim.healthIn(hasStatus(claim) ? HealthPlace.STATUS : HealthPlace.ANNOTATION);
   }
 
-  static boolean hasStatus(Claim claim) {
+  public static boolean hasStatus(Claim claim) {
     return !claim.healthIn(HealthPlace.STATUS).equals(VolumeHealthStatus.ABSENT);
   }
 }
