@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile;
 
 import com.google.common.base.Preconditions;
+import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.internal.claims.ClaimPatch;
 import io.github.csihealth.reconcile.internal.claims.ClaimWriter;
@@ -17,27 +18,29 @@ public final class ClaimWrite {
 
   final ClaimWriter writer;
   final ClaimPatch write;
+  private final HealthPatch patch;
   private final ClaimHealthWriter owner;
 
   ClaimWrite(ClaimHealthWriter owner, ClaimWriter writer, ClaimPatch write) {
     this.owner = owner;
     this.writer = writer;
     this.write = write;
+    patch = write.patch();
   }
 
   /** The path on the API server, for a PATCH request. */
   public String path() {
-    return write.patch().path();
+    return patch.path();
   }
 
   /** The value of the Content-Type header. */
   public String contentType() {
-    return "application/merge-patch+json";
+    return patch.contentType();
   }
 
   /** The patch. The API server refuses it if the claim was deleted and created again. */
   public String body() {
-    return write.patch().body();
+    return patch.body();
   }
 
   /** The health that the claim had before. */

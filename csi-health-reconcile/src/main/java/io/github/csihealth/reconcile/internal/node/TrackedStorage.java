@@ -81,7 +81,8 @@ public final class TrackedStorage extends NodeObject<TrackedStorage.Copy> {
 
   @Override
   protected Copy read(JsonNode json) {
-    return new Copy(CsiNode.parse(json.toString()), json.toString());
+    String text = json.toString();
+    return new Copy(CsiNode.parse(text), text);
   }
 
   @Override
