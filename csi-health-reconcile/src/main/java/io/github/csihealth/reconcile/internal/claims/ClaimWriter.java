@@ -45,7 +45,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   private @Nullable VolumeHealthStatus lastSent;
 
   public ClaimWriter(ClaimStorage storage, String uid) {
-    super(uid, new Claim("", "", uid, "", "", false, NONE, List.of()), storage.time);
+    super(uid, new Claim("", "", uid, "", "", false, NONE, List.of()), storage.time, MAX_CACHE_LAG);
     this.storage = storage;
   }
 
@@ -257,11 +257,6 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     return !copy.resourceVersion().isEmpty()
         && ClaimStorage.hasStatus(response)
         && !ClaimStorage.hasStatus(copy);
-  }
-
-  @Override
-  protected Duration maxCacheLag() {
-    return MAX_CACHE_LAG;
   }
 
   @Override

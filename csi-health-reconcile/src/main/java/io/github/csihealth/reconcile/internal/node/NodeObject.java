@@ -5,6 +5,7 @@ import io.github.csihealth.reconcile.HealthChange;
 import io.github.csihealth.reconcile.internal.queue.ControllerLog;
 import io.github.csihealth.reconcile.internal.write.ObjectWriter;
 import io.github.csihealth.reconcile.internal.write.WriteTask;
+import java.time.Duration;
 
 /** A pod or a CSINode, which schedules its own writes. */
 public abstract class NodeObject<T> extends ObjectWriter<T, NodePatch> {
@@ -13,7 +14,7 @@ public abstract class NodeObject<T> extends ObjectWriter<T, NodePatch> {
   private final WriteTask<NodePatch> task;
 
   NodeObject(String uid, T empty, NodeContext node) {
-    super(uid, empty, node.patches().time);
+    super(uid, empty, node.patches().time, Duration.ZERO);
     this.node = node;
     log = node.patches().log;
     task = new WriteTask<>(this, node.patches(), reason -> refresh());

@@ -51,6 +51,7 @@ public abstract class ObjectWriter<T, W extends Write> {
   private record Failure(Retry retry, Reason reason, @Nullable Rejection rejection) {}
 
   protected final Timeline time;
+  private final Duration maxCacheLag;
   private final Map<String, Failure> failures = new HashMap<>();
 
   /** The part of each write since the last transition. */
@@ -68,9 +69,11 @@ public abstract class ObjectWriter<T, W extends Write> {
   private boolean hasConflict;
   private boolean isGone;
 
-  protected ObjectWriter(String uid, T empty, Timeline time) {
+  /** For {@code maxCacheLag}, a response outranks an observed copy whose version went back. */
+  protected ObjectWriter(String uid, T empty, Timeline time, Duration maxCacheLag) {
     this.uid = uid;
     this.time = time;
+    this.maxCacheLag = maxCacheLag;
     rewrite = new Retry(time, uid);
     observed = newest = new Copy<>("", empty);
   }
@@ -100,11 +103,6 @@ public abstract class ObjectWriter<T, W extends Write> {
   /** Judges any other response. */
   protected Step<W> failed(W write, Reason reason, Response response) {
     return backOff(write, reason, response, response.retryAfter());
-  }
-
-  /** For how long a response outranks an observed copy whose version went back. */
-  protected Duration maxCacheLag() {
-    return Duration.ZERO;
   }
 
   /** Whether an observed copy lacks something that a response of the same version has. */
@@ -263,7 +261,7 @@ public abstract class ObjectWriter<T, W extends Write> {
 
   /** How much longer the last response is recent enough to outrank an older copy. */
   protected final Duration cacheLagLeft() {
-    return time.until(respondedAt.plus(maxCacheLag()));
+    return time.until(respondedAt.plus(maxCacheLag));
   }
 
   /** Whether a new writer would decide as this one does. The next failure counts the last one. */
@@ -272,7 +270,7 @@ public abstract class ObjectWriter<T, W extends Write> {
         && cacheLagLeft().isZero()
         && time.hasReached(nextMessages)
         && failures.values().stream()
-            .allMatch(failure -> time.hasReached(failure.retry.due().plus(maxCacheLag())));
+            .allMatch(failure -> time.hasReached(failure.retry.due().plus(maxCacheLag)));
   }
 
   public final T observed() {
