@@ -57,9 +57,9 @@ public final class ClaimHealthController extends HealthController {
             options.maxConcurrent);
     var ofPatches = addQueue(new RateLimit(options.qps, options.burst), options.maxConcurrent);
     events = new EventRecorder(options.eventSource, ofEvents, own);
-    events.inherit(options.openWarnings);
+    events.history.inherit(options.openWarnings);
     if (options.eventHistory) {
-      events.loadHistory();
+      events.history.load();
     }
     heartbeat =
         Optional.ofNullable(options.heartbeatNamespace)
@@ -85,7 +85,7 @@ public final class ClaimHealthController extends HealthController {
   @Override
   void tidyUp() {
     claims.tidyUp();
-    events.tidyUp();
+    events.history.tidyUp();
   }
 
   /** Records a PVC that was added or changed. It replaces an earlier one with the same name. */
@@ -192,7 +192,7 @@ public final class ClaimHealthController extends HealthController {
    * during a restart may be announced one poll later.
    */
   public synchronized boolean isReadyToPoll() {
-    return !events.isLoadingHistory();
+    return !events.history.isLoading();
   }
 
   /**

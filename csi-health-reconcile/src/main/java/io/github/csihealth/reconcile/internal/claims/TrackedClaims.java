@@ -378,7 +378,8 @@ public final class TrackedClaims {
     return handles(
         Stream.concat(
             monitored()
-                .filter(claim -> claim.isUnhealthy() || events.hasListedWarning(claim.reference())),
+                .filter(
+                    claim -> claim.isUnhealthy() || events.history.hasWarning(claim.reference())),
             monitored().filter(claim -> storage.awaitsHealthyReport(claim.newest()))));
   }
 

@@ -21,34 +21,46 @@ import java.util.Optional;
  * Lists the Events from before a restart. Tenants can create Events, so these never count as
  * health: they only decide what to announce.
  */
-final class EventHistory implements RequestQueue.Task {
+public final class EventHistory implements RequestQueue.Task {
+  /** By default the API server deletes an Event an hour after its last update. */
+  private static final Duration LIFETIME = Duration.ofHours(1);
+
   private record Listed(EventOccurrence occurrence, String resourceVersion) {}
+
+  /** The last Warnings of a predecessor in this process, which stand in for a list of Events. */
+  final Map<EventSubject, HealthEvent> inherited = new HashMap<>();
 
   private final String source;
   private final RequestQueue queue;
   private final Timeline time;
   private final Retry retry;
   private final Map<EventSubject, Listed> latest = new HashMap<>();
-  private Runnable onChange = () -> {};
+  private final Runnable onChange;
+  private Instant expires = Instant.MAX;
   private String continueToken = "";
   private boolean isComplete;
   private boolean isStarted;
 
-  EventHistory(String source, RequestQueue queue) {
+  EventHistory(String source, RequestQueue queue, Runnable onChange) {
     this.source = source;
     this.queue = queue;
+    this.onChange = onChange;
     time = queue.time;
     retry = new Retry(time, source);
   }
 
-  void load(Runnable onChange) {
-    this.onChange = onChange;
+  public void inherit(Map<EventSubject, HealthEvent> warnings) {
+    inherited.putAll(warnings);
+  }
+
+  /** Holds Events back until those from before a restart are listed. */
+  public void load() {
     isStarted = true;
     queue.schedule(this, Priority.ROUTINE, Instant.MIN);
   }
 
   /** Whether the first attempt is still running. */
-  boolean isLoading() {
+  public boolean isLoading() {
     return isStarted && !isComplete && retry.failures() == 0;
   }
 
@@ -57,17 +69,28 @@ final class EventHistory implements RequestQueue.Task {
   }
 
   Optional<EventOccurrence> latest(EventSubject subject) {
+    return Optional.ofNullable(latest.get(subject)).map(Listed::occurrence);
+  }
+
+  /** Whether the last Event before a restart was a Warning, and no state has been set since. */
+  public boolean hasWarning(EventSubject subject) {
     return isComplete
-        ? Optional.ofNullable(latest.get(subject)).map(Listed::occurrence)
-        : Optional.empty();
+        ? latest(subject).filter(last -> last.event().isWarning()).isPresent()
+        : inherited.containsKey(subject);
   }
 
   void forget(EventSubject subject) {
     latest.remove(subject);
+    inherited.remove(subject);
   }
 
-  void forgetAll() {
-    latest.clear();
+  /** Forgets the Events once they have expired: their objects may be gone. */
+  public void tidyUp() {
+    expires = Comparators.min(expires, time.after(LIFETIME));
+    if (time.hasReached(expires)) {
+      latest.clear();
+      inherited.clear();
+    }
   }
 
   @Override

@@ -30,9 +30,6 @@ public final class EventRecorder {
    */
   public static final int RATE_FACTOR = 10;
 
-  /** By default the API server deletes an Event an hour after its last update. */
-  private static final Duration LIFETIME = Duration.ofHours(1);
-
   private static final Duration RENEWAL = Duration.ofMinutes(25);
 
   /** For a Warning from before a restart, whose age is not known. */
@@ -41,16 +38,11 @@ public final class EventRecorder {
   /** Event objects per subject whose count is raised when their state returns. */
   private static final int MAX_SERIES = 4;
 
+  public final EventHistory history;
   private final String source;
-  private final EventHistory history;
   private final RequestQueue queue;
   private final Timeline time;
   private final Map<EventSubject, Announcer> announcers = new LinkedHashMap<>();
-
-  /** The last Warnings of a predecessor in this process, which stand in for a list of Events. */
-  private final Map<EventSubject, HealthEvent> inherited = new HashMap<>();
-
-  private Instant historyExpires = Instant.MAX;
   private long sequence;
   private long accepted;
 
@@ -58,26 +50,10 @@ public final class EventRecorder {
   public EventRecorder(String source, RequestQueue queue, RequestQueue historyQueue) {
     this.source = source;
     this.queue = queue;
-    history = new EventHistory(source, historyQueue);
+    history =
+        new EventHistory(
+            source, historyQueue, () -> announcers.values().forEach(Announcer::resume));
     time = queue.time;
-  }
-
-  /** Holds Events back until those from before a restart are listed. */
-  public void loadHistory() {
-    history.load(() -> announcers.values().forEach(Announcer::resume));
-  }
-
-  public boolean isLoadingHistory() {
-    return history.isLoading();
-  }
-
-  /** Forgets the Events from before a restart once they have expired: their objects may be gone. */
-  public void tidyUp() {
-    historyExpires = Comparators.min(historyExpires, time.after(LIFETIME));
-    if (time.hasReached(historyExpires)) {
-      history.forgetAll();
-      inherited.clear();
-    }
   }
 
   /**
@@ -90,7 +66,7 @@ public final class EventRecorder {
   }
 
   private Announcer newAnnouncer(EventSubject subject, HealthEvent presumed) {
-    HealthEvent warning = inherited.remove(subject);
+    HealthEvent warning = history.inherited.remove(subject);
     if (warning == null || presumed.isWarning() || history.isComplete()) {
       return new Announcer(subject, presumed);
     }
@@ -99,13 +75,9 @@ public final class EventRecorder {
     return announcer;
   }
 
-  public void inherit(Map<EventSubject, HealthEvent> warnings) {
-    inherited.putAll(warnings);
-  }
-
   /** The Warnings that no recovery has followed. */
   public Map<EventSubject, HealthEvent> openWarnings() {
-    var open = new HashMap<>(inherited);
+    var open = new HashMap<>(history.inherited);
     announcers.forEach(
         (subject, announcer) -> {
           if (announcer.announced.isWarning()) {
@@ -127,15 +99,7 @@ public final class EventRecorder {
   public void forget(EventSubject subject) {
     suspend(subject);
     announcers.remove(subject);
-    inherited.remove(subject);
     history.forget(subject);
-  }
-
-  /** Whether the last Event before a restart was a Warning, and no state has been set since. */
-  public boolean hasListedWarning(EventSubject subject) {
-    return history.isComplete()
-        ? history.latest(subject).filter(last -> last.event().isWarning()).isPresent()
-        : inherited.containsKey(subject);
   }
 
   public long pending() {
