@@ -2,6 +2,7 @@ package io.github.csihealth.reconcile.internal.claims;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -18,7 +19,6 @@ import io.github.csihealth.reconcile.internal.write.AdverseHealth;
 import io.github.csihealth.reconcile.internal.write.WriteTask;
 import java.time.Instant;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,14 +41,6 @@ final class TrackedClaim {
     /** Neither is left. */
     GONE
   }
-
-  private static final Set<Reason> FAILURES =
-      Set.of(
-          Reason.REFUSED,
-          Reason.FORBIDDEN,
-          Reason.UNAVAILABLE,
-          Reason.CLIENT_DROPS_HEALTH,
-          Reason.GATE_CLOSED);
 
   final ClaimWriter writer;
   private final ClaimStorage storage;
@@ -172,7 +164,7 @@ final class TrackedClaim {
 
   boolean isFailing() {
     return isReported()
-        && FAILURES.contains(task.state())
+        && (task.state() == Reason.REFUSED || task.state().concernsAllClaims())
         && priority() != Priority.OPTIONAL
         && canStore();
   }
@@ -197,7 +189,7 @@ final class TrackedClaim {
     } else {
       events.announce(
           reference(),
-          isUnknown() && report.conditions().isEmpty()
+          report.state() == HealthState.UNKNOWN
               ? HealthEvent.unknown(health)
               : HealthEvent.of(health),
           () -> HealthEvent.ofStored(visible()));

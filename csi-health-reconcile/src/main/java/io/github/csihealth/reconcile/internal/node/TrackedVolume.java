@@ -37,10 +37,7 @@ final class TrackedVolume {
       if (check == null) {
         inherited.add(condition);
       } else {
-        record(
-            check,
-            VolumeHealthReport.combine(
-                List.of(VolumeHealthReport.of(condition), VolumeHealthReport.UNKNOWN)));
+        record(check, VolumeHealthReport.UNKNOWN.after(VolumeHealthReport.of(condition)));
       }
     }
   }
