@@ -73,13 +73,12 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   protected List<ClaimPatch> missingWrites() {
     var writes = new ArrayList<ClaimPatch>(2);
     if (report != null && mustRead()) {
-      writes.add(ClaimPatch.toStatus(observed(), NONE, NONE).clearing(HealthPlace.NONE));
+      writes.add(new ClaimPatch(observed(), NONE, NONE, HealthPlace.NONE, NONE));
     } else if (report != null) {
       addWrites(report, writes);
     }
     if (obsolete != HealthPlace.NONE) {
-      writes.add(
-          ClaimPatch.toStatus(newest(), ClaimStorage.visible(newest()), NONE).clearing(obsolete));
+      writes.add(new ClaimPatch(newest(), ClaimStorage.visible(newest()), NONE, obsolete, NONE));
     }
     return writes;
   }
