@@ -92,7 +92,7 @@ final class FeatureGate {
     return !droppedAt(claim).equals(Instant.MIN);
   }
 
-  /** The same, and no trial is due. */
+  /** Whether a first write to this PVC is expected to be dropped, and no trial is due. */
   boolean holdsBack(Claim claim) {
     return !time.hasReached(droppedAt(claim).plus(interval))
         || (isPaused(claim)
