@@ -11,7 +11,7 @@
   <packaging>pom</packaging>
 
   <name>CSI health SDK</name>
-  <description>Java SDK for CSI volume health (KEP-1432): model, driver mapping, reconcile engine and testkit</description>
+  <description>Java SDK for CSI volume health (KEP-1432): model, driver mapping, reconcile engine, runtime and testkit</description>
   <inceptionYear>2026</inceptionYear>
   <url>https://github.com/csihealth/csi-health-sdk</url>
   <licenses>
@@ -37,6 +37,7 @@
     <module>csi-health-reconcile</module>
     <module>csi-health-proto</module>
     <module>csi-health-testkit</module>
+    <module>csi-health-runtime</module>
     <module>examples</module>
   </modules>
 
@@ -54,7 +55,7 @@
     <!-- Histories in the simulation of the controller. .ci/nightly sets more. -->
     <csihealth.histories>100</csihealth.histories>
     <!-- They run with -Pslow, as in .ci/run, or when -Dtest or -Dit.test names them. -->
-    <csihealth.slowTests>**/monitor/conformance/*IT.*,**/LargeDumpIT.*,**/examples/controller/ControllersTest.*,**/contract/BrokenControllersTest.*,**/ConnectionIT.*,**/ControllerSimulationTest.*,**/EngineContractTest.*,**/PlainControllerTest.*,**/ScalerHistoryTest.*,**/StaleHealthTest.*,**/KubeconfigTest.*,**/SidecarTest.*,**/RemediatorTest.*,**/EventsTest.*,**/LeadershipTest.*</csihealth.slowTests>
+    <csihealth.slowTests>**/monitor/conformance/*IT.*,**/LargeDumpIT.*,**/examples/controller/ControllersTest.*,**/contract/BrokenControllersTest.*,**/ConnectionIT.*,**/ControllerSimulationTest.*,**/EngineContractTest.*,**/PlainControllerTest.*,**/ScalerHistoryTest.*,**/StaleHealthTest.*,**/KubeconfigTest.*,**/SidecarTest.*,**/RemediatorTest.*,**/EventsTest.*,**/LeaderElectorTest.*,**/RuntimeContractTest.*</csihealth.slowTests>
     <skipTests>false</skipTests>
     <!-- Set to "package" in those modules that have the libraries of all others. -->
     <duplicate-classes.phase>none</duplicate-classes.phase>
@@ -79,6 +80,12 @@
     <!-- 0.14.2 and later fail with this Error Prone. -->
     <nullaway.version>0.14.1</nullaway.version>
 
+    <!-- Optional for the runtime. -->
+    <fabric8.version>8.0.0</fabric8.version>
+    <official-client.version>27.0.1</official-client.version>
+    <micrometer.version>1.18.0</micrometer.version>
+    <okhttp.version>5.5.0</okhttp.version>
+
     <!-- What tests and the testkit stand on. -->
     <junit.version>5.14.4</junit.version>
     <!-- 1.10 prints a notice into every user's test log. -->
@@ -88,8 +95,6 @@
 
     <!-- What only the examples stand on. -->
     <commons-compress.version>1.28.0</commons-compress.version>
-    <fabric8.version>8.0.0</fabric8.version>
-    <official-client.version>27.0.1</official-client.version>
     <java-operator-sdk.version>5.3.2</java-operator-sdk.version>
     <jmh.version>1.37</jmh.version>
     <picocli.version>4.7.7</picocli.version>
@@ -232,6 +237,20 @@
         <version>${official-client.version}</version>
       </dependency>
       <dependency>
+        <groupId>com.squareup.okhttp3</groupId>
+        <artifactId>okhttp-bom</artifactId>
+        <version>${okhttp.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-bom</artifactId>
+        <version>${micrometer.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>io.javaoperatorsdk</groupId>
         <artifactId>operator-framework-core</artifactId>
         <version>${java-operator-sdk.version}</version>
@@ -271,6 +290,11 @@
       <dependency>
         <groupId>io.github.csihealth</groupId>
         <artifactId>csi-health-reconcile</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.csihealth</groupId>
+        <artifactId>csi-health-runtime</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -377,6 +401,7 @@
             <configuration>
               <!-- The compiler has checked it. -->
               <doclint>none</doclint>
+              <overview>${project.basedir}/../docs/javadoc-overview.html</overview>
               <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
             </configuration>
             <executions>

@@ -33,6 +33,11 @@
       </dependency>
       <dependency>
         <groupId>io.github.csihealth</groupId>
+        <artifactId>csi-health-runtime</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.csihealth</groupId>
         <artifactId>csi-health-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -102,7 +102,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The real API server and odd drivers, for the tests of the examples. -->
+            <!-- The real API server, odd drivers and other helpers, for the tests of later modules. -->
             <id>helpers-of-tests</id>
             <goals>
               <goal>test-jar</goal>
@@ -112,6 +112,7 @@
                 <include>**/apiserver/KubeApiServer.class</include>
                 <include>**/apiserver/ControlPlane.class</include>
                 <include>**/apiserver/Rest*.class</include>
+                <include>**/support/*.class</include>
                 <include>**/kubelet/OddAnswers.class</include>
                 <include>**/kubelet/OddAnswers$*.class</include>
               </includes>

@@ -16,7 +16,7 @@
   <dependencies>
     <dependency>
       <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-reconcile</artifactId>
+      <artifactId>csi-health-runtime</artifactId>
     </dependency>
     <!-- These two are only for SelfMonitoringDriver. -->
     <dependency>
@@ -82,11 +82,6 @@
     <dependency>
       <groupId>io.github.csihealth</groupId>
       <artifactId>csi-health-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-core</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -26,7 +26,7 @@
     </dependency>
     <dependency>
       <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-reconcile</artifactId>
+      <artifactId>csi-health-runtime</artifactId>
     </dependency>
     <!-- The demo plays on the fake driver and the in-memory API server. -->
     <dependency>
@@ -94,6 +94,10 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>jul-to-slf4j</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-jdk-platform-logging</artifactId>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -188,7 +192,6 @@
             <configuration>
               <includes>
                 <include>logback-test.xml</include>
-                <include>**/monitor/Eventually.class</include>
                 <include>**/monitor/MonitorProcess.class</include>
                 <include>**/monitor/Ports.class</include>
                 <include>**/monitor/Shell.class</include>

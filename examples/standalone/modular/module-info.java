@@ -1,9 +1,9 @@
-/** What the classes of the README need on the module path. */
+/** What the driver of the README, and a controller, need on the module path. */
 module example {
   requires com.google.protobuf;
   requires io.github.csihealth.csi;
   requires io.github.csihealth.reconcile;
+  requires io.github.csihealth.runtime;
   requires io.grpc;
   requires io.grpc.stub;
-  requires java.net.http;
 }

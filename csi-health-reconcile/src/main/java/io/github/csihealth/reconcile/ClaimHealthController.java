@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A volume health controller without I/O. PVCs, PVs, reports and responses go in, and requests for
- * the API server come out.
+ * the API server come out. Most users should start with {@code HealthMonitor} in {@code
+ * csi-health-runtime}, which runs this class on a Kubernetes client.
  *
  * <pre>{@code
  * var controller = ClaimHealthController.forDriver("csi.vendor.com");
@@ -177,10 +178,12 @@ public final class ClaimHealthController extends HealthController {
    * heartbeat} vouches only for those. Call it after {@link #report(Map, Instant)}, also if the
    * poll failed.
    *
-   * <p>All existing PVCs and PVs must have been observed before the first call.
+   * <p>All existing PVCs and PVs must have been observed before the first call, preferably through
+   * watch events, because a changed PVC is stale until you observe it.
    *
    * @param isConfirmed takes a volume handle: {@code poller::isConfirmed}, or {@code
-   *     reports::containsKey} if your source never repeats old reports
+   *     reports::containsKey} if your source never repeats old reports, as a poller does after a
+   *     failure
    */
   public synchronized void confirm(Predicate<String> isConfirmed, Instant now) {
     time.advance(now);

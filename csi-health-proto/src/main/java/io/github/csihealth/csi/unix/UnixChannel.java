@@ -25,7 +25,7 @@ import java.net.UnixDomainSocketAddress;
  * <pre>{@code
  * try (UnixChannel driver = UnixChannel.dial(UnixEndpoint.parse("unix:///csi/csi.sock"))) {
  *   var identity = IdentityGrpc.newBlockingStub(driver.channel());
- *   ...
+ *   // Call the driver.
  * }
  * }</pre>
  *

@@ -14,7 +14,7 @@ import net.jqwik.api.state.ActionChain;
  * void nothingStopsTooEarly(@ForAll ClusterHistory history) {
  *   history.play(
  *       cluster -> new MyOperator(cluster.server().url(), cluster.clock()),
- *       cluster -> assertThat(...));
+ *       cluster -> checkMyOperator(cluster));
  * }
  * }</pre>
  *

@@ -8,7 +8,7 @@
  *   for (TestCluster.Volume volume : cluster.volumes()) {
  *     Plan plan =
  *         writer.plan(volume.claimJson(), volume.volumeJson(), cluster.reports(), cluster.now());
- *     ...
+ *     // Check the plan.
  *   }
  * }
  * }</pre>

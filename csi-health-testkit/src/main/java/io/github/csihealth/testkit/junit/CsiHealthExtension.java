@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  *
  *   @Test
  *   void anUnhealthyVolumeReachesItsClaim(FakeDriver driver, InMemoryApiServer server) {
- *     ...
+ *     // Run your controller between the two.
  *   }
  * }
  * }</pre>

@@ -7,6 +7,8 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.runtime.Fabric8;
+import io.github.csihealth.runtime.KubernetesApi;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.api.config.informer.InformerEventSourceConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
@@ -24,10 +26,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A reconciler of the Java Operator SDK. It writes health, and emits no Events. */
 @ControllerConfiguration(generationAwareEventProcessing = false) // Health is in the status.
 final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClaimReconciler.class);
 
   private final KubernetesSerialization json;
   private final ClaimHealth health;
@@ -36,8 +42,11 @@ final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
 
   ClaimReconciler(KubernetesClient client, String driver, VendorApi vendor, Duration interval) {
     this.json = client.getKubernetesSerialization();
-    this.health = new ClaimHealth(driver, Senders.fabric8Patches(client));
-    this.reports = Suppliers.memoizeWithExpiration(vendor::health, interval);
+    KubernetesApi api = Fabric8.api(client);
+    this.health =
+        new ClaimHealth(
+            driver, patch -> api.send("PATCH", patch.path(), patch.contentType(), patch.body()));
+    this.reports = Suppliers.memoizeWithExpiration(() -> poll(vendor), interval);
     this.interval = interval;
   }
 
@@ -48,6 +57,15 @@ final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
     operator.register(
         new ClaimReconciler(client, "csi.vendor.com", vendor, Duration.ofSeconds(30)));
     operator.start();
+  }
+
+  private static Map<String, VolumeHealthReport> poll(VendorApi vendor) {
+    try {
+      return vendor.health();
+    } catch (IOException e) {
+      LOG.warn("vendor API call failed; keeping the last known health: {}", e.toString());
+      return Map.of();
+    }
   }
 
   /** A change of a volume is one of the claim that it is bound to. */

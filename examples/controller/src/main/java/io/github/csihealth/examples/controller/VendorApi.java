@@ -14,13 +14,10 @@ import java.net.URL;
 import java.net.URLConnection;
 import java.util.HashMap;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The REST API of a storage vendor. Yours will look different. */
 final class VendorApi {
 
-  private static final Logger LOG = LoggerFactory.getLogger(VendorApi.class);
   private static final int TIMEOUT_MILLIS = 10_000;
 
   private final URL volumes;
@@ -34,18 +31,8 @@ final class VendorApi {
     this.volumes = volumes;
   }
 
-  /** What the vendor says now, by volume handle; nothing if it does not answer. */
-  Map<String, VolumeHealthReport> health() {
-    try {
-      return fetch();
-    } catch (IOException e) {
-      LOG.warn("vendor API call failed; keeping the last known health: {}", e.toString());
-      return Map.of();
-    }
-  }
-
   /** The health of all volumes, by volume handle. */
-  Map<String, VolumeHealthReport> fetch() throws IOException {
+  Map<String, VolumeHealthReport> health() throws IOException {
     URLConnection connection = volumes.openConnection();
     connection.setConnectTimeout(TIMEOUT_MILLIS);
     connection.setReadTimeout(TIMEOUT_MILLIS);

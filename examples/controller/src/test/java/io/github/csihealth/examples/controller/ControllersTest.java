@@ -1,7 +1,9 @@
 package io.github.csihealth.examples.controller;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.unix.UnixEndpoint;
+import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.testkit.contract.ContractEnvironment;
 import io.javaoperatorsdk.operator.Operator;
 import io.kubernetes.client.util.Config;
@@ -14,22 +16,29 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** All controllers keep the contract. */
 class ControllersTest {
-  @Nested
-  @Execution(ExecutionMode.CONCURRENT)
-  class Fabric8 extends VendorContract {
-    @Override
-    void run(ContractEnvironment env, KubernetesClient client, VendorApi vendor) throws Exception {
-      InformerController.run(client, HealthLoop.of(DRIVER, vendor, INTERVAL));
+  private static void await(HealthMonitor monitor) throws Exception {
+    try (monitor) {
+      monitor.awaitTermination();
     }
   }
 
   @Nested
   @Execution(ExecutionMode.CONCURRENT)
-  class OfficialClient extends VendorContract {
+  class WithFabric8 extends VendorContract {
     @Override
     void run(ContractEnvironment env, KubernetesClient client, VendorApi vendor) throws Exception {
-      OfficialClientController.run(
-          Config.fromConfig(env.kubeconfig().toString()), HealthLoop.of(DRIVER, vendor, INTERVAL));
+      await(Fabric8Controller.start(client, vendor, INTERVAL));
+    }
+  }
+
+  @Nested
+  @Execution(ExecutionMode.CONCURRENT)
+  class WithTheOfficialClient extends VendorContract {
+    @Override
+    void run(ContractEnvironment env, KubernetesClient client, VendorApi vendor) throws Exception {
+      await(
+          OfficialClientController.start(
+              Config.fromConfig(env.kubeconfig().toString()), vendor, INTERVAL));
     }
   }
 
@@ -57,9 +66,10 @@ class ControllersTest {
     @Override
     void run(ContractEnvironment env, KubernetesClient client, VendorApi vendor) throws Exception {
       try (var driver =
-          SelfMonitoringDriver.serve(
-              UnixEndpoint.parse(folder.resolve("csi.sock").toString()), vendor)) {
-        SelfMonitoringDriver.monitor(driver.endpoint(), client, "storage", INTERVAL);
+              SelfMonitoringDriver.serve(
+                  UnixEndpoint.parse(folder.resolve("csi.sock").toString()), vendor);
+          var self = UnixChannel.dial(driver.endpoint())) {
+        await(SelfMonitoringDriver.monitor(self.channel(), client, "storage", INTERVAL));
       }
     }
   }

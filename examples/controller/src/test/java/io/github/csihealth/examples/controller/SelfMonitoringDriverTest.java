@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
@@ -37,32 +38,21 @@ class SelfMonitoringDriverTest {
     var endpoint = UnixEndpoint.parse(folder.resolve("csi.sock").toString());
     var config = Config.fromKubeconfig(server.kubeconfig());
     try (var client = new KubernetesClientBuilder().withConfig(config).build();
-        var driver = SelfMonitoringDriver.serve(endpoint, new VendorApi(backend.toUri().toURL()))) {
-      var thread =
-          new Thread(
-              () -> {
-                try {
-                  SelfMonitoringDriver.monitor(
-                      driver.endpoint(), client, "storage", Duration.ofMillis(100));
-                } catch (InterruptedException e) {
-                  // This is how the test stops it.
-                }
-              });
-      thread.start();
-      try {
-        await(server, Freshness.FRESH);
-        while (server.claim("shop", "data").health().isHealthy()) {
-          Thread.sleep(10);
-        }
-
-        Files.delete(backend);
-        await(server, Freshness.STALE);
-        assertThat(server.claim("shop", "data").health().has(INACCESSIBLE)).isTrue();
-        assertThat(server.list("events")).singleElement().asString().contains("Offline");
-      } finally {
-        thread.interrupt();
-        thread.join();
+        var driver = SelfMonitoringDriver.serve(endpoint, new VendorApi(backend.toUri().toURL()));
+        var self = UnixChannel.dial(driver.endpoint());
+        var monitor =
+            SelfMonitoringDriver.monitor(
+                self.channel(), client, "storage", Duration.ofMillis(100))) {
+      await(server, Freshness.FRESH);
+      while (server.claim("shop", "data").health().isHealthy()) {
+        Thread.sleep(10);
       }
+
+      Files.delete(backend);
+      await(server, Freshness.STALE);
+      assertThat(server.claim("shop", "data").health().has(INACCESSIBLE)).isTrue();
+      assertThat(server.list("events")).singleElement().asString().contains("Offline");
+      assertThat(monitor.isLeader()).isTrue();
     }
   }
 

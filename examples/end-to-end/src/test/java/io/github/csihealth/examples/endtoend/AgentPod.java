@@ -1,6 +1,6 @@
 package io.github.csihealth.examples.endtoend;
 
-import static io.github.csihealth.examples.monitor.Eventually.eventually;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 
 import com.google.common.collect.MoreCollectors;
 import com.google.common.util.concurrent.Uninterruptibles;

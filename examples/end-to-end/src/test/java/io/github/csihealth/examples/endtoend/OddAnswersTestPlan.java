@@ -1,8 +1,8 @@
 package io.github.csihealth.examples.endtoend;
 
-import static io.github.csihealth.examples.monitor.Eventually.eventually;
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.testkit.apiserver.KubeApiServer.NODE;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 
 import com.google.common.collect.ImmutableMultiset;
 import io.github.csihealth.csi.v1.NodeGetInfoResponse;

@@ -45,7 +45,8 @@ class ManualTest {
   @Test
   void quotedLogMessagesExist() throws IOException {
     var code = new StringBuilder();
-    for (String module : List.of("examples/health-monitor", "csi-health-reconcile")) {
+    for (String module :
+        List.of("examples/health-monitor", "csi-health-reconcile", "csi-health-runtime")) {
       try (Stream<Path> files = Files.walk(Path.of("../..", module, "src/main/java"))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           code.append(Files.readString(file).replaceAll("\"\\s*\\+\\s*\"", ""));

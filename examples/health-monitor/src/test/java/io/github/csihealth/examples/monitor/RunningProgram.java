@@ -19,6 +19,11 @@ public final class RunningProgram implements AutoCloseable {
     thread.start();
   }
 
+  /** Waits until it exits by itself. */
+  public Program end() {
+    return end.join();
+  }
+
   /** Ends it as a signal does. */
   public Program stop() {
     thread.interrupt();

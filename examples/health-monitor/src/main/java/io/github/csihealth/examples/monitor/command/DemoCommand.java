@@ -10,18 +10,16 @@ import static java.util.stream.Collectors.toMap;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fabric8.kubernetes.client.Config;
-import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.v1.ListVolumesResponse;
-import io.github.csihealth.examples.monitor.controller.Driver;
-import io.github.csihealth.examples.monitor.controller.Monitor;
 import io.github.csihealth.examples.monitor.kubernetes.Cluster;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.Logs;
 import io.github.csihealth.examples.monitor.telemetry.Version;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.runtime.CsiSource;
+import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.MethodDescriptor;
@@ -29,9 +27,7 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
@@ -72,22 +68,12 @@ final class DemoCommand implements Callable<Integer> {
   private boolean isAsExpected = true;
 
   @Override
-  public Integer call() throws ExecutionException, ExitException {
+  public Integer call() throws ExitException, InterruptedException {
     Logs.silence();
-    var settings = new Monitor.Settings(BETWEEN_POLLS, BETWEEN_POLLS, "", false, Optional.empty());
     try (var fakeDriver = isToday ? FakeDriver.start().playVolumeConditions() : FakeDriver.start();
         var fakeServer = InMemoryApiServer.start();
         var client = Cluster.client(Config.fromKubeconfig(fakeServer.kubeconfig()));
-        var socket = UnixChannel.dial(fakeDriver.endpoint());
-        var monitor =
-            new Monitor(
-                client,
-                new Driver(socket, PATIENCE),
-                ClaimHealthController.builder(fakeDriver.name())
-                    .annotations(isToday)
-                    .heartbeat("default", BETWEEN_POLLS),
-                settings,
-                () -> true)) {
+        var socket = UnixChannel.dial(fakeDriver.endpoint())) {
       driver = fakeDriver;
       server = fakeServer;
       server.setVolumeHealthEnabled(!isToday);
@@ -95,18 +81,16 @@ final class DemoCommand implements Callable<Integer> {
         driver.healthy("vol-" + claim);
         server.boundClaim("shop", claim, driver.name(), "vol-" + claim);
       }
-      Thread worker = Thread.currentThread();
-      var story =
-          new Thread(
-              () -> {
-                tellStory();
-                worker.interrupt();
-              });
-      monitor.start();
-      story.start();
-      monitor.run(HealthPoller.on(socket.channel()), () -> {});
-    } catch (InterruptedException e) {
-      // The story is over.
+      try (var monitor =
+          HealthMonitor.builder(Cluster.api(client), new Driver(socket, PATIENCE).name())
+              .source(CsiSource.of(socket.channel()))
+              .interval(BETWEEN_POLLS)
+              .annotations(isToday)
+              .heartbeat("default")
+              .start()) {
+        tellStory();
+        isAsExpected &= monitor.readiness().isOk();
+      }
     }
     return isAsExpected ? 0 : 1;
   }

@@ -6,7 +6,6 @@ import com.google.common.base.Ascii;
 import com.google.common.base.Strings;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.examples.monitor.kubernetes.ConnectionFlags.RequestTimeout;
-import io.github.csihealth.examples.monitor.kubernetes.SecretName;
 import io.github.csihealth.examples.monitor.status.CheckCommand;
 import io.github.csihealth.examples.monitor.status.StatusCommand;
 import io.github.csihealth.examples.monitor.telemetry.Errors;

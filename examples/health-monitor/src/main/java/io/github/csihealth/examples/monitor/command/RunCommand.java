@@ -2,17 +2,17 @@ package io.github.csihealth.examples.monitor.command;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
-import com.google.common.collect.Comparators;
 import io.github.csihealth.csi.unix.UnixEndpoint;
-import io.github.csihealth.examples.monitor.controller.Monitor;
-import io.github.csihealth.examples.monitor.kubernetes.SecretName;
 import io.github.csihealth.examples.monitor.telemetry.Logs;
 import io.github.csihealth.examples.monitor.telemetry.Version;
-import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.runtime.CsiSource;
+import io.github.csihealth.runtime.HealthMonitor;
+import io.github.csihealth.runtime.KubernetesApi;
+import io.github.csihealth.runtime.LeaderElection;
+import io.grpc.Channel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -323,14 +323,14 @@ final class RunCommand implements Callable<Integer> {
     check(
         !isGiven("--http-endpoint") || !isGiven("--metrics-address"),
         "--http-endpoint and --metrics-address are aliases: set only one");
-    check(
-        leaseDuration.toMillis() % 1000 == 0,
-        "--leader-election-lease-duration must be whole seconds");
-    check(
-        leaseDuration.compareTo(renewDeadline) > 0
-            && renewDeadline.toMillis() > 1.2 * retryPeriod.toMillis(),
-        "--leader-election-lease-duration must be longer than the renew deadline, which"
-            + " must be longer than 1.2 times the retry period");
+    try {
+      var unused =
+          LeaderElection.in("default").withTiming(leaseDuration, renewDeadline, retryPeriod);
+    } catch (IllegalArgumentException e) {
+      check(
+          false,
+          e.getMessage() + ": check --leader-election-lease-duration and the flags after it");
+    }
   }
 
   private void check(boolean isGood, String otherwise) {
@@ -351,29 +351,36 @@ final class RunCommand implements Callable<Integer> {
         || spec.defaultValueProvider().defaultValue(spec.findOption(flag)) != null;
   }
 
-  Monitor.Settings settings() {
-    return new Monitor.Settings(
-        listVolumesInterval,
-        monitorInterval,
-        claimSelector,
-        useVolumeSecrets,
-        Optional.ofNullable(listVolumesSecret));
-  }
-
-  ClaimHealthController.Builder controller(String driver) {
+  /** A monitor with all options except its Leases. */
+  HealthMonitor.Builder monitor(KubernetesApi api, String driver, Channel channel) {
     // As in client-go, 0 means the default, and a negative rate means no limit.
     double qps = kubeApiQps == 0 ? 5 : kubeApiQps < 0 ? Double.POSITIVE_INFINITY : kubeApiQps;
-    return ClaimHealthController.builder(driver)
+    return HealthMonitor.builder(api, driver)
+        .source(source(channel))
+        .interval(listVolumesInterval)
+        .timeout(timeout)
+        .claimSelector(claimSelector)
         .annotations(annotateClaims)
-        .explicitHealth(reportHealthy)
-        .missingVolumeCondition(missingVolumeCondition)
-        .rateLimit(qps, kubeApiBurst == 0 ? 10 : kubeApiBurst)
-        .maxConcurrentRequests(workerThreads)
-        .shard(claimSelector);
+        .controller(
+            options ->
+                options
+                    .explicitHealth(reportHealthy)
+                    .missingVolumeCondition(missingVolumeCondition)
+                    .rateLimit(qps, kubeApiBurst == 0 ? 10 : kubeApiBurst)
+                    .maxConcurrentRequests(workerThreads));
   }
 
-  Duration longestPollInterval() {
-    return Comparators.max(listVolumesInterval, monitorInterval);
+  private CsiSource source(Channel channel) {
+    CsiSource source =
+        CsiSource.of(channel)
+            .withPerVolumeInterval(monitorInterval)
+            .withPoller(
+                poller ->
+                    poller.withMaxCalls(workerThreads).withCentralController(centralController));
+    if (listVolumesSecret != null) {
+      source = source.withListSecret(listVolumesSecret.namespace(), listVolumesSecret.name());
+    }
+    return useVolumeSecrets ? source.withVolumeSecrets() : source;
   }
 
   /** Prints why the program ends, in the form of the log. */

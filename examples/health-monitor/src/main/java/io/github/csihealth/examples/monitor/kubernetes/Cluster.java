@@ -1,33 +1,33 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
-import com.google.common.base.Throwables;
-import com.google.common.collect.Iterables;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
-import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.http.Interceptor.RequestTags;
+import io.fabric8.kubernetes.client.okhttp.OkHttpClientImpl;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.github.csihealth.examples.monitor.kubernetes.ConnectionFlags.RequestTimeout;
-import io.github.csihealth.examples.monitor.telemetry.Errors;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
-import java.io.IOException;
+import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.KubernetesApi;
+import io.github.csihealth.runtime.OkHttp;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.ObjectMapper;
 
 /** The connection to the API server, and what can be wrong with it. */
 public final class Cluster {
+
+  public static final String SIDECAR_RBAC = "deploy/sidecar/rbac.yaml";
+
+  private static final Duration UNTIL_STREAM_BEGINS = Duration.ofSeconds(30);
 
   private Cluster() {}
 
@@ -37,7 +37,9 @@ public final class Cluster {
    * @param kubeconfig null for the cluster that the environment names
    */
   public static KubernetesClient client(@Nullable Path kubeconfig) throws ExitException {
-    return client(kubeconfig, new ConnectionFlags());
+    var flags = new ConnectionFlags();
+    flags.isPersonal = false;
+    return client(kubeconfig, flags);
   }
 
   /** The same, with kubectl's connection flags applied. */
@@ -122,6 +124,15 @@ public final class Cluster {
     }
   }
 
+  /** Calls the client's OkHttp directly, which takes far less CPU than going through fabric8. */
+  public static KubernetesApi api(KubernetesClient client) {
+    return OkHttp.api(
+        ((OkHttpClientImpl) client.getHttpClient()).getOkHttpClient(),
+        client.getMasterUrl().toString(),
+        Duration.ofMillis(client.getConfiguration().getRequestTimeout()),
+        tag(client, RequestTimeout.class).map(RequestTimeout::value).orElse(UNTIL_STREAM_BEGINS));
+  }
+
   /** The value of this type that the client's HTTP client was tagged with. */
   static <T> Optional<T> tag(KubernetesClient client, Class<T> type) {
     return client.getHttpClient() instanceof RequestTags tags
@@ -129,34 +140,20 @@ public final class Cluster {
         : Optional.empty();
   }
 
-  /** Whether a request may succeed later, though nobody changes anything here. */
-  public static boolean mayPass(Throwable error) {
-    List<Throwable> causes = Throwables.getCausalChain(error);
-    for (Throwable cause : causes) {
-      if (cause instanceof KubernetesClientException refusal && refusal.getCode() > 0) {
-        return refusal.getCode() == 429 || refusal.getCode() >= 500;
-      }
-    }
-    return causes.stream()
-            .anyMatch(cause -> cause instanceof IOException || cause instanceof TimeoutException)
-        && causes.stream().noneMatch(GeneralSecurityException.class::isInstance)
-        && !(Iterables.getLast(causes) instanceof SSLException);
-  }
-
   /** A failed request as the end of the program. */
-  public static ExitException failure(KubernetesClient client, Throwable error) {
-    return failure(client, error, "deploy/sidecar/rbac.yaml");
+  public static ExitException failure(KubernetesClient client, ApiException error) {
+    return failure(client, error, SIDECAR_RBAC);
   }
 
   /** The same for a program whose RBAC is in this file or folder. */
-  public static ExitException failure(KubernetesClient client, Throwable error, String rbac) {
-    if (Throwables.getRootCause(error) instanceof IllegalArgumentException && !mayPass(error)) {
+  public static ExitException failure(KubernetesClient client, ApiException error, String rbac) {
+    if (error.getCause() instanceof IllegalArgumentException) {
       return new ExitException(
           Code.USAGE,
           "the credentials for " + client.getMasterUrl() + " cannot be sent: check --kubeconfig");
     }
     String hint =
-        switch (status(error)) {
+        switch (error.isUnauthenticated() ? 401 : error.status()) {
           case 403 -> "see " + rbac;
           case 407 -> "check the user and password in the proxy URL";
           default -> "check --kubeconfig";
@@ -166,16 +163,16 @@ public final class Cluster {
 
   /** A failed list whose label selector came from this flag. */
   public static ExitException selectorFailure(
-      KubernetesClient client, Throwable error, String flag) {
-    return status(error) == 400
+      KubernetesClient client, ApiException error, String flag) {
+    return error.status() == 400
         ? failureWithHint(client, error, "check " + flag)
         : failure(client, error);
   }
 
   private static ExitException failureWithHint(
-      KubernetesClient client, Throwable error, String hint) {
+      KubernetesClient client, ApiException error, String hint) {
     Code code =
-        switch (status(error)) {
+        switch (error.status()) {
           case 400 -> Code.USAGE;
           case 401, 403 -> Code.NO_PERMISSION;
           default -> Code.NO_API_SERVER;
@@ -184,17 +181,8 @@ public final class Cluster {
     return new ExitException(
         code,
         "the API server at %s cannot be used%s (%s): %s"
-            .formatted(client.getMasterUrl(), route, Errors.describe(error), hint),
+            .formatted(client.getMasterUrl(), route, error.getMessage(), hint),
         error);
-  }
-
-  /** The HTTP status of a failed request, or 0. */
-  private static int status(Throwable error) {
-    return Throwables.getCausalChain(error).stream()
-        .filter(cause -> cause instanceof KubernetesClientException)
-        .mapToInt(refusal -> ((KubernetesClientException) refusal).getCode())
-        .findFirst()
-        .orElse(0);
   }
 
   /**

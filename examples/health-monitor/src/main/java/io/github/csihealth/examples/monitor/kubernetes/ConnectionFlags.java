@@ -59,6 +59,9 @@ public final class ConnectionFlags {
               + " watches, 1m for a plugin, otherwise 10s.")
   @Nullable RequestTimeout requestTimeout;
 
+  /** Whether the kubeconfig is that of a person, who also uses it with kubectl. */
+  boolean isPersonal = true;
+
   /** Applies the flags to a {@code context} entry of a kubeconfig. */
   void overrideContext(ObjectNode entry) {
     override(entry, "cluster", cluster);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
@@ -130,7 +131,7 @@ final class CredentialPlugin {
   }
 
   private JsonNode execInfo(boolean isInteractive) throws ExitException {
-    ObjectNode info = ApiClient.JSON.createObjectNode();
+    ObjectNode info = JsonNodeFactory.instance.objectNode();
     info.put("kind", "ExecCredential").put("apiVersion", exec.path("apiVersion").asText());
     ObjectNode spec = info.putObject("spec");
     if (exec.path("provideClusterInfo").asBoolean()) {

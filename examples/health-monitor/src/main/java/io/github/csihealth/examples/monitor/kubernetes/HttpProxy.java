@@ -11,11 +11,14 @@ import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.utils.HttpClientUtils;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.ApiException;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.URL;
 import java.net.URLDecoder;
 import java.util.Map;
 import java.util.Optional;
@@ -181,7 +184,7 @@ final class HttpProxy implements Interceptor {
       return chain.proceed(chain.request());
     } catch (IOException e) {
       if ("Failed to authenticate with proxy".equals(e.getMessage())) {
-        throw new IOException(ApiClient.rejection(407, "Proxy Authentication Required"));
+        throw ApiException.of(new ApiAnswer(407, Map.of(), "Proxy Authentication Required"));
       }
       throw e;
     }

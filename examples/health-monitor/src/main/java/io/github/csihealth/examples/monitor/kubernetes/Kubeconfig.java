@@ -4,6 +4,7 @@ import static com.google.common.collect.Streams.stream;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,8 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 final class Kubeconfig {
 
   private static final Logger LOG = LoggerFactory.getLogger(Kubeconfig.class);
+
+  private static final JsonMapper JSON = new JsonMapper();
 
   /** What may be relative to the folder of its file. */
   private static final List<String> PATHS =
@@ -58,6 +62,13 @@ final class Kubeconfig {
     if (user.has("tokenFile") || user.has("token") || usesPlugin(user)) {
       // Bound to the name: after a switch of context, no other user's token may go to this server.
       credentials = new Credentials(() -> credentials(userName, cluster), InstantSource.system());
+    } else if (OidcLogin.isUsedBy(user)) {
+      Path file = locate("user", userName).file;
+      // A service's read-only kubeconfig is left to fabric8, which keeps new tokens in memory.
+      if (flags.isPersonal || Files.isWritable(file)) {
+        credentials = new Credentials(new OidcLogin(file, userName)::read, InstantSource.system());
+        user.remove("auth-provider");
+      }
     }
 
     var minimal = JsonNodeFactory.instance.objectNode().put("current-context", "current");
@@ -149,21 +160,38 @@ final class Kubeconfig {
   }
 
   private ObjectNode get(String kind, String name) throws ExitException {
+    Entry entry = locate(kind, name);
+    Path file = entry.file;
+    ObjectNode found = entry.value;
+    PATHS.stream()
+        .filter(found::hasNonNull)
+        .forEach(path -> found.put(path, beside(file, found.get(path).asText())));
+    if (found.path("exec").path("command").asText().contains("/")) {
+      ObjectNode exec = found.withObject("/exec");
+      exec.put("command", beside(file, exec.get("command").asText()));
+    }
+    return found;
+  }
+
+  private record Entry(Path file, ObjectNode value) {}
+
+  private Entry locate(String kind, String name) throws ExitException {
     for (Path file : files) {
-      for (JsonNode each : read(file).path(kind + "s")) {
-        if (each.path("name").asText().equals(name) && each.get(kind) instanceof ObjectNode found) {
-          PATHS.stream()
-              .filter(found::hasNonNull)
-              .forEach(path -> found.put(path, beside(file, found.get(path).asText())));
-          if (found.path("exec").path("command").asText().contains("/")) {
-            ObjectNode exec = found.withObject("/exec");
-            exec.put("command", beside(file, exec.get("command").asText()));
-          }
-          return found;
-        }
+      Optional<ObjectNode> found = find(read(file), kind, name);
+      if (found.isPresent()) {
+        return new Entry(file, found.get());
       }
     }
     throw wrong("has no %s '%s'".formatted(kind, name));
+  }
+
+  static Optional<ObjectNode> find(JsonNode kubeconfig, String kind, String name) {
+    for (JsonNode each : kubeconfig.path(kind + "s")) {
+      if (each.path("name").asText().equals(name) && each.get(kind) instanceof ObjectNode found) {
+        return Optional.of(found);
+      }
+    }
+    return Optional.empty();
   }
 
   private static String beside(Path file, String path) {
@@ -182,10 +210,9 @@ final class Kubeconfig {
   static JsonNode parse(String text) {
     JsonNode tree;
     try {
-      tree = ApiClient.JSON.readTree(text); // The YAML parser rejects JSON that has tabs.
+      tree = JSON.readTree(text); // The YAML parser rejects JSON that has tabs.
     } catch (JsonProcessingException e) {
-      tree =
-          ApiClient.JSON.valueToTree(new Load(LoadSettings.builder().build()).loadFromString(text));
+      tree = JSON.valueToTree(new Load(LoadSettings.builder().build()).loadFromString(text));
     }
     removeNulls(tree);
     return tree;

@@ -3,11 +3,10 @@ package io.github.csihealth.examples.monitor.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.base.Stopwatch;
-import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.github.csihealth.examples.monitor.kubernetes.ApiClient;
-import io.github.csihealth.examples.monitor.telemetry.Errors;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.KubernetesApi;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -30,14 +29,14 @@ final class ClaimCache {
 
   record Entry(String volumeName, Map<String, String> labels, Stopwatch age) {}
 
-  private final ApiClient api;
+  private final KubernetesApi api;
 
   /** By pod UID and name: a new pod may have a new PVC with the old name. */
   private final Map<String, Map<String, Entry>> entries = new HashMap<>();
 
   private final Stopwatch round = Stopwatch.createUnstarted();
 
-  ClaimCache(ApiClient api) {
+  ClaimCache(KubernetesApi api) {
     this.api = api;
   }
 
@@ -75,8 +74,8 @@ final class ClaimCache {
       response =
           api.send(
               "GET", "/api/v1/namespaces/" + namespace + "/persistentvolumeclaims/" + name, "", "");
-    } catch (IOException | KubernetesClientException e) {
-      throw new IOException("cannot get the PVC: " + Errors.describe(e));
+    } catch (IOException | RuntimeException e) {
+      throw new IOException("cannot get the PVC: " + ApiException.of(e).getMessage());
     }
     if (response.status() != 200) {
       throw new IOException("get on persistentvolumeclaims returned " + response.status());

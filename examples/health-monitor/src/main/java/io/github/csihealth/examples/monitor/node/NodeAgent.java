@@ -4,14 +4,14 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.csi.unix.UnixEndpoint;
-import io.github.csihealth.examples.monitor.controller.Dispatcher;
-import io.github.csihealth.examples.monitor.kubernetes.ApiClient;
 import io.github.csihealth.examples.monitor.kubernetes.Cluster;
-import io.github.csihealth.examples.monitor.kubernetes.Informer;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
-import io.github.csihealth.examples.monitor.telemetry.Logs;
 import io.github.csihealth.examples.monitor.telemetry.NodeMetrics;
 import io.github.csihealth.reconcile.NodeHealthController;
+import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.Dispatcher;
+import io.github.csihealth.runtime.Informer;
+import io.github.csihealth.runtime.KubernetesApi;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,16 +82,16 @@ public final class NodeAgent implements AutoCloseable {
         NodeHealthController.builder(settings.node)
             .reasonsOf(
                 VolumeChecks.MOUNT, Stream.of(MountFault.values()).map(MountFault::reason).toList())
-            .log(Logs.to(LOG));
+            .log(System.getLogger(NodeAgent.class.getName())::log);
     controller = (settings.annotates ? options.annotations() : options).build();
-    var api = new ApiClient(client);
-    dispatcher = new Dispatcher(controller, api, () -> true);
+    KubernetesApi api = Cluster.api(client);
+    dispatcher = new Dispatcher(controller, api);
     pods =
-        Informer.ofPods(
-            client,
-            settings.node,
-            dispatcher.waking(controller::observePod),
-            dispatcher.waking(id -> controller.forgetPod(id.uid())));
+        Informer.builder(api, "/api/v1/pods")
+            .fieldSelector("spec.nodeName=" + settings.node)
+            .onChange(dispatcher.waking(controller::observePod))
+            .onDelete(dispatcher.waking(id -> controller.forgetPod(id.uid())))
+            .build();
     checks = new VolumeChecks(controller, api, settings);
     metrics =
         new NodeMetrics(settings.node, controller, checks::drivers, () -> readiness().equals(OK));
@@ -101,7 +101,7 @@ public final class NodeAgent implements AutoCloseable {
   public void run() throws ExitException, InterruptedException, ExecutionException {
     try {
       pods.start();
-    } catch (ExecutionException e) {
+    } catch (ApiException e) {
       throw Cluster.failure(client, e, "deploy/node");
     }
     dispatcher.start();

@@ -4,7 +4,6 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.github.csihealth.csi.mount.MountFault;
-import io.github.csihealth.examples.monitor.kubernetes.ApiClient;
 import io.github.csihealth.examples.monitor.telemetry.Errors;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.NodeMetrics;
@@ -14,6 +13,7 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.NodeHealthController;
+import io.github.csihealth.runtime.KubernetesApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +49,7 @@ final class VolumeChecks implements AutoCloseable {
   private final Duration wait;
   private final Reminder reminder = new Reminder(Duration.ofMinutes(10));
 
-  VolumeChecks(NodeHealthController controller, ApiClient api, NodeAgent.Settings settings) {
+  VolumeChecks(NodeHealthController controller, KubernetesApi api, NodeAgent.Settings settings) {
     this.controller = controller;
     kubelet = new KubeletDirectory(settings.kubeletDirectory());
     exclusions = settings.exclusions();

@@ -1,20 +1,19 @@
 package io.github.csihealth.examples.monitor.status;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.github.csihealth.examples.monitor.kubernetes.Cluster;
-import io.github.csihealth.examples.monitor.kubernetes.Informer;
 import io.github.csihealth.examples.monitor.telemetry.Errors;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
-import java.io.IOException;
+import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.Informer;
+import io.github.csihealth.runtime.KubernetesApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 
 /** Takes snapshots of a cluster, as far as RBAC allows. */
 final class ClusterSource implements AutoCloseable {
@@ -22,6 +21,7 @@ final class ClusterSource implements AutoCloseable {
   private static final Duration WATCH_GRACE = Duration.ofSeconds(10);
 
   private final KubernetesClient client;
+  private final KubernetesApi api;
   private final boolean isWatching;
   private final Inventory objects = new Inventory();
   private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
@@ -32,6 +32,7 @@ final class ClusterSource implements AutoCloseable {
 
   ClusterSource(KubernetesClient client, boolean isWatching) {
     this.client = client;
+    api = Cluster.api(client);
     this.isWatching = isWatching;
   }
 
@@ -57,7 +58,7 @@ final class ClusterSource implements AutoCloseable {
     if (!scope.namespace().isEmpty()) {
       try {
         list(Kind.POD, "", PodEntry.NODE_AGENTS);
-      } catch (KubernetesClientException | IOException | ExecutionException e) {
+      } catch (ApiException e) {
         gaps.add("Node agents are not counted: " + problem("pods in all namespaces", e));
       }
     }
@@ -68,7 +69,7 @@ final class ClusterSource implements AutoCloseable {
     try {
       list(kind, namespace, "");
       kinds.add(kind);
-    } catch (KubernetesClientException | IOException | ExecutionException e) {
+    } catch (ApiException e) {
       ExitException failure = Cluster.failure(client, e);
       if (!isRequired) {
         gaps.add(kind.withoutIt + ": " + problem(kind.resource(), e));
@@ -86,15 +87,14 @@ final class ClusterSource implements AutoCloseable {
   }
 
   private void list(Kind kind, String namespace, String selector)
-      throws IOException, ExecutionException, InterruptedException {
+      throws ApiException, InterruptedException {
     ObjectStore<?> store = objects.of(kind);
     var informer =
-        Informer.of(
-            client,
-            kind.path(namespace),
-            selector,
-            store::put,
-            id -> store.remove(id.namespace(), id.name(), id.uid()));
+        Informer.builder(api, kind.path(namespace))
+            .labelSelector(selector)
+            .onChange(store::put)
+            .onDelete(id -> store.remove(id.namespace(), id.name(), id.uid()))
+            .build();
     informer.list();
     if (isWatching) {
       informer.checkWatch();

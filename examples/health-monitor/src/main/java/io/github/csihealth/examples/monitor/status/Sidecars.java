@@ -3,11 +3,12 @@ package io.github.csihealth.examples.monitor.status;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.common.base.CaseFormat;
 import com.google.common.collect.ImmutableSet;
-import io.github.csihealth.examples.monitor.kubernetes.Leadership;
+import io.github.csihealth.examples.monitor.kubernetes.UpstreamSidecar;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.runtime.LeaderElection;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -44,7 +45,7 @@ record Sidecars(State state, Set<String> namespaces, List<Heartbeat> heartbeats)
 
   static Sidecars of(String driver, Snapshot snapshot, Scope scope) {
     Set<String> leaderLeases =
-        ImmutableSet.of(Leadership.leaseName(driver), Leadership.upstreamLeaseName(driver));
+        ImmutableSet.of(LeaderElection.defaultLeaseName(driver), UpstreamSidecar.leaseName(driver));
     List<LeaseEntry> leases =
         snapshot
             .objects()

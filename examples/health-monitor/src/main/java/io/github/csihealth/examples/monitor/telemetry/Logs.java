@@ -9,8 +9,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
-import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -36,9 +34,7 @@ public final class Logs {
     var context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
     context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.INFO);
-    context
-        .getLogger("io.github.csihealth.examples.monitor")
-        .setLevel(verbosity >= 4 ? Level.DEBUG : Level.INFO);
+    context.getLogger("io.github.csihealth").setLevel(verbosity >= 4 ? Level.DEBUG : Level.INFO);
     // These print stack traces of what the monitor says in one line.
     context.getLogger("io.fabric8").setLevel(Level.OFF);
     // The same if a Prometheus does not wait for an answer. It tells that by its metric "up".
@@ -51,19 +47,6 @@ public final class Logs {
     context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
     SLF4JBridgeHandler.removeHandlersForRootLogger(); // gRPC uses java.util.logging.
     SLF4JBridgeHandler.install();
-  }
-
-  /** Passes the log of a controller to this logger. */
-  public static BiConsumer<System.Logger.Level, Supplier<String>> to(org.slf4j.Logger logger) {
-    return (level, message) -> {
-      var line =
-          switch (level) {
-            case WARNING -> logger.atWarn();
-            case INFO -> logger.atInfo();
-            default -> logger.atDebug();
-          };
-      line.log(message);
-    };
   }
 
   /** For a command that speaks for itself. */

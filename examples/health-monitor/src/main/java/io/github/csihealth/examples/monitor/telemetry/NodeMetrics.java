@@ -1,8 +1,8 @@
 package io.github.csihealth.examples.monitor.telemetry;
 
-import static io.github.csihealth.examples.monitor.telemetry.ControllerMetrics.counter;
-import static io.github.csihealth.examples.monitor.telemetry.ControllerMetrics.gauge;
-import static io.github.csihealth.examples.monitor.telemetry.ControllerMetrics.point;
+import static io.github.csihealth.examples.monitor.telemetry.Samples.counter;
+import static io.github.csihealth.examples.monitor.telemetry.Samples.gauge;
+import static io.github.csihealth.examples.monitor.telemetry.Samples.point;
 
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthStatus;

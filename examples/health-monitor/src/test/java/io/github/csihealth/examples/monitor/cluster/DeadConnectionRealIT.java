@@ -1,15 +1,15 @@
 package io.github.csihealth.examples.monitor.cluster;
 
-import static io.github.csihealth.examples.monitor.Eventually.eventually;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.client.Config;
-import io.github.csihealth.examples.monitor.kubernetes.ApiClient;
 import io.github.csihealth.examples.monitor.kubernetes.Cluster;
-import io.github.csihealth.examples.monitor.kubernetes.Leadership;
-import io.github.csihealth.examples.monitor.kubernetes.Relay;
+import io.github.csihealth.runtime.HealthMonitor;
+import io.github.csihealth.runtime.KubernetesApi;
+import io.github.csihealth.testkit.support.Relay;
 import java.io.IOException;
-import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -20,28 +20,32 @@ class DeadConnectionRealIT {
   @Test
   void theLeaderSurvivesAndTheSharedConnectionIsReplaced() throws Exception {
     Config config = Config.fromKubeconfig(RealCluster.shared().server.kubeconfig());
-    var times =
-        new Leadership.Times(Duration.ofSeconds(15), Duration.ofSeconds(10), Duration.ofSeconds(5));
     var isLost = new AtomicBoolean();
     try (var relay = new Relay(config.getMasterUrl())) {
       config.setMasterUrl(relay.url() + "/");
       try (var client = Cluster.client(config);
-          var leadership =
-              new Leadership(client, "default", "dead-connection", times, () -> isLost.set(true))) {
-        var api = new ApiClient(client);
-        eventually("a first response", () -> responds(api));
-        leadership.await(() -> true);
+          var monitor =
+              HealthMonitor.builder(Cluster.api(client), "dead-connection.example.com")
+                  .source(() -> Map.of())
+                  .leaderElection("default")
+                  .onLeadershipLost(() -> isLost.set(true))
+                  .start()) {
+        KubernetesApi api = Cluster.api(client);
+        eventually("it leads", () -> monitor.isLeader() && monitor.readiness().isOk());
+        var list = api.stream("/api/v1/namespaces");
+        list.body().close();
+        assertThat(list.isPinged()).as("so watches last 5 to 10 minutes").isTrue();
 
         relay.dropConnections();
         assertThat(responds(api)).isFalse();
         eventually("a new connection", () -> responds(api));
         assertThat(isLost).isFalse();
-        assertThat(leadership.isHeld()).isTrue();
+        assertThat(monitor.isLeader()).isTrue();
       }
     }
   }
 
-  private static boolean responds(ApiClient api) {
+  private static boolean responds(KubernetesApi api) {
     try {
       return api.send("POST", "/version", "application/json", "{}").status() > 0;
     } catch (IOException e) {

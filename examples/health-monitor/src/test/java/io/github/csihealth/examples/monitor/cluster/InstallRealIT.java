@@ -3,8 +3,8 @@ package io.github.csihealth.examples.monitor.cluster;
 import static com.google.common.collect.Iterables.filter;
 import static com.google.common.collect.Iterables.getOnlyElement;
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
-import static io.github.csihealth.examples.monitor.Eventually.eventually;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,11 +1,11 @@
 package io.github.csihealth.examples.monitor.cluster;
 
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
-import static io.github.csihealth.examples.monitor.Eventually.eventually;
 import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static io.github.csihealth.testkit.driver.FakeDriver.health;
 import static io.github.csihealth.testkit.driver.FakeDriver.page;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,5 @@
 package io.github.csihealth.examples.monitor.command;
 
-import static io.github.csihealth.examples.monitor.controller.MonitorRig.CLAIMS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -41,6 +40,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SuppressWarnings("try") // A server is of use by being there.
 @Isolated("The program configures logging for the JVM.")
 class CommandLineTest {
+
+  private static final String CLAIMS = "persistentvolumeclaims";
 
   /** Stands for a credential, which must not be seen anywhere. */
   private static final String SECRET = "canary-7f3a";

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import io.github.csihealth.examples.monitor.LoggingProgram;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import io.github.csihealth.runtime.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +56,11 @@ class DeployFilesTest {
           "kubelet_volume_stats_health_status_abnormal");
 
   static Stream<Arguments> filesAndTheirMetrics() throws IOException {
-    Set<String> controller = Sets.union(namesIn("Metrics.java"), namesIn("ControllerMetrics.java"));
+    Set<String> controller =
+        Stream.of(Metric.values())
+            .flatMap(
+                metric -> Stream.concat(Stream.of(metric.metricName()), metric.labels().stream()))
+            .collect(Collectors.toSet());
     Set<String> node =
         Sets.union(namesIn("NodeMetrics.java"), Sets.union(OF_KUBELET, OF_PROMETHEUS_FOR_NODES));
     return Stream.of(

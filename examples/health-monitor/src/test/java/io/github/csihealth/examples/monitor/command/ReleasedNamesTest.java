@@ -1,6 +1,6 @@
 package io.github.csihealth.examples.monitor.command;
 
-import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,10 +13,9 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
-import io.github.csihealth.csi.unix.UnixChannel;
-import io.github.csihealth.csi.v1.ControllerGrpc;
-import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
-import io.github.csihealth.examples.monitor.kubernetes.Leadership;
+import io.fabric8.kubernetes.client.Config;
+import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.examples.monitor.kubernetes.Cluster;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
 import io.github.csihealth.examples.monitor.telemetry.HttpPages;
 import io.github.csihealth.examples.monitor.telemetry.Metrics;
@@ -32,15 +31,18 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ClaimHealthController;
-import io.github.csihealth.reconcile.ControllerSnapshot;
 import io.github.csihealth.reconcile.NodeHealthController;
+import io.github.csihealth.runtime.CsiSource;
+import io.github.csihealth.runtime.HealthMonitor;
+import io.github.csihealth.runtime.LeaderElection;
+import io.github.csihealth.runtime.Metric;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
-import io.grpc.ClientInterceptors;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -159,20 +161,30 @@ class ReleasedNamesTest {
   }
 
   private void addMetricsAndPages() throws IOException {
-    var health =
-        new VolumeHealthStatus(List.of(new VolumeHealthCondition(DEGRADED, "Slow", "")), null);
-    var metrics =
-        new Metrics(
-            () ->
-                new ControllerSnapshot(
-                    Map.of("shop/data", health), 1, 0, 0, 0, 0, 0, 0, 0, 0, List.of("shop/data")));
-    try (var driver = FakeDriver.start();
-        var socket = UnixChannel.dial(driver.endpoint())) {
-      var channel = ClientInterceptors.intercept(socket.channel(), metrics.callsOf("driver"));
-      var request = ControllerListVolumeHealthRequest.getDefaultInstance();
-      var unused = ControllerGrpc.newBlockingStub(channel).controllerListVolumeHealth(request);
+    var metrics = new Metrics();
+    try (var server = InMemoryApiServer.start();
+        var driver = FakeDriver.start();
+        var client = Cluster.client(Config.fromKubeconfig(server.kubeconfig()))) {
+      server.boundClaim("shop", "data", driver.name(), "vol-1");
+      server.boundClaim("shop", "deleted", driver.name(), "vol-2");
+      driver.setHealth("vol-1", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "Slow", ""));
+      try (var monitor =
+          HealthMonitor.builder(Cluster.api(client), driver.name())
+              .source(
+                  CsiSource.of(driver.channel())
+                      .withPoller(poller -> poller.withCentralController(true)))
+              .interval(Duration.ofMillis(10))
+              .start()) {
+        metrics.bindTo(monitor);
+        eventually(
+            "each metric has a series",
+            () -> metrics.registry.scrape().size() == Metric.values().length);
+        addMetricsAndPages(metrics);
+      }
     }
-    metrics.polled();
+  }
+
+  private void addMetricsAndPages(Metrics metrics) throws IOException {
     metrics.registry.register(nodeMetrics());
     var all = metrics.registry.scrape();
     assertThat(all)
@@ -248,7 +260,8 @@ class ReleasedNamesTest {
 
   private void addLeases() {
     for (String driver : List.of("disk.csi.example.com", "Disk_1.example.com")) {
-      program.put("Leases", Leadership.leaseName(driver) + " (for driver " + driver + ")");
+      program.put(
+          "Leases", LeaderElection.defaultLeaseName(driver) + " (for driver " + driver + ")");
     }
   }
 

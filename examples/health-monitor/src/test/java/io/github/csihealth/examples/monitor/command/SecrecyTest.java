@@ -1,13 +1,12 @@
 package io.github.csihealth.examples.monitor.command;
 
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
-import static io.github.csihealth.examples.monitor.Eventually.eventually;
-import static io.github.csihealth.examples.monitor.controller.MonitorRig.CLAIMS;
 import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static io.github.csihealth.testkit.driver.FakeDriver.health;
 import static io.github.csihealth.testkit.driver.FakeDriver.page;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,10 +14,9 @@ import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.RunningProgram;
-import io.github.csihealth.examples.monitor.controller.MonitorRig;
-import io.github.csihealth.examples.monitor.kubernetes.SecretName;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
+import io.github.csihealth.testkit.support.TestSecrets;
 import io.grpc.Status;
 import java.net.URI;
 import java.nio.file.Files;
@@ -34,6 +32,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("It reads all that is logged.")
 @Timeout(120)
 class SecrecyTest {
+
+  private static final String CLAIMS = "persistentvolumeclaims";
 
   private static final String OF_VOLUME = "canary-volume-5b1c";
   private static final String OF_LISTS = "canary-lists-9d2e";
@@ -55,10 +55,10 @@ class SecrecyTest {
       for (String claim : new String[] {"listed", "answered", "failed"}) {
         server.boundClaim("shop", claim, driver.name(), claim);
         report(server, claim);
-        MonitorRig.nameSecret(server, claim, new SecretName("storage", "volume"));
+        TestSecrets.nameSecret(server, claim, "volume");
       }
-      MonitorRig.secret(server, new SecretName("storage", "volume"), "key", OF_VOLUME);
-      MonitorRig.secret(server, new SecretName("storage", "lists"), "key", OF_LISTS);
+      TestSecrets.secret(server, "volume", "key", OF_VOLUME);
+      TestSecrets.secret(server, "lists", "key", OF_LISTS);
       driver.answer(
           LIST_VOLUME_HEALTH,
           (ControllerListVolumeHealthRequest list) -> {

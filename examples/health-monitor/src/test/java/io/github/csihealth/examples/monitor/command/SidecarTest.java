@@ -1,16 +1,15 @@
 package io.github.csihealth.examples.monitor.command;
 
 import static io.github.csihealth.csi.v1.ControllerServiceCapability.RPC.Type.GET_VOLUME_HEALTH;
-import static io.github.csihealth.examples.monitor.Eventually.eventually;
-import static io.github.csihealth.examples.monitor.controller.MonitorRig.CLAIMS;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ObjectArrays;
+import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.examples.monitor.Ports;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.RunningProgram;
-import io.github.csihealth.examples.monitor.controller.MonitorRig;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -36,6 +35,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 @Isolated("The program configures logging for the JVM.")
 class SidecarTest {
+
+  private static final String CLAIMS = "persistentvolumeclaims";
+  private static final VolumeHealthEntry SLOW =
+      FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "DiskSlow", "");
 
   private final InMemoryApiServer server = InMemoryApiServer.start();
   private final FakeDriver driver = FakeDriver.start();
@@ -123,6 +126,30 @@ class SidecarTest {
                     "--leader-election-lease-name=external-health-monitor-leader-csi-disk-example-com "));
   }
 
+  /** As with a client certificate from another authority. */
+  @Test
+  void anAnonymousReplicaExitsInsteadOfStandingBy() throws Exception {
+    server.failNext(
+        Integer.MAX_VALUE,
+        request -> true,
+        Fault.status(403, "Forbidden").withMessage("User \"system:anonymous\" cannot"));
+    start(server.url(), "--leader-election");
+    Program program = monitor.end();
+    assertThat(program.code()).isEqualTo(9);
+    assertThat(program.err()).contains("system:anonymous\" cannot): check --kubeconfig");
+  }
+
+  @Test
+  void aDriverThatIsReplacedEndsTheSidecar() throws Exception {
+    start(server.url(), "--list-volumes-interval=20ms");
+    eventually("it polls", () -> driver.calls(CsiMethods.LIST_VOLUME_HEALTH) > 0);
+    driver.named("other.example.com");
+    Program program = monitor.end();
+    assertThat(program.code()).isEqualTo(10);
+    assertThat(program.err())
+        .contains("replaced by driver other.example.com on " + driver.endpoint());
+  }
+
   @Test
   void aRefusedReviewIsNoReasonToEnd() throws Exception {
     server.failNext(
@@ -191,7 +218,7 @@ class SidecarTest {
         ApiRequest.matching("list", "events", ""),
         Fault.status(403, "Forbidden"));
     server.boundClaim("shop", "data", driver.name(), "vol-1");
-    driver.setHealth("vol-1", MonitorRig.SLOW);
+    driver.setHealth("vol-1", SLOW);
     start(
         server.url(),
         "--leader-election",
@@ -239,7 +266,7 @@ class SidecarTest {
   @Test
   void decisionsAreLoggedAtVerbosityFour() throws Exception {
     server.boundClaim("shop", "data", driver.name(), "vol-1");
-    driver.setHealth("vol-1", MonitorRig.SLOW);
+    driver.setHealth("vol-1", SLOW);
     start(server.url(), "--v=4");
     eventually("it is stored", () -> !server.claim("shop", "data").health().isHealthy());
     assertThat(monitor.stop().err())

@@ -1,10 +1,11 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
-import static io.github.csihealth.examples.monitor.Eventually.eventually;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import java.io.IOException;
@@ -107,7 +108,7 @@ class CredentialPluginTest {
   }
 
   private JsonNode info() throws IOException {
-    return ApiClient.JSON.readTree(Files.readString(folder.resolve("info")));
+    return new JsonMapper().readTree(Files.readString(folder.resolve("info")));
   }
 
   @ParameterizedTest

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
@@ -14,6 +15,8 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.ApiException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -191,7 +194,7 @@ class KubeconfigTest {
 
   private void pluginReturns(Map<String, String> status) throws IOException {
     Files.writeString(
-        folder.resolve("answer"), ApiClient.JSON.writeValueAsString(Map.of("status", status)));
+        folder.resolve("answer"), new JsonMapper().writeValueAsString(Map.of("status", status)));
   }
 
   private int pluginRuns() throws IOException {
@@ -221,7 +224,7 @@ class KubeconfigTest {
     pluginReturns(Map.of("token", "one", "expirationTimestamp", "2999-01-01T00:00:00+01:00"));
     try (var client = Cluster.client(kubeconfig("{server: '" + url + "'}", pluginUser()))) {
       pluginReturns(Map.of("token", "two"));
-      var api = new ApiClient(client);
+      var api = Cluster.api(client);
       var threads = Executors.newCachedThreadPool();
       Callable<Integer> put = () -> api.send("PUT", "/x", "a/b", "{}").status();
       var statuses = threads.invokeAll(Collections.nCopies(5, put));
@@ -348,7 +351,7 @@ class KubeconfigTest {
     try (var client = Cluster.client(twoContexts("x"))) {
       twoContexts("y");
       isRejected = exchange -> true;
-      assertThat(new ApiClient(client).send("GET", "/x", "", "").status()).isEqualTo(401);
+      assertThat(Cluster.api(client).send("GET", "/x", "", "").status()).isEqualTo(401);
       assertThat(seen.get().get("Authorization")).containsExactly("Bearer u");
     }
   }
@@ -365,7 +368,7 @@ class KubeconfigTest {
       assertThat(client.getConfiguration().getRequestTimeout()).isEqualTo(100);
       assertThat(Cluster.tag(client, ConnectionFlags.RequestTimeout.class))
           .contains(flags.requestTimeout);
-      assertThatThrownBy(() -> new ApiClient(client).stream("/x", Duration.ofHours(1)))
+      assertThatThrownBy(() -> Cluster.api(client).stream("/x"))
           .hasStackTraceContaining("TimeoutException");
     }
   }
@@ -383,7 +386,7 @@ class KubeconfigTest {
   @CsvSource({"400, check --selector", "403, rbac.yaml", "500, check --kubeconfig"})
   void onlyARejectedListBlamesTheSelector(int status, String hint) throws Exception {
     try (var client = Cluster.client(twoContexts("x"))) {
-      var error = ApiClient.rejection(status, "{}");
+      var error = ApiException.of(new ApiAnswer(status, Map.of(), "{}"));
       assertThat(Cluster.selectorFailure(client, error, "--selector")).hasMessageEndingWith(hint);
       assertThat(Cluster.failure(client, error)).hasMessageNotContaining("selector");
     }
@@ -423,7 +426,7 @@ class KubeconfigTest {
             user);
     assertThatThrownBy(() -> call(misnamed))
         .hasStackTraceContaining("localhost not verified")
-        .matches(error -> !Cluster.mayPass(error), "is not retried");
+        .matches(error -> !ApiException.of(error).isRetryable(), "is not retried");
   }
 
   private KeyStore newKey(String algorithm) throws Exception {

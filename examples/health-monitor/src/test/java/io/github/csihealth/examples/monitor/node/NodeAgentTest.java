@@ -1,6 +1,6 @@
 package io.github.csihealth.examples.monitor.node;
 
-import static io.github.csihealth.examples.monitor.Eventually.eventually;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,6 +1,6 @@
 package io.github.csihealth.examples.monitor.status;
 
-import static io.github.csihealth.examples.monitor.Eventually.eventually;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import io.github.csihealth.examples.monitor.Program;
-import io.github.csihealth.examples.monitor.controller.MonitorRig;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
@@ -37,6 +36,8 @@ import picocli.CommandLine;
 
 @Timeout(60)
 class StatusCommandTest {
+
+  private static final String CLAIMS = "persistentvolumeclaims";
 
   private static final String INCOMPLETE = "; incomplete, see the gaps above";
 
@@ -70,10 +71,7 @@ class StatusCommandTest {
   private void claim(String name, String status, String time) {
     server.boundClaim("shop", name, "disk.example.com", "vol-" + name);
     server.patchStatus(
-        MonitorRig.CLAIMS,
-        "shop",
-        name,
-        "{\"status\":{\"healthStatus\":" + health(status, time) + "}}");
+        CLAIMS, "shop", name, "{\"status\":{\"healthStatus\":" + health(status, time) + "}}");
   }
 
   private static String health(String status, String time) {
@@ -275,7 +273,7 @@ class StatusCommandTest {
   void aLongMessageIsCutInTheTable() throws Exception {
     String message = "m".repeat(1024);
     server.patchStatus(
-        MonitorRig.CLAIMS,
+        CLAIMS,
         "other",
         "quiet",
         "{\"status\": {\"healthStatus\": {\"healthConditions\": [{\"status\": \"DataLoss\","

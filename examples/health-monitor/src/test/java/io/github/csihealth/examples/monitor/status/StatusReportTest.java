@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.examples.monitor.Program;
-import io.github.csihealth.examples.monitor.kubernetes.ApiClient;
 import io.github.csihealth.examples.monitor.kubernetes.Cluster;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.model.Claim;
@@ -76,7 +75,7 @@ class StatusReportTest {
                 .map(status -> new VolumeHealthCondition(status, "DiskFault", "a disk has failed"))
                 .toList());
     try (var client = Cluster.client(Config.fromKubeconfig(server.kubeconfig()))) {
-      var api = new ApiClient(client);
+      var api = Cluster.api(client);
       for (Instant now : List.of(end.minusSeconds(12), end.minusSeconds(6), end)) {
         controller.observeAll(
             server.list(CLAIMS).stream().map(Claim::parse).toList(),
@@ -206,7 +205,7 @@ class StatusReportTest {
     var full = VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "VolumeFull", "no space"));
     var tables = new ArrayList<String>();
     try (var client = Cluster.client(Config.fromKubeconfig(server.kubeconfig()))) {
-      var api = new ApiClient(client);
+      var api = Cluster.api(client);
       for (VolumeHealthReport report : List.of(full, VolumeHealthReport.HEALTHY)) {
         Instant now = Instant.now().plusSeconds(60L * tables.size());
         agent.report(pod.at("/metadata/uid").asText(), "data", Map.of("mount", report), now);

@@ -1,10 +1,11 @@
 package io.github.csihealth.examples.monitor.telemetry;
 
-import static io.github.csihealth.examples.monitor.Eventually.eventually;
-import static io.github.csihealth.examples.monitor.controller.MonitorRig.SLOW;
 import static io.github.csihealth.testkit.driver.CsiMethods.PROBE;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.examples.monitor.RunningProgram;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
@@ -28,6 +29,9 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Timeout(120)
 @Isolated("The program configures logging for the JVM.")
 class HttpPagesTest {
+
+  private static final VolumeHealthEntry SLOW =
+      FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "DiskSlow", "");
 
   /** What a Prometheus asks for, depending on its settings. */
   private static final List<String> FORMS =

@@ -1,0 +1,61 @@
+package io.github.csihealth.runtime;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.primitives.Ints;
+import io.github.csihealth.reconcile.ApiAnswer;
+import java.io.IOException;
+import java.time.Duration;
+
+/** Calls a {@link KubernetesApi}, and turns each kind of failure into an {@link ApiException}. */
+record ApiCaller(KubernetesApi api) {
+
+  static final JsonMapper JSON = new JsonMapper();
+
+  static final String CLAIMS = "/api/v1/persistentvolumeclaims";
+  static final String VOLUMES = "/api/v1/persistentvolumes";
+
+  private static final int MAX_ERROR_BYTES = 1 << 16;
+
+  static String leases(String namespace) {
+    return "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
+  }
+
+  /** Sends JSON, or nothing. Fails if the status is neither 2xx nor an expected error. */
+  ApiAnswer send(String method, String path, String json, int... expectedErrors)
+      throws ApiException, InterruptedException {
+    ApiAnswer response;
+    try {
+      response = api.send(method, path, "application/json", json);
+    } catch (IOException | RuntimeException e) {
+      throw ApiException.of(e);
+    }
+    if (response.status() / 100 != 2 && !Ints.contains(expectedErrors, response.status())) {
+      throw ApiException.of(response);
+    }
+    return response;
+  }
+
+  /**
+   * Sends a GET request, and returns when a 2xx response begins.
+   *
+   * @param idleLimit how long a read may wait for data
+   * @param pingedIdleLimit the same, if the client notices a dead connection by itself
+   */
+  IdleLimitedStream stream(String path, Duration idleLimit, Duration pingedIdleLimit)
+      throws ApiException, InterruptedException {
+    try {
+      KubernetesApi.StreamingResponse response = api.stream(path);
+      if (response.status() / 100 == 2) {
+        return new IdleLimitedStream(response, response.isPinged() ? pingedIdleLimit : idleLimit);
+      }
+      try (var body = new IdleLimitedStream(response, idleLimit)) {
+        String text = new String(body.readNBytes(MAX_ERROR_BYTES), UTF_8);
+        throw ApiException.of(new ApiAnswer(response.status(), response.headers(), text));
+      }
+    } catch (IOException | RuntimeException e) {
+      throw ApiException.of(e);
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.github.csihealth.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Ascii;
+import com.google.common.base.Throwables;
+import com.google.common.collect.Iterables;
+import com.google.common.primitives.Ints;
+import io.github.csihealth.reconcile.ApiAnswer;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/** A request that the API server rejected, or that got no response. Its message is one line. */
+public final class ApiException extends IOException {
+  private static final long serialVersionUID = 1L;
+  private static final int NO_RESPONSE = 0;
+
+  private final int status;
+  private final Duration retryAfter;
+
+  private ApiException(int status, Duration retryAfter, String message, @Nullable Throwable cause) {
+    super(Log.oneLine(message), cause);
+    this.status = status;
+    this.retryAfter = retryAfter;
+  }
+
+  /** The error that a response reports. */
+  public static ApiException of(ApiAnswer response) {
+    Duration retryAfter = response.retryAfter();
+    String message;
+    try {
+      JsonNode status = ApiCaller.JSON.readTree(response.body());
+      message = status.path("message").asText();
+      if (retryAfter.isZero()) { // An error in a watch has no headers.
+        int seconds = status.at("/details/retryAfterSeconds").asInt();
+        retryAfter = Duration.ofSeconds(Ints.constrainToRange(seconds, 0, 3600));
+      }
+    } catch (JsonProcessingException e) {
+      message = Ascii.truncate(response.body(), 200, "...");
+    }
+    return new ApiException(response.status(), retryAfter, response.status() + " " + message, null);
+  }
+
+  /** The error behind an exception from a {@link KubernetesApi}. */
+  public static ApiException of(Throwable error) {
+    List<Throwable> causes = Throwables.getCausalChain(error);
+    for (Throwable cause : causes) {
+      if (cause instanceof ApiException known) {
+        return known;
+      }
+    }
+    if (Iterables.getLast(causes) instanceof IllegalArgumentException && !isIoFailure(causes)) {
+      // Its message may quote the Authorization header.
+      return new ApiException(
+          NO_RESPONSE,
+          Duration.ZERO,
+          "the credentials cannot be sent",
+          new IllegalArgumentException());
+    }
+    return new ApiException(NO_RESPONSE, Duration.ZERO, describe(causes), error);
+  }
+
+  private static String describe(List<Throwable> causes) {
+    Throwable root =
+        causes.stream()
+            .filter(cause -> !(cause instanceof ClosedChannelException)) // It says nothing.
+            .reduce(causes.get(0), (outer, inner) -> inner);
+    String name = root.getClass().getSimpleName();
+    if (name.equals("StreamResetException")) {
+      // OkHttp says PROTOCOL_ERROR even for a connection that has missed a ping.
+      return "the connection was lost, or the API server reset the request";
+    }
+    return root.getMessage() == null ? name : name + ": " + root.getMessage();
+  }
+
+  private static boolean isIoFailure(List<Throwable> causes) {
+    return causes.stream()
+        .anyMatch(cause -> cause instanceof IOException || cause instanceof TimeoutException);
+  }
+
+  /** The HTTP status code; 0 if there was no response. */
+  public int status() {
+    return status;
+  }
+
+  /** Whether the API server did not accept the credentials, even if it then went on without any. */
+  public boolean isUnauthenticated() {
+    return status == 401 || (status == 403 && toString().contains("\"system:anonymous\""));
+  }
+
+  /** Whether waiting can help: the API server is unreachable or overloaded. */
+  public boolean isRetryable() {
+    if (status != NO_RESPONSE) {
+      return status == 429 || status >= 500;
+    }
+    List<Throwable> causes = Throwables.getCausalChain(requireNonNull(getCause()));
+    return isIoFailure(causes)
+        && causes.stream().noneMatch(GeneralSecurityException.class::isInstance)
+        && !(Iterables.getLast(causes) instanceof SSLException);
+  }
+
+  /** How long the API server asked to wait; zero if it did not. */
+  Duration retryAfter() {
+    return retryAfter;
+  }
+}

@@ -1,0 +1,177 @@
+package io.github.csihealth.runtime;
+
+import com.google.common.collect.Comparators;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.ControllerRequest;
+import io.github.csihealth.reconcile.HealthController;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Sends the requests of a {@link HealthController} when they are due, and passes the responses
+ * back. A {@link HealthMonitor} has its own; use this class if you feed a controller yourself.
+ *
+ * <pre>{@code
+ * var controller = NodeHealthController.builder("node-1").build();
+ * try (var dispatcher = new Dispatcher(controller, api);
+ *     var pods =
+ *         Informer.builder(api, "/api/v1/pods")
+ *             .fieldSelector("spec.nodeName=node-1")
+ *             .onChange(dispatcher.waking(controller::observePod))
+ *             .onDelete(dispatcher.waking(id -> controller.forgetPod(id.uid())))
+ *             .build()) {
+ *   pods.start();
+ *   dispatcher.start();
+ *   // Pass reports to the controller, and call dispatcher.wake().
+ * }
+ * }</pre>
+ *
+ * <p>It works in rounds: handling many responses at once takes far less CPU than waking for each.
+ */
+public final class Dispatcher implements AutoCloseable {
+  private static final Duration MAX_SLEEP = Duration.ofSeconds(1);
+
+  /** How long a round waits for its responses. Later ones are left to a later round. */
+  private static final Duration ROUND = Duration.ofMillis(100);
+
+  private final HealthController controller;
+  private final KubernetesApi api;
+  private final BooleanSupplier mayWrite;
+  private final Log log;
+  private final Thread thread = Threads.foreground("dispatcher", this::run);
+  private final Semaphore input = new Semaphore(0);
+  private final Queue<Runnable> outcomes = new ConcurrentLinkedQueue<>();
+  private final ExecutorService senders = Executors.newCachedThreadPool(Threads.daemons("sender"));
+
+  /** A dispatcher that sends nothing yet. */
+  public Dispatcher(HealthController controller, KubernetesApi api) {
+    this(controller, api, () -> true, Log.of(Dispatcher.class));
+  }
+
+  Dispatcher(HealthController controller, KubernetesApi api, BooleanSupplier mayWrite, Log log) {
+    this.controller = controller;
+    this.api = api;
+    this.mayWrite = mayWrite;
+    this.log = log;
+  }
+
+  /** Starts sending, on threads of its own. */
+  public void start() {
+    thread.start();
+  }
+
+  /** Call this after passing input to the controller. */
+  public void wake() {
+    input.release();
+  }
+
+  /** A callback that passes input to the controller, and then calls {@link #wake}. */
+  public <T> Consumer<T> waking(Consumer<T> callback) {
+    return callback.andThen(value -> wake());
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        if (input.tryAcquire(round().toNanos(), TimeUnit.NANOSECONDS)) {
+          input.drainPermits();
+        }
+      }
+    } catch (InterruptedException e) {
+      log.debug("no more requests are sent");
+    }
+  }
+
+  /** Returns how long to wait. */
+  private Duration round() throws InterruptedException {
+    try {
+      passOutcomes();
+      List<ControllerRequest> due =
+          Stream.generate(() -> controller.next(Instant.now()))
+              .takeWhile(Optional::isPresent)
+              .map(Optional::get)
+              .toList();
+      var sent = new CountDownLatch(due.size());
+      for (ControllerRequest request : due) {
+        senders.execute(
+            () -> {
+              outcomes.add(send(request));
+              wake();
+              sent.countDown();
+            });
+      }
+      var unused = sent.await(ROUND.toMillis(), TimeUnit.MILLISECONDS);
+      return controller
+          .nextWakeUp()
+          .map(time -> Comparators.min(Duration.between(Instant.now(), time), MAX_SLEEP))
+          .orElse(MAX_SLEEP);
+    } catch (RuntimeException e) {
+      log.error("a request could not be planned", e);
+      return MAX_SLEEP;
+    }
+  }
+
+  private void passOutcomes() {
+    for (Runnable outcome = outcomes.poll(); outcome != null; outcome = outcomes.poll()) {
+      try {
+        outcome.run();
+      } catch (RuntimeException e) {
+        log.error("a response could not be processed", e);
+      }
+    }
+  }
+
+  /** Returns what tells the controller the outcome. */
+  private Runnable send(ControllerRequest request) {
+    if (!mayWrite.getAsBoolean()) {
+      return failure(request, "another replica may be leader now");
+    }
+    try {
+      ApiAnswer response = call(request);
+      return () -> controller.completed(request, response, Instant.now());
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      return failure(request, String.valueOf(ApiException.of(e).getMessage()));
+    }
+  }
+
+  private Runnable failure(ControllerRequest request, String problem) {
+    return () -> controller.failed(request, new IOException(problem), Instant.now());
+  }
+
+  private ApiAnswer call(ControllerRequest request) throws IOException, InterruptedException {
+    return api.send(request.method(), request.path(), request.contentType(), request.body());
+  }
+
+  /** Waits for the requests in flight, each of which has a timeout. */
+  @Override
+  public void close() {
+    thread.interrupt();
+    Uninterruptibles.joinUninterruptibly(thread);
+    senders.shutdown();
+    Uninterruptibles.awaitTerminationUninterruptibly(senders);
+    passOutcomes();
+  }
+
+  /** Makes one short attempt to send a request after {@link #close}. */
+  void sendLast(ControllerRequest request) {
+    Thread sender = Threads.daemons("last-sender").newThread(new FutureTask<>(() -> call(request)));
+    sender.start();
+    Uninterruptibles.joinUninterruptibly(sender, Duration.ofSeconds(2));
+    sender.interrupt();
+  }
+}

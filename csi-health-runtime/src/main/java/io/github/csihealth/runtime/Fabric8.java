@@ -1,0 +1,102 @@
+package io.github.csihealth.runtime;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import com.google.common.base.Strings;
+import com.google.common.base.Throwables;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.RequestConfig;
+import io.fabric8.kubernetes.client.RequestConfigBuilder;
+import io.fabric8.kubernetes.client.http.AsyncBody;
+import io.fabric8.kubernetes.client.http.HttpClient;
+import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.github.csihealth.reconcile.ApiAnswer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Connects through a fabric8 client, version 7.4 or later, with any of its HTTP clients.
+ *
+ * <pre>{@code
+ * KubernetesApi api = Fabric8.api(new KubernetesClientBuilder().build());
+ * }</pre>
+ */
+public final class Fabric8 {
+
+  private Fabric8() {}
+
+  /** An API with the client's server, credentials and TLS settings. Close the client last. */
+  public static KubernetesApi api(KubernetesClient client) {
+    RequestConfig noRetries =
+        new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
+            .withRequestRetryBackoffLimit(0)
+            .build();
+    HttpClient http = client.getHttpClient().newBuilder().tag(noRetries).build();
+    String url = client.getMasterUrl().toString();
+    // By name, because the class may be absent.
+    boolean isOkHttp = http.getClass().getName().endsWith(".okhttp.OkHttpClientImpl");
+    return isOkHttp ? Fabric8OkHttp.api(http, url) : new Api(http, url);
+  }
+
+  private static final class Api implements KubernetesApi {
+    private final HttpClient http;
+    private final String url;
+
+    Api(HttpClient http, String url) {
+      this.http = http;
+      this.url = url.endsWith("/") ? url : url + "/";
+    }
+
+    @Override
+    public String server() {
+      return url.replaceFirst("//[^/]*@", "//");
+    }
+
+    @Override
+    public ApiAnswer send(String method, String path, String contentType, String body)
+        throws IOException, InterruptedException {
+      HttpRequest.Builder request = request(path);
+      if (!method.equals("GET")) {
+        request.method(method, contentType, body);
+      }
+      HttpResponse<String> response =
+          await(http.sendAsync(request.build(), String.class), Timeouts.REQUEST);
+      return new ApiAnswer(
+          response.code(), response.headers(), Strings.nullToEmpty(response.body()));
+    }
+
+    @Override
+    public StreamingResponse stream(String path) throws IOException, InterruptedException {
+      var body = new Fabric8Body();
+      HttpResponse<AsyncBody> response =
+          await(http.consumeBytes(request(path).build(), body), Timeouts.STREAM);
+      body.readFrom(response.body());
+      return new StreamingResponse(response.code(), response.headers(), body, body::close, false);
+    }
+
+    private HttpRequest.Builder request(String path) {
+      return http.newHttpRequestBuilder().uri(url + path.substring(1));
+    }
+
+    /** fabric8's own timeout would not cover the response body. */
+    private static <T> T await(Future<T> response, Duration timeout)
+        throws IOException, InterruptedException {
+      try {
+        return response.get(timeout.toMillis(), MILLISECONDS);
+      } catch (TimeoutException e) {
+        throw Timeouts.noResponseWithin(timeout);
+      } catch (ExecutionException e) {
+        // Vert.x reports a closed connection with an unchecked exception.
+        throw Throwables.getRootCause(e) instanceof IllegalArgumentException
+            ? ApiException.of(e)
+            : new IOException(e);
+      } finally {
+        response.cancel(true);
+      }
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package io.github.csihealth.runtime;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.stream.Collectors.toMap;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
+import io.github.csihealth.runtime.Metric.Sample;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * Exposes the {@linkplain Metric metrics} of a monitor through Micrometer. In Prometheus they have
+ * the names of the sidecar's metrics, so its alerts and dashboard work.
+ *
+ * <pre>{@code
+ * new HealthMetrics(monitor).bindTo(registry);
+ * }</pre>
+ *
+ * <p>The series of PVCs come and go at the end of a poll. Binding another monitor of the same
+ * driver replaces the meters of the first.
+ */
+public final class HealthMetrics implements MeterBinder {
+  private final HealthMonitor monitor;
+
+  /** Metrics of this monitor. */
+  public HealthMetrics(HealthMonitor monitor) {
+    this.monitor = monitor;
+  }
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    var binding = new Binding(registry);
+    monitor.onObservation(observation -> record(observation, registry));
+    monitor.metricStore().onSeriesChange(binding::updateMeters);
+    binding.updateMeters();
+  }
+
+  private static void record(Sample observation, MeterRegistry registry) {
+    var series = Series.of(observation);
+    Timer.builder(series.name())
+        .description(series.metric.help())
+        .tags(series.tags())
+        .serviceLevelObjectives(
+            series.metric.buckets().stream().map(HealthMetrics::seconds).toArray(Duration[]::new))
+        .register(registry)
+        .record(seconds(observation.value()));
+  }
+
+  private static Duration seconds(double value) {
+    return Duration.ofNanos(Math.round(value * 1e9));
+  }
+
+  private record Series(Metric metric, List<String> labelValues) {
+    static Series of(Sample sample) {
+      return new Series(sample.metric(), sample.labelValues());
+    }
+
+    /** Each registry adds its own separators and suffixes. */
+    String name() {
+      return metric.metricName().replaceFirst("_(total|seconds)$", "").replace('_', '.');
+    }
+
+    List<Tag> tags() {
+      return Streams.zip(metric.labels().stream(), labelValues.stream(), Tag::of).toList();
+    }
+  }
+
+  /** The gauges and counters in one registry. */
+  private final class Binding {
+    private final MeterRegistry registry;
+    private final Map<Series, Meter> meters = new HashMap<>();
+
+    /** A scrape reads each meter, and should visit the PVCs only once. */
+    private volatile Supplier<Map<Series, Double>> values = Map::of;
+
+    Binding(MeterRegistry registry) {
+      this.registry = registry;
+    }
+
+    synchronized void updateMeters() {
+      values = Suppliers.memoizeWithExpiration(this::read, 1, SECONDS);
+      Set<Series> current = values.get().keySet();
+      for (Series gone : List.copyOf(Sets.difference(meters.keySet(), current))) {
+        registry.remove(requireNonNull(meters.remove(gone)));
+      }
+      current.forEach(series -> meters.computeIfAbsent(series, this::replace));
+    }
+
+    private Map<Series, Double> read() {
+      return monitor.metrics().stream().collect(toMap(Series::of, Sample::value));
+    }
+
+    /** A registry returns the meter that it already has, which may read a closed monitor. */
+    private Meter replace(Series series) {
+      if (series.metric != Metric.HEALTH_STATUS && series.metric != Metric.VOLUME_MISSING) {
+        registry.remove(register(series));
+      }
+      return register(series);
+    }
+
+    private Meter register(Series series) {
+      ToDoubleFunction<Binding> value = binding -> binding.values.get().getOrDefault(series, 0.0);
+      return series.metric.type() == Metric.Type.GAUGE
+          ? Gauge.builder(series.name(), this, value)
+              .strongReference(true)
+              .description(series.metric.help())
+              .tags(series.tags())
+              .register(registry)
+          : FunctionCounter.builder(series.name(), this, value)
+              .description(series.metric.help())
+              .tags(series.tags())
+              .register(registry);
+    }
+  }
+}

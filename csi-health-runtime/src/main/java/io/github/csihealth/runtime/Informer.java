@@ -1,0 +1,444 @@
+package io.github.csihealth.runtime;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static io.github.csihealth.runtime.ApiCaller.JSON;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
+import io.github.csihealth.reconcile.ApiAnswer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists and watches one resource. It parses each object once, and keeps only its identity and
+ * version. A {@link HealthMonitor} has its own; see {@link Dispatcher} for another use.
+ *
+ * <p>Callbacks run in order on the informer's thread, and may block it. An object that was
+ * recreated under the same name is reported as deleted, then as changed. Listed objects may lack
+ * {@code kind}.
+ *
+ * <p>It honors 429 and {@code Retry-After}. A watch lasts 5 to 10 minutes. Unless the client pings
+ * its connection, a watch that gets not even a bookmark for 70 seconds is reopened, because a load
+ * balancer may have dropped the connection silently.
+ */
+public final class Informer implements AutoCloseable {
+
+  private static final int PAGE_SIZE = 500;
+  private static final int BATCH_MILLIS = 100;
+  private static final int MAX_BACKOFF_DOUBLINGS = 5;
+
+  private static final int MAX_THROTTLED_ATTEMPTS = 10;
+  private static final Duration MAX_THROTTLED_WAIT = Duration.ofMinutes(1);
+
+  /** A watch lasts up to twice as long, so that the watches of many nodes do not end together. */
+  private static final int MIN_WATCH_SECONDS = 300;
+
+  /** The identity of an object. A PV has an empty namespace. */
+  public record ObjectId(String namespace, String name, String uid) {}
+
+  private record Key(String namespace, String name) {}
+
+  private record Revision(String uid, String resourceVersion) {}
+
+  private final ApiCaller api;
+  private final Log log;
+  private final String resource;
+  private final String path;
+  private final Duration idleLimit;
+  private final Duration firstRetry;
+  private final Consumer<JsonNode> changed;
+  private final Consumer<ObjectId> deleted;
+  private final Thread thread;
+  private final Map<Key, Revision> known = new HashMap<>();
+  private final CompletableFuture<Boolean> listed = new CompletableFuture<>();
+
+  /** Where the next watch resumes; empty if a list is needed. */
+  private String resourceVersion = "";
+
+  /** By {@link System#nanoTime}; null while a watch is open. */
+  private volatile @Nullable Long unwatchedSince = System.nanoTime();
+
+  private volatile boolean isClosed;
+
+  private Informer(Builder options) {
+    api = new ApiCaller(options.api);
+    log = options.log;
+    resource = options.path.substring(options.path.lastIndexOf('/') + 1);
+    path =
+        options.path
+            + "?"
+            + parameter("labelSelector", options.labelSelector)
+            + parameter("fieldSelector", options.fieldSelector);
+    idleLimit = options.idleLimit;
+    firstRetry = options.firstRetry;
+    changed = options.changed;
+    deleted = options.deleted;
+    thread = Threads.daemons("informer-" + resource).newThread(this::run);
+  }
+
+  /** Configures an informer of a collection, such as {@code /api/v1/pods}. */
+  public static Builder builder(KubernetesApi api, String collectionPath) {
+    return new Builder(api, collectionPath);
+  }
+
+  /**
+   * Returns when every object was passed to the callback. From then on, all errors are retried.
+   *
+   * @throws ApiException if the first list fails and retrying cannot help
+   * @throws CancellationException if the informer is closed before that
+   */
+  public void start() throws ApiException, InterruptedException {
+    thread.start();
+    try {
+      listed.get();
+    } catch (ExecutionException e) {
+      throw ApiException.of(requireNonNull(e.getCause()));
+    }
+  }
+
+  private void run() {
+    int failures = 0;
+    while (!isClosed) {
+      long start = System.nanoTime();
+      Duration retryAfter = Duration.ZERO;
+      try {
+        if (resourceVersion.isEmpty()) {
+          list();
+        }
+        watch();
+        failures = 0;
+      } catch (Exception | Error e) {
+        ApiException error = ApiException.of(e);
+        if (isClosed || !recover(error)) {
+          listed.completeExceptionally(error);
+          return;
+        }
+        boolean hasLasted = System.nanoTime() - start > idleLimit.toNanos();
+        failures = hasLasted ? 0 : Math.min(failures + 1, MAX_BACKOFF_DOUBLINGS);
+        start = System.nanoTime();
+        retryAfter = error.retryAfter();
+      }
+      long backoff =
+          Math.max(jittered(firstRetry.toNanos() << failures) / 2, jittered(retryAfter.toNanos()));
+      try {
+        NANOSECONDS.sleep(start + backoff - System.nanoTime());
+      } catch (InterruptedException e) {
+        return;
+      }
+    }
+  }
+
+  /** Between once and twice as much. */
+  private static long jittered(long value) {
+    return (long) (value * ThreadLocalRandom.current().nextDouble(1, 2));
+  }
+
+  /** Prepares the next attempt. Returns false if there is none. */
+  private boolean recover(ApiException error) {
+    // The version is too old or too new, or resuming would hit the same malformed event.
+    if (error.status() == 410
+        || error.status() == 504
+        || error.getCause() instanceof JsonProcessingException) {
+      resourceVersion = "";
+    }
+    if (error.status() == 410) {
+      return true;
+    }
+    boolean isRetried = listed.isDone() || error.isRetryable();
+    if (isRetried) {
+      log.warnRarely(resource + " cannot be watched: " + error.getMessage());
+    }
+    return isRetried;
+  }
+
+  /**
+   * After {@link #list}, fails if a watch is rejected, which {@link #start} would retry forever.
+   */
+  public void checkWatch() throws ApiException, InterruptedException {
+    try {
+      get(parameter("resourceVersion", resourceVersion) + "watch=true&timeoutSeconds=1").close();
+    } catch (IOException e) {
+      throw ApiException.of(e);
+    }
+  }
+
+  /**
+   * Fails if a list or a watch is rejected. It reads one object, and the informer is then spent.
+   */
+  void checkAccess() throws ApiException, InterruptedException {
+    resourceVersion = readPage("limit=1", new HashSet<>()).path("resourceVersion").asText();
+    checkWatch();
+  }
+
+  /**
+   * Lists once, on the caller's thread. It retries only a request that the API server throttles, up
+   * to nine times and for up to a minute each. Do not call it after {@link #start}.
+   */
+  public void list() throws ApiException, InterruptedException {
+    Set<Key> missing = new HashSet<>(known.keySet());
+    JsonNode metadata = MissingNode.getInstance();
+    do {
+      String next = parameter("continue", metadata.path("continue").asText());
+      metadata = readPage(next + "limit=" + PAGE_SIZE, missing);
+    } while (!metadata.path("continue").asText().isEmpty());
+    missing.forEach(this::remove);
+    resourceVersion = metadata.path("resourceVersion").asText();
+    if (!listed.isDone()) {
+      unwatchedSince = System.nanoTime();
+      listed.complete(true);
+    }
+  }
+
+  private JsonNode readPage(String query, Set<Key> missing)
+      throws ApiException, InterruptedException {
+    try (InputStream body = get(query);
+        JsonParser page = JSON.createParser(body)) {
+      return readPage(page, missing);
+    } catch (IOException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      throw ApiException.of(e);
+    }
+  }
+
+  /** Passes on the items one by one, and returns the metadata of the page. */
+  private JsonNode readPage(JsonParser page, Set<Key> missing) throws IOException {
+    var fields = JSON.createObjectNode();
+    page.nextToken();
+    for (String field = page.nextFieldName(); field != null; field = page.nextFieldName()) {
+      if (page.nextToken() == JsonToken.START_ARRAY && field.equals("items")) {
+        while (page.nextToken() != JsonToken.END_ARRAY) {
+          missing.remove(put(JSON.readTree(page)));
+        }
+        fields.putNull(field);
+      } else {
+        fields.set(field, JSON.readTree(page));
+      }
+    }
+    if (page.nextToken() != null || !fields.path("items").isNull() || versionOf(fields).isEmpty()) {
+      throw new IOException("the response is not a list");
+    }
+    return fields.path("metadata");
+  }
+
+  private void watch() throws IOException, InterruptedException {
+    long seconds = jittered(MIN_WATCH_SECONDS);
+    String query =
+        parameter("resourceVersion", resourceVersion)
+            + "watch=true&allowWatchBookmarks=true&timeoutSeconds="
+            + seconds;
+    try (IdleLimitedStream body =
+        api.stream(path + query, idleLimit, idleLimit.plusSeconds(seconds))) {
+      unwatchedSince = null;
+      try (JsonParser events = JSON.createParser(body)) {
+        applyAll(events);
+      } catch (IOException e) {
+        if (!body.hasTimedOut()) { // A resource that nobody changes may be silent too.
+          throw e;
+        }
+      } finally {
+        unwatchedSince = System.nanoTime();
+      }
+    }
+  }
+
+  /**
+   * Pauses when it has caught up, so that a burst is read in batches: that takes far less CPU than
+   * waking for each event. A single event is not delayed.
+   */
+  private void applyAll(JsonParser events) throws IOException, InterruptedException {
+    var reading = Stopwatch.createStarted();
+    while (!isClosed && events.nextToken() != null) {
+      boolean hasWaited = reading.elapsed(MILLISECONDS) > 0;
+      apply(JSON.readTree(events));
+      if (hasWaited) {
+        Thread.sleep(BATCH_MILLIS);
+      }
+      reading.reset().start();
+    }
+  }
+
+  private void apply(JsonNode event) throws IOException {
+    JsonNode object = event.path("object");
+    switch (event.path("type").asText()) {
+      case "ADDED", "MODIFIED" -> put(object);
+      case "DELETED" -> remove(keyOf(object));
+      case "BOOKMARK" -> {}
+      case "ERROR" ->
+          throw ApiException.of(
+              new ApiAnswer(object.path("code").asInt(), Map.of(), object.toString()));
+      default -> {
+        resourceVersion = "";
+        throw new IOException("the response is not a watch event");
+      }
+    }
+    resourceVersion = versionOf(object);
+  }
+
+  private Key put(JsonNode object) {
+    Key key = keyOf(object);
+    var now = new Revision(object.path("metadata").path("uid").asText(), versionOf(object));
+    Revision before = known.get(key);
+    if (before != null && !before.uid.equals(now.uid)) {
+      remove(key);
+    }
+    if (!now.equals(before)) {
+      known.put(key, now);
+      deliver(changed, object);
+    }
+    return key;
+  }
+
+  private void remove(Key key) {
+    Revision last = known.remove(key);
+    if (last != null) {
+      deliver(deleted, new ObjectId(key.namespace, key.name, last.uid));
+    }
+  }
+
+  private <T> void deliver(Consumer<T> callback, T value) {
+    try {
+      if (!isClosed) {
+        callback.accept(value);
+      }
+    } catch (RuntimeException e) {
+      log.error("a change of " + resource + " could not be processed", e);
+    }
+  }
+
+  private static Key keyOf(JsonNode object) {
+    JsonNode metadata = object.path("metadata");
+    return new Key(metadata.path("namespace").asText(), metadata.path("name").asText());
+  }
+
+  private static String versionOf(JsonNode object) {
+    return object.path("metadata").path("resourceVersion").asText();
+  }
+
+  /** Retries here, so that a throttled page does not restart its list. */
+  private InputStream get(String query) throws ApiException, InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return api.stream(path + query, idleLimit, idleLimit);
+      } catch (ApiException e) {
+        boolean isThrottled = e.status() == 429 || (e.isRetryable() && !e.retryAfter().isZero());
+        if (!isThrottled
+            || attempt == MAX_THROTTLED_ATTEMPTS
+            || e.retryAfter().compareTo(MAX_THROTTLED_WAIT) > 0) {
+          throw e;
+        }
+        log.warnRarely(
+            "the API server throttles requests for " + resource + "; retrying: " + e.getMessage());
+        Thread.sleep(Comparators.max(firstRetry, e.retryAfter()).toMillis());
+      }
+    }
+  }
+
+  private static String parameter(String name, String value) {
+    return value.isEmpty() ? "" : name + "=" + URLEncoder.encode(value, UTF_8) + "&";
+  }
+
+  /**
+   * Whether changes in the cluster are seen.
+   *
+   * @param grace how long it may take to reopen the watch
+   */
+  public boolean isWatched(Duration grace) {
+    Long since = unwatchedSince;
+    return since == null || System.nanoTime() - since < grace.toNanos();
+  }
+
+  /** Stops watching. It interrupts a running callback, and does not wait for it. */
+  @Override
+  public void close() {
+    isClosed = true;
+    thread.interrupt();
+    listed.cancel(false);
+  }
+
+  /** The options of an informer. */
+  public static final class Builder {
+    private final KubernetesApi api;
+    private final String path;
+    private String labelSelector = "";
+    private String fieldSelector = "";
+    private Consumer<JsonNode> changed = object -> {};
+    private Consumer<ObjectId> deleted = id -> {};
+    private Log log = Log.of(Informer.class);
+    private Duration firstRetry = Duration.ofSeconds(1);
+
+    /** The API server sends a bookmark every minute. */
+    private Duration idleLimit = Duration.ofSeconds(70);
+
+    private Builder(KubernetesApi api, String path) {
+      checkArgument(
+          path.matches("/[^?]*[^?/]"),
+          "\"%s\" is not a collection path such as /api/v1/pods",
+          path);
+      this.api = api;
+      this.path = path;
+    }
+
+    /** Selects objects by their labels. One that stops matching is reported as deleted. */
+    public Builder labelSelector(String selector) {
+      labelSelector = selector;
+      return this;
+    }
+
+    /** Selects objects by their fields, such as {@code spec.nodeName=node-1}. */
+    public Builder fieldSelector(String selector) {
+      fieldSelector = selector;
+      return this;
+    }
+
+    /** Receives each object that was added or changed. */
+    public Builder onChange(Consumer<JsonNode> callback) {
+      changed = callback;
+      return this;
+    }
+
+    /** Receives each object that was deleted, also if only a later list shows that. */
+    public Builder onDelete(Consumer<ObjectId> callback) {
+      deleted = callback;
+      return this;
+    }
+
+    Builder log(Log log) {
+      this.log = log;
+      return this;
+    }
+
+    Builder timing(Duration firstRetry, Duration idleLimit) {
+      this.firstRetry = firstRetry;
+      this.idleLimit = idleLimit;
+      return this;
+    }
+
+    /** An informer that sends nothing yet. */
+    public Informer build() {
+      return new Informer(this);
+    }
+  }
+}

@@ -1,0 +1,309 @@
+package io.github.csihealth.runtime;
+
+import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
+import io.github.csihealth.reconcile.ApiAnswer;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Competes for the Lease of a {@link LeaderElection}, and renews it.
+ *
+ * <p>The leadership ends one renew deadline after the last successful renewal was sent, by the
+ * elapsed clock and whatever the API server does. The lease itself lasts longer, so no other
+ * replica leads yet.
+ *
+ * <p>An instance serves one term. To compete again, create another.
+ */
+final class LeaderElector implements AutoCloseable {
+
+  private static final DateTimeFormatter MICRO_TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSX", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
+  /** How many attempts fit between a due renewal and the renew deadline, at least. */
+  private static final int RENEW_ATTEMPTS = 5;
+
+  private static final int RELEASE_ATTEMPTS = 3;
+
+  /** How long a standby stays ready while the API server is unreachable. */
+  private static final Duration OUTAGE_GRACE = Duration.ofMinutes(1);
+
+  private final ApiCaller api;
+  private final String namespace;
+  private final String name;
+  private final LeaderElection times;
+  private final Log log;
+  private final Runnable lost;
+  private final String identity =
+      requireNonNullElse(System.getenv("HOSTNAME"), "") + "_" + UUID.randomUUID();
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(Threads.daemons("leader-election"));
+  private final AtomicBoolean hasEnded = new AtomicBoolean();
+
+  /** The renew deadline, by {@link System#nanoTime}. */
+  private final AtomicLong deadline = new AtomicLong(System.nanoTime());
+
+  /** Whether the Lease may name this replica, even if no response said so. */
+  private volatile boolean mayBeHolder;
+
+  private volatile ProbeResult readiness = ProbeResult.failing("waiting for the Lease");
+
+  /** Since the last attempt that showed this replica could lead; stopped until there is one. */
+  private final Stopwatch sinceGoodAttempt = Stopwatch.createUnstarted();
+
+  // The Lease as a standby last saw it change.
+  private JsonNode seen = MissingNode.getInstance();
+  private long seenAt;
+
+  /**
+   * A candidate that sends nothing yet.
+   *
+   * @param lost called when the leadership was won and lost again. Nothing may be written then
+   */
+  LeaderElector(
+      KubernetesApi api, LeaderElection election, String leaseName, Log log, Runnable lost) {
+    this.api = new ApiCaller(api.withOwnConnections());
+    this.namespace = election.namespace;
+    this.name = leaseName;
+    this.times = election;
+    this.log = log;
+    this.lost = lost;
+  }
+
+  /**
+   * Whether this replica could take over: it is a standby only while it has access to the Lease.
+   */
+  ProbeResult readiness() {
+    return readiness;
+  }
+
+  /**
+   * Waits until this replica leads. From then on, the Lease is renewed in the background.
+   *
+   * @param isEligible checked before each attempt to acquire the Lease
+   */
+  void await(BooleanSupplier isEligible) throws InterruptedException {
+    while (true) {
+      Duration retryAfter = isEligible.getAsBoolean() ? tryAcquire() : Duration.ZERO;
+      if (isHeld()) {
+        break;
+      }
+      Thread.sleep(Comparators.max(times.retryPeriod, retryAfter).toMillis());
+    }
+    log.info("Lease " + name + " is held by " + identity);
+    threads.execute(this::keepRenewing);
+  }
+
+  /** Returns how long the API server asks to wait. */
+  private Duration tryAcquire() throws InterruptedException {
+    try {
+      ObjectNode lease = read();
+      if (!isHeldByAnother(lease) || hasExpired(lease)) {
+        hold(lease);
+      }
+      readiness = new ProbeResult(true, "ok: standing by");
+      sinceGoodAttempt.reset().start();
+      return Duration.ZERO;
+    } catch (IOException | RuntimeException e) {
+      ApiException error = ApiException.of(e);
+      boolean isShortOutage =
+          error.isRetryable()
+              && sinceGoodAttempt.isRunning()
+              && sinceGoodAttempt.elapsed().compareTo(OUTAGE_GRACE) < 0;
+      if (!isShortOutage) {
+        readiness = ProbeResult.failing(problem(error));
+      }
+      warn(error);
+      return error.retryAfter();
+    }
+  }
+
+  /** Counts from when the Lease was seen to change, so that clock skew takes it from nobody. */
+  private boolean hasExpired(JsonNode lease) {
+    if (!holder(lease).equals(holder(seen))) {
+      log.info("Lease " + name + " is held by " + holder(lease));
+    }
+    if (!lease.equals(seen)) {
+      seen = lease.deepCopy();
+      seenAt = System.nanoTime();
+    }
+    return System.nanoTime() - seenAt
+        > Duration.ofSeconds(lease.at("/spec/leaseDurationSeconds").asInt()).toNanos();
+  }
+
+  /**
+   * Starts attempts while a renewal is due, without waiting for earlier ones: a hung request delays
+   * nothing, and a slow one still counts.
+   */
+  private void keepRenewing() {
+    long pause = Math.min(times.retryPeriod.toNanos(), renewWindow() / RENEW_ATTEMPTS);
+    try {
+      while (isHeld()) {
+        long untilDue = nanosLeft() - renewWindow();
+        if (untilDue <= 0) {
+          threads.execute(this::renew);
+        }
+        NANOSECONDS.sleep(untilDue > 0 ? untilDue : Math.min(pause, nanosLeft()));
+      }
+    } catch (InterruptedException | RejectedExecutionException e) {
+      // Closed.
+    } finally {
+      lose();
+    }
+  }
+
+  private void renew() {
+    long before = deadline.get();
+    try {
+      ObjectNode lease = read();
+      if (isHeldByAnother(lease)) {
+        lose();
+      } else if (isHeld() && deadline.get() == before) {
+        hold(lease);
+      }
+    } catch (IOException | RuntimeException e) {
+      warn(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void hold(ObjectNode lease) throws IOException, InterruptedException {
+    String now = MICRO_TIME.format(Instant.now());
+    ObjectNode spec = lease.withObjectProperty("spec");
+    if (!holder(lease).equals(identity)) {
+      spec.put("holderIdentity", identity)
+          .put("acquireTime", now)
+          .put("leaseTransitions", exists(lease) ? spec.path("leaseTransitions").asInt() + 1 : 0);
+    }
+    spec.put("renewTime", now).put("leaseDurationSeconds", times.leaseDuration.toSeconds());
+    mayBeHolder = true;
+    long next = System.nanoTime() + times.renewDeadline.toNanos();
+    if (write(lease)) {
+      deadline.updateAndGet(last -> next - last > 0 ? next : last);
+    }
+  }
+
+  private void lose() {
+    if (!hasEnded.getAndSet(true)) {
+      lost.run();
+    }
+  }
+
+  /** Whether this replica leads for certain. */
+  boolean isHeld() {
+    return !hasEnded.get() && nanosLeft() > 0;
+  }
+
+  private long nanosLeft() {
+    return deadline.get() - System.nanoTime();
+  }
+
+  private long renewWindow() {
+    return times.renewDeadline.minus(times.retryPeriod).toNanos();
+  }
+
+  /**
+   * Releases the Lease, so that another replica can lead at once. A lost Lease is left to expire.
+   */
+  @Override
+  public void close() {
+    boolean mustRelease = !hasEnded.getAndSet(true) && mayBeHolder;
+    threads.shutdownNow();
+    boolean isInterrupted = Thread.interrupted();
+    try {
+      // A renewal that is still in flight causes a conflict.
+      for (int i = 0; mustRelease && i < RELEASE_ATTEMPTS; i++) {
+        mustRelease = !tryRelease();
+      }
+    } catch (IOException | RuntimeException e) {
+      warn(e);
+    } catch (InterruptedException e) {
+      isInterrupted = true;
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean tryRelease() throws IOException, InterruptedException {
+    ObjectNode lease = read();
+    if (!holder(lease).equals(identity)) {
+      return true;
+    }
+    lease.withObjectProperty("spec").put("leaseDurationSeconds", 1).remove("holderIdentity");
+    return write(lease);
+  }
+
+  private boolean isHeldByAnother(JsonNode lease) {
+    return !holder(lease).isEmpty() && !holder(lease).equals(identity);
+  }
+
+  private static String holder(JsonNode lease) {
+    return lease.at("/spec/holderIdentity").asText("");
+  }
+
+  private static boolean exists(JsonNode lease) {
+    return lease.path("metadata").has("resourceVersion");
+  }
+
+  /** The stored Lease, or a new one if there is none. */
+  private ObjectNode read() throws IOException, InterruptedException {
+    ApiAnswer response = send("GET", "/" + name, "", 404);
+    if (response.status() != 404) {
+      return ApiCaller.JSON.readValue(response.body(), ObjectNode.class);
+    }
+    ObjectNode lease =
+        ApiCaller.JSON
+            .createObjectNode()
+            .put("apiVersion", "coordination.k8s.io/v1")
+            .put("kind", "Lease");
+    lease.putObject("metadata").put("namespace", namespace).put("name", name);
+    return lease;
+  }
+
+  /** Returns false on a conflict. The RBAC of the upstream sidecar allows no patch. */
+  private boolean write(JsonNode lease) throws IOException, InterruptedException {
+    ApiAnswer response =
+        exists(lease)
+            ? send("PUT", "/" + name, lease.toString(), 409)
+            : send("POST", "", lease.toString(), 409);
+    return response.status() != 409;
+  }
+
+  private ApiAnswer send(String method, String suffix, String body, int expectedError)
+      throws IOException, InterruptedException {
+    return api.send(method, ApiCaller.leases(namespace) + suffix, body, expectedError);
+  }
+
+  private void warn(Exception error) {
+    log.warnRarely(problem(ApiException.of(error)));
+  }
+
+  private String problem(ApiException error) {
+    return "Lease %s/%s cannot be used (%s)%s"
+        .formatted(
+            namespace,
+            name,
+            error.getMessage(),
+            error.isRetryable() ? "" : ": " + MonitorException.advice(error));
+  }
+}

@@ -1,0 +1,216 @@
+package io.github.csihealth.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Throwables;
+import com.google.common.collect.Comparators;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.reconcile.Heartbeat;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a monitor from its permission checks through the election to its terms as leader, and knows
+ * what it is waiting for.
+ */
+final class Lifecycle {
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+  private static final String DRIVER_LOST =
+      "waiting for the driver: it stopped responding, so this replica cannot be leader";
+
+  private final Settings settings;
+  private final ClaimHealthController.Builder options;
+  private final MetricStore metrics;
+  private final Log log;
+
+  /** Null unless this replica leads. */
+  private volatile @Nullable Term term;
+
+  /** Why there is no term. */
+  private volatile Supplier<ProbeResult> waiting =
+      () -> ProbeResult.failing("waiting for the API server");
+
+  /** With leader election: whether the driver has not responded for one lease duration. */
+  private volatile boolean isDriverLost;
+
+  Lifecycle(Settings settings, MetricStore metrics) {
+    this.settings = settings;
+    this.metrics = metrics;
+    log = settings.log();
+    options =
+        ClaimHealthController.builder(settings.driver())
+            .annotations(settings.annotations())
+            .shard(settings.claimSelector())
+            .log(log::log);
+    settings.controllerOptions().accept(options);
+  }
+
+  Optional<Term> term() {
+    return Optional.ofNullable(term);
+  }
+
+  ProbeResult readiness() {
+    return isDriverLost
+        ? ProbeResult.failing(DRIVER_LOST)
+        : term().map(Term::readiness).orElseGet(waiting);
+  }
+
+  /** Works until its thread is interrupted. */
+  void run() throws MonitorException, InterruptedException {
+    var permissions = new PermissionCheck(settings.api());
+    if (settings.election().isPresent()) {
+      // A standby lists nothing, and would find out only when it has to take over.
+      retry(() -> permissions.requireWatches(settings.claimSelector()));
+    }
+    retry(() -> permissions.requireClaims("status"));
+    if (settings.annotations()) {
+      retry(() -> permissions.requireClaims(""));
+    }
+    retry(
+        () -> {
+          if (!permissions.mayListEvents()) {
+            options.eventHistory(false);
+          }
+        });
+    if (settings.heartbeatNamespace().isPresent()) {
+      addHeartbeat(permissions, settings.heartbeatNamespace().get());
+    }
+    if (settings.election().isPresent()) {
+      compete(permissions, settings.election().get());
+    } else {
+      runTerm(() -> true);
+    }
+  }
+
+  private interface Check {
+    void run() throws ApiException, MonitorException, InterruptedException;
+  }
+
+  /** Retries with backoff while the API server is unreachable or overloaded. */
+  private void retry(Check check) throws MonitorException, InterruptedException {
+    for (Duration pause = FIRST_PAUSE;
+        ;
+        pause = Comparators.min(pause.multipliedBy(2), LONGEST_PAUSE)) {
+      try {
+        check.run();
+        return;
+      } catch (ApiException e) {
+        MonitorException failure = MonitorException.of(settings.api(), e);
+        if (!e.isRetryable()) {
+          throw failure;
+        }
+        String message = "waiting for the API server: " + failure.getMessage();
+        waiting = () -> ProbeResult.failing(message);
+        log.warnRarely(message);
+        Thread.sleep(Comparators.max(pause, e.retryAfter()).toMillis());
+      }
+    }
+  }
+
+  private void addHeartbeat(PermissionCheck permissions, String namespace)
+      throws InterruptedException {
+    String name = Heartbeat.leaseName(settings.driver(), settings.claimSelector());
+    try {
+      retry(() -> permissions.requireLease(namespace, name));
+      options.heartbeat(namespace, settings.source().longestInterval(settings));
+      log.info("the heartbeat is Lease " + namespace + "/" + name);
+    } catch (MonitorException e) {
+      log.warn(
+          "no heartbeat Lease %s, so readers cannot tell that health is fresh: %s. Restart the monitor after fixing this"
+              .formatted(name, e.problem()));
+    }
+  }
+
+  private void compete(PermissionCheck permissions, LeaderElection election)
+      throws MonitorException, InterruptedException {
+    String name = election.leaseName(settings.driver(), settings.claimSelector());
+    retry(() -> permissions.requireLease(election.namespace, name));
+    while (true) {
+      var leader = new AtomicReference<@Nullable Thread>();
+      Runnable lost =
+          () -> {
+            settings.onLeadershipLost().run();
+            log.warn(
+                "Lease %s/%s was lost; rejoining the election".formatted(election.namespace, name));
+            Optional.ofNullable(leader.get()).ifPresent(Thread::interrupt);
+          };
+      try (var elector = new LeaderElector(settings.api(), election, name, log, lost)) {
+        waiting = elector::readiness;
+        elector.await(() -> checkDriver(election));
+        lead(elector, election, leader::set);
+        if (elector.isHeld()) {
+          log.info("releasing Lease " + election.namespace + "/" + name);
+        }
+      }
+    }
+  }
+
+  /**
+   * Runs a term on another thread. Returns when the Lease or the driver is lost and it has ended.
+   */
+  private void lead(LeaderElector elector, LeaderElection election, Consumer<Thread> started)
+      throws MonitorException, InterruptedException {
+    var task =
+        new FutureTask<>(
+            () -> {
+              runTerm(() -> !isDriverLost && elector.isHeld());
+              return true;
+            });
+    Thread thread = Threads.foreground("leader", task);
+    thread.start();
+    started.accept(thread);
+    try {
+      do {
+        thread.join(Math.max(1, election.retryPeriod.toMillis()));
+      } while (thread.isAlive() && elector.isHeld() && checkDriver(election));
+      if (task.isDone()) {
+        task.get();
+      }
+    } catch (ExecutionException e) {
+      Throwable cause = requireNonNull(e.getCause());
+      Throwables.throwIfInstanceOf(cause, MonitorException.class);
+      Throwables.throwIfUnchecked(cause);
+      // The term was interrupted, because the Lease is lost.
+    } finally {
+      thread.interrupt();
+      Uninterruptibles.joinUninterruptibly(thread);
+    }
+  }
+
+  /** Whether the driver responds within one lease duration, which lets it restart. */
+  private boolean checkDriver(LeaderElection election) {
+    boolean responds = settings.source().respondsWithin(election.leaseDuration);
+    if (responds && isDriverLost) {
+      isDriverLost = false;
+      log.info("the driver responds again");
+    } else if (!responds && !isDriverLost && !Thread.currentThread().isInterrupted()) {
+      isDriverLost = true;
+      log.warn(DRIVER_LOST);
+    }
+    return responds;
+  }
+
+  private void runTerm(BooleanSupplier mayWrite) throws MonitorException, InterruptedException {
+    ClaimHealthController controller = options.build();
+    try (var current = new Term(settings, controller, metrics, mayWrite)) {
+      term = current;
+      try {
+        current.run();
+      } finally {
+        term = null;
+        metrics.seriesChanged();
+      }
+    } finally {
+      options.after(controller); // The next term continues the Events of this one.
+    }
+  }
+}

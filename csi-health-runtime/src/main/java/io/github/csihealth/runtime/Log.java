@@ -1,0 +1,61 @@
+package io.github.csihealth.runtime;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/** Writes one line per message, and keeps a lasting problem from filling the log. */
+final class Log {
+  /** In the text of others, these could begin a line that we did not write. */
+  private static final CharMatcher LINE_BREAKS =
+      CharMatcher.javaIsoControl().or(CharMatcher.inRange('\u2028', '\u2029'));
+
+  private final System.Logger logger;
+  private final Cache<String, Boolean> recentWarnings =
+      CacheBuilder.newBuilder().maximumSize(1000).expireAfterWrite(Duration.ofMinutes(10)).build();
+
+  Log(System.Logger logger) {
+    this.logger = logger;
+  }
+
+  static Log of(Class<?> source) {
+    return new Log(System.getLogger(source.getName()));
+  }
+
+  static String oneLine(String text) {
+    return LINE_BREAKS.collapseFrom(text, ' ').strip();
+  }
+
+  void log(Level level, Supplier<String> message) {
+    if (logger.isLoggable(level)) {
+      logger.log(level, oneLine(message.get()));
+    }
+  }
+
+  void debug(String message) {
+    log(Level.DEBUG, () -> message);
+  }
+
+  void info(String message) {
+    log(Level.INFO, () -> message);
+  }
+
+  void warn(String message) {
+    log(Level.WARNING, () -> message);
+  }
+
+  /** Logs the same message at most every 10 minutes. */
+  void warnRarely(String message) {
+    if (recentWarnings.asMap().putIfAbsent(message, true) == null) {
+      warn(message);
+    }
+  }
+
+  /** For a bug, with its stack trace. */
+  void error(String message, Throwable cause) {
+    logger.log(Level.ERROR, oneLine(message), cause);
+  }
+}

@@ -1,0 +1,63 @@
+package io.github.csihealth.runtime;
+
+import org.jspecify.annotations.Nullable;
+
+/** Why a {@link HealthMonitor} has stopped: something is wrong that waiting cannot fix. */
+public final class MonitorException extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  /** The kinds of failure. More may be added. */
+  public enum Reason {
+    /** RBAC lacks a permission. */
+    MISSING_PERMISSION,
+    /** A request to the API server failed. The cause is an {@link ApiException}. */
+    REQUEST_FAILED,
+    /** The CSI channel leads to a driver of another name. */
+    OTHER_DRIVER,
+    /** An unexpected exception or error, which is the cause. */
+    UNEXPECTED
+  }
+
+  private final Reason reason;
+  private final String problem;
+
+  MonitorException(Reason reason, String problem, String advice, @Nullable Throwable cause) {
+    super(Log.oneLine(problem) + ": " + advice, cause);
+    this.reason = reason;
+    this.problem = Log.oneLine(problem);
+  }
+
+  static MonitorException of(KubernetesApi api, ApiException error) {
+    return new MonitorException(
+        Reason.REQUEST_FAILED,
+        "the API server at %s cannot be used (%s)".formatted(api.server(), error.getMessage()),
+        advice(error),
+        error);
+  }
+
+  /** What to do about a failed request. */
+  static String advice(ApiException error) {
+    if (error.isRetryable()) {
+      return "check that it runs, and the client's server URL";
+    }
+    if (error.isUnauthenticated()) {
+      return "check the client's credentials";
+    }
+    return switch (error.status()) {
+      case 400 -> "check the claim selector";
+      case 403 -> "grant that permission";
+      case 404 -> "check the namespace, and the client's server URL";
+      default -> "check the client's server URL, certificates and credentials";
+    };
+  }
+
+  /** The kind of failure. */
+  public Reason reason() {
+    return reason;
+  }
+
+  /** What is wrong. The message is this, followed by what to do. */
+  public String problem() {
+    return problem;
+  }
+}

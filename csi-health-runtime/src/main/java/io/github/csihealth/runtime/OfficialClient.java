@@ -1,0 +1,40 @@
+package io.github.csihealth.runtime;
+
+
+import com.google.common.net.HttpHeaders;
+import io.kubernetes.client.openapi.ApiClient;
+import io.kubernetes.client.openapi.auth.ApiKeyAuth;
+import java.util.Map;
+import okhttp3.Request;
+
+/**
+ * Connects through the official Kubernetes client, version 22 or later.
+ *
+ * <pre>{@code
+ * KubernetesApi api = OfficialClient.api(io.kubernetes.client.util.Config.defaultClient());
+ * }</pre>
+ */
+public final class OfficialClient {
+
+  private OfficialClient() {}
+
+  /**
+   * An API with the client's server, credentials, default headers and TLS settings. It has its own
+   * connections, which close after a minute without use.
+   */
+  public static KubernetesApi api(ApiClient client) {
+    return OkHttp.separateApi(
+        client.getHttpClient(), client.getBasePath(), request -> withHeaders(client, request));
+  }
+
+  private static Request withHeaders(ApiClient client, Request request) {
+    Request.Builder builder = request.newBuilder();
+    client.processHeaderParams(Map.of(HttpHeaders.ACCEPT, "application/json"), builder);
+    if (client.getAuthentication("BearerToken") instanceof ApiKeyAuth token
+        && token.getApiKey() != null) {
+      String prefix = token.getApiKeyPrefix() == null ? "" : token.getApiKeyPrefix() + " ";
+      builder.header(HttpHeaders.AUTHORIZATION, prefix + token.getApiKey());
+    }
+    return builder.build();
+  }
+}

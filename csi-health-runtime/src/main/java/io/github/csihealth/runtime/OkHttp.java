@@ -1,0 +1,210 @@
+package io.github.csihealth.runtime;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
+
+import com.google.common.net.HttpHeaders;
+import io.github.csihealth.reconcile.ApiAnswer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ProtocolException;
+import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import javax.net.SocketFactory;
+import okhttp3.Call;
+import okhttp3.ConnectionPool;
+import okhttp3.HttpUrl;
+import okhttp3.Interceptor;
+import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okhttp3.Response;
+
+/**
+ * Connects through an OkHttp client, version 4 or 5, that adds the credentials itself. A request
+ * blocks its thread, which takes far less CPU than asynchronous calls.
+ */
+public final class OkHttp {
+
+  /** More than a controller has requests in flight, so that HTTP/1.1 needs no new handshakes. */
+  private static final int MAX_IDLE_CONNECTIONS = 32;
+
+  private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
+
+  private OkHttp() {}
+
+  /**
+   * An API that shares the client's connections. Interrupting a request may close its connection,
+   * so do not use the client for other requests.
+   *
+   * @param server the URL of the API server
+   * @param requestTimeout for the whole of a request, except a list or a watch
+   * @param streamTimeout until the response to a list or a watch begins
+   */
+  public static KubernetesApi api(
+      OkHttpClient client, String server, Duration requestTimeout, Duration streamTimeout) {
+    OkHttpClient.Builder http =
+        client
+            .newBuilder()
+            .callTimeout(Duration.ZERO)
+            .readTimeout(Duration.ZERO)
+            .addNetworkInterceptor(OkHttp::writeOnce);
+    if (client.socketFactory() == SocketFactory.getDefault()) {
+      http.socketFactory(new InterruptibleSockets());
+    }
+    HttpUrl url = HttpUrl.get(server.endsWith("/") ? server : server + "/");
+    return new Api(http.build(), url, requestTimeout, streamTimeout);
+  }
+
+  /** An API on its own connections, since an interrupt closes the one that its thread writes to. */
+  static KubernetesApi separateApi(
+      OkHttpClient client, String server, UnaryOperator<Request> addHeaders) {
+    OkHttpClient.Builder http =
+        client
+            .newBuilder()
+            .connectionPool(new ConnectionPool(MAX_IDLE_CONNECTIONS, 1, MINUTES))
+            .pingInterval(PING_INTERVAL);
+    // First, so that the client's own interceptors can replace the token.
+    http.interceptors().add(0, chain -> chain.proceed(addHeaders.apply(chain.request())));
+    return api(http.build(), server, Timeouts.REQUEST, Timeouts.STREAM);
+  }
+
+  /**
+   * OkHttp would resend a write whose connection breaks, though it may have been applied, and this
+   * replica may no longer lead. It gives up on a {@link ProtocolException}.
+   */
+  private static Response writeOnce(Interceptor.Chain chain) throws IOException {
+    try {
+      return chain.proceed(chain.request());
+    } catch (IOException e) {
+      if (chain.request().method().equals("GET")) {
+        throw e;
+      }
+      var failure = new ProtocolException("the write may have been applied");
+      failure.initCause(e);
+      throw failure;
+    }
+  }
+
+  private record Api(
+      OkHttpClient http, HttpUrl url, Duration requestTimeout, Duration streamTimeout)
+      implements KubernetesApi {
+
+    @Override
+    public String server() {
+      return url.newBuilder().username("").password("").toString();
+    }
+
+    /** Uses HTTP/1.1, so that a request that hangs on a dead connection holds up no other. */
+    @Override
+    public KubernetesApi withOwnConnections() {
+      OkHttpClient separate = http.newBuilder().protocols(List.of(Protocol.HTTP_1_1)).build();
+      return new Api(separate, url, requestTimeout, streamTimeout);
+    }
+
+    @Override
+    public ApiAnswer send(String method, String path, String contentType, String body)
+        throws IOException, InterruptedException {
+      Request.Builder request = request(path);
+      if (body.isEmpty()) {
+        request.method(method, null);
+      } else {
+        request
+            .method(method, RequestBody.create(body.getBytes(UTF_8)))
+            .header(HttpHeaders.CONTENT_TYPE, contentType);
+      }
+      Call call = http.newCall(request.build());
+      call.timeout().timeout(requestTimeout.toMillis(), MILLISECONDS);
+      try (Response response = call.execute()) {
+        return new ApiAnswer(
+            response.code(), retryAfter(response), response.body().source().readUtf8());
+      } catch (IOException e) {
+        throw failure(call, requestTimeout, e);
+      }
+    }
+
+    @Override
+    public StreamingResponse stream(String path) throws IOException, InterruptedException {
+      Call call = http.newCall(request(path).build());
+      var isLate = new CompletableFuture<Boolean>();
+      var unused =
+          isLate
+              .completeOnTimeout(true, streamTimeout.toMillis(), MILLISECONDS)
+              .thenRun(call::cancel);
+      try {
+        Response response = call.execute();
+        return new StreamingResponse(
+            response.code(),
+            retryAfter(response),
+            response.body().byteStream(),
+            call::cancel,
+            response.protocol() == Protocol.HTTP_2 && http.pingIntervalMillis() > 0);
+      } catch (IOException e) {
+        throw failure(call, streamTimeout, e);
+      } finally {
+        isLate.cancel(false);
+      }
+    }
+
+    private Request.Builder request(String path) {
+      return new Request.Builder().url(requireNonNull(url.resolve(path.substring(1))));
+    }
+
+    private static Map<String, List<String>> retryAfter(Response response) {
+      return Map.of(HttpHeaders.RETRY_AFTER, response.headers(HttpHeaders.RETRY_AFTER));
+    }
+
+    /** An interrupt or a timeout closes the socket, and the error then says only that. */
+    private static IOException failure(Call call, Duration timeout, IOException error)
+        throws InterruptedException {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      return call.isCanceled() ? Timeouts.noResponseWithin(timeout) : error;
+    }
+
+    /** The default would print the URL, which may have a password. */
+    @Override
+    public String toString() {
+      return server();
+    }
+  }
+
+  /** A thread that waits on the socket of a channel can be interrupted, unlike on a plain one. */
+  private static final class InterruptibleSockets extends SocketFactory {
+    @Override
+    public Socket createSocket() throws IOException {
+      return SocketChannel.open().socket();
+    }
+
+    // OkHttp connects the sockets itself.
+
+    @Override
+    public Socket createSocket(String host, int port) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Socket createSocket(String host, int port, InetAddress localHost, int localPort) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Socket createSocket(InetAddress host, int port) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Socket createSocket(InetAddress host, int port, InetAddress localHost, int localPort) {
+      throw new UnsupportedOperationException();
+    }
+  }
+}

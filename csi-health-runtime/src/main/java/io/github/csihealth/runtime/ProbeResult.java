@@ -1,0 +1,14 @@
+package io.github.csihealth.runtime;
+
+/**
+ * The response to a readiness or liveness probe.
+ *
+ * @param message "ok", "ok: standing by", or one line that says what is wrong
+ */
+public record ProbeResult(boolean isOk, String message) {
+  static final ProbeResult OK = new ProbeResult(true, "ok");
+
+  static ProbeResult failing(String message) {
+    return new ProbeResult(false, message);
+  }
+}

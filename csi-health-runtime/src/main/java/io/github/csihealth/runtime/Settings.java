@@ -1,0 +1,25 @@
+package io.github.csihealth.runtime;
+
+import io.github.csihealth.reconcile.ClaimHealthController;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The options of a {@link HealthMonitor}; see its builder.
+ *
+ * @param heartbeatNamespace empty for no heartbeat
+ */
+record Settings(
+    KubernetesApi api,
+    String driver,
+    Source source,
+    Duration interval,
+    Duration timeout,
+    String claimSelector,
+    boolean annotations,
+    Optional<LeaderElection> election,
+    Optional<String> heartbeatNamespace,
+    Consumer<ClaimHealthController.Builder> controllerOptions,
+    Runnable onLeadershipLost,
+    Log log) {}

@@ -1,0 +1,41 @@
+package io.github.csihealth.runtime;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.model.PersistentVolume;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Where a monitor gets health from. */
+abstract class Source {
+
+  /** Polls for one term as leader. Only the term's thread polls. */
+  interface Poller {
+    /** Polls once, and passes the reports to the term. */
+    Poll poll() throws MonitorException, InterruptedException;
+
+    default void observeVolume(PersistentVolume volume, JsonNode json) {}
+
+    default void forgetVolume(String name) {}
+  }
+
+  /**
+   * How a poll went.
+   *
+   * @param isConfirmed whether it checked the volume with this handle
+   * @param isCounted whether the source reported health
+   * @param pause until the next poll
+   */
+  record Poll(
+      Predicate<String> isConfirmed, boolean isCounted, Optional<String> problem, Duration pause) {}
+
+  abstract Poller newPoller(Settings settings, Term term, MetricStore metrics);
+
+  /** How long a volume may wait for its next poll. */
+  abstract Duration longestInterval(Settings settings);
+
+  /** Whether this replica can reach its source, and so should lead. It may block this long. */
+  boolean respondsWithin(Duration time) {
+    return true;
+  }
+}

@@ -1,0 +1,115 @@
+package io.github.csihealth.documentation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.io.Resources;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.tools.DiagnosticCollector;
+import javax.tools.JavaCompiler;
+import javax.tools.JavaFileObject;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Compiles the examples of all published modules, outside of their packages. What an example takes
+ * for granted is declared in {@code example-contexts.txt}.
+ */
+class JavadocExamplesTest {
+  private static final Path OVERVIEW = Path.of("../docs/javadoc-overview.html");
+  private static final Path GUIDE = Path.of("../docs/controllers.md");
+  private static final Pattern EXAMPLE =
+      Pattern.compile("(?s)(?:<pre>\\{@code|```java)\n(.*?)(?:}</pre>|```)");
+
+  @Test
+  void allExamplesCompile(@TempDir Path folder) throws IOException {
+    Map<String, String> contexts = contexts();
+    var sources = new ArrayList<Path>();
+    for (Path page : pages()) {
+      String name = name(page);
+      var members = new StringBuilder();
+      EXAMPLE
+          .matcher(Files.readString(page))
+          .results()
+          .map(example -> example.group(1).replaceAll("(?m)^ *\\* ?", ""))
+          .forEach(code -> members.append(asMember(code, members.length())));
+      if (!members.isEmpty()) {
+        String type = "Of" + name.replaceAll("\\W", "");
+        String source =
+            "%s\nabstract class %s {\n%s\n%s}"
+                .formatted(contexts.get("imports"), type, contexts.getOrDefault(name, ""), members);
+        sources.add(Files.writeString(folder.resolve(type + ".java"), source));
+      }
+    }
+    assertThat(sources).hasSizeGreaterThan(30);
+
+    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+    var problems = new DiagnosticCollector<JavaFileObject>();
+    try (var files = compiler.getStandardFileManager(null, null, UTF_8)) {
+      List<String> options =
+          List.of("-proc:none", "-nowarn", "-Xlint:deprecation", "-d", folder.toString());
+      compiler
+          .getTask(null, files, problems, options, null, files.getJavaFileObjectsFromPaths(sources))
+          .call();
+    }
+    assertThat(problems.getDiagnostics()).isEmpty();
+  }
+
+  private static String asMember(String code, int id) {
+    if (code.matches("(?s)(@|class ).*")) {
+      return code;
+    }
+    return "%s example%d() throws Exception {\n%s}\n"
+        .formatted(code.contains("\nreturn ") ? "Object" : "void", id, code);
+  }
+
+  @Test
+  void theEntryPointsOfTheOverviewExist() throws IOException {
+    assertThat(Pattern.compile("<code>(.+?)</code>").matcher(Files.readString(OVERVIEW)).results())
+        .isNotEmpty()
+        .allSatisfy(name -> Class.forName(name.group(1)));
+  }
+
+  private static List<Path> pages() throws IOException {
+    var pages = new ArrayList<>(List.of(OVERVIEW, GUIDE));
+    try (DirectoryStream<Path> modules = Files.newDirectoryStream(Path.of(".."), "csi-health-*")) {
+      for (Path module : modules) {
+        if (Files.exists(module.resolve("src/main/java"))) {
+          try (Stream<Path> files = Files.walk(module.resolve("src/main/java"))) {
+            files.filter(Files::isRegularFile).forEach(pages::add);
+          }
+        }
+      }
+    }
+    return pages;
+  }
+
+  /** The name of the file without its extension, or that of its package. */
+  private static String name(Path page) {
+    Path named = page.endsWith("package-info.java") ? page.getParent() : page;
+    return named.getFileName().toString().replaceFirst("\\..*", "");
+  }
+
+  /** Each section has names in its first line, and Java after it. */
+  private static Map<String, String> contexts() throws IOException {
+    var contexts = new HashMap<String, String>();
+    String text = Resources.toString(Resources.getResource("example-contexts.txt"), UTF_8);
+    for (String section : text.split("(?m)^== ")) {
+      String[] parts = section.split("\n", 2);
+      for (String name : parts[0].split(" ")) {
+        contexts.merge(name, parts[parts.length - 1], String::concat);
+      }
+    }
+    return contexts;
+  }
+}

@@ -1,0 +1,34 @@
+package io.github.csihealth.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.reconcile.ApiAnswer;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.util.Map;
+import javax.net.ssl.SSLHandshakeException;
+import okhttp3.internal.http2.ErrorCode;
+import okhttp3.internal.http2.StreamResetException;
+import org.junit.jupiter.api.Test;
+
+class ApiExceptionTest {
+
+  @Test
+  void aLostConnectionIsNotCalledAProtocolError() {
+    var error = new IOException(new StreamResetException(ErrorCode.PROTOCOL_ERROR));
+    assertThat(ApiException.of(error))
+        .hasMessage("the connection was lost, or the API server reset the request");
+  }
+
+  @Test
+  void waitingFixesARefusedConnectionButNoCertificate() {
+    assertThat(ApiException.of(new ConnectException()).isRetryable()).isTrue();
+    assertThat(ApiException.of(new SSLHandshakeException("unknown_ca")).isRetryable()).isFalse();
+  }
+
+  @Test
+  void anErrorInAWatchHasItsRetryAfterInTheBody() {
+    var status = new ApiAnswer(429, Map.of(), "{\"details\": {\"retryAfterSeconds\": 3}}");
+    assertThat(ApiException.of(status).retryAfter()).hasSeconds(3);
+  }
+}

@@ -1,0 +1,106 @@
+package io.github.csihealth.runtime;
+
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** An API server that ends the watches and then answers lists with nonsense, for some time. */
+@Timeout(120)
+class BrokenListTest {
+
+  private static final String GOOD =
+      """
+      {"kind": "List", "apiVersion": "v1", "metadata": {"resourceVersion": "7"}, "items":
+        [{"metadata": {"name": "a", "uid": "1", "resourceVersion": "7"}}]}\
+      """;
+  private static final String BOOKMARK =
+      """
+      {"type": "BOOKMARK", "object":
+        {"kind": "PersistentVolume", "apiVersion": "v1", "metadata": {"resourceVersion": "8"}}}\
+      """;
+  private static final String EXPIRED =
+      """
+      {"type": "ERROR", "object": {"kind": "Status", "apiVersion": "v1", "code": 410}}\
+      """;
+
+  private record Answer(int code, String body) {}
+
+  private final AtomicInteger lists = new AtomicInteger();
+  private final Queue<HttpExchange> watches = new ConcurrentLinkedQueue<>();
+  private volatile Answer listed = new Answer(200, GOOD);
+
+  private void answer(HttpExchange exchange) throws IOException {
+    exchange.getResponseHeaders().set("Content-Type", "application/json");
+    if (String.valueOf(exchange.getRequestURI().getQuery()).contains("watch=true")) {
+      exchange.sendResponseHeaders(200, 0);
+      send(exchange, BOOKMARK);
+      watches.add(exchange);
+      return;
+    }
+    Answer answer = listed;
+    lists.incrementAndGet();
+    byte[] body = answer.body.getBytes(UTF_8);
+    exchange.sendResponseHeaders(answer.code, body.length == 0 ? -1 : body.length);
+    exchange.getResponseBody().write(body);
+    exchange.close();
+  }
+
+  private static void send(HttpExchange watch, String event) throws IOException {
+    watch.getResponseBody().write((event.replace("\n", "") + "\n").getBytes(UTF_8));
+    watch.getResponseBody().flush();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "200 | {\"kind\": \"List\", \"items\": [",
+        "200 | ''",
+        "200 | null",
+        "200 | {\"metadata\": {\"resourceVersion\": \"9\"}}",
+        "401 | {\"kind\": \"Status\", \"code\": 401}",
+        "504 | {\"kind\": \"Status\", \"code\": 504, \"message\": \"Too large resource version\"}"
+      })
+  void theListIsTriedAgainAndReadinessTells(int code, String body) throws Exception {
+    var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", this::answer);
+    server.setExecutor(Executors.newCachedThreadPool());
+    server.start();
+    KubernetesApi api = Clients.plain("http://127.0.0.1:" + server.getAddress().getPort());
+    Queue<Object> seen = new ConcurrentLinkedQueue<>();
+    try (var informer =
+        Informer.builder(api, ApiCaller.VOLUMES)
+            .timing(Duration.ofMillis(20), Duration.ofMinutes(5))
+            .log(new Log(new RecordingLogger()))
+            .onChange(seen::add)
+            .onDelete(seen::add)
+            .build()) {
+      informer.start();
+      eventually("it watches", () -> informer.isWatched(Duration.ZERO) && !watches.isEmpty());
+      listed = new Answer(code, body);
+      int before = lists.get();
+      send(watches.remove(), EXPIRED);
+      eventually("the list is retried", () -> lists.get() >= before + 3);
+      assertThat(informer.isWatched(Duration.ZERO)).isFalse();
+      listed = new Answer(200, GOOD);
+      eventually("it watches again", () -> informer.isWatched(Duration.ZERO));
+      assertThat(seen).as("neither deleted nor repeated").hasSize(1);
+    } finally {
+      server.stop(0);
+    }
+  }
+}

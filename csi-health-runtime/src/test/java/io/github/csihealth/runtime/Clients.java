@@ -1,0 +1,79 @@
+package io.github.csihealth.runtime;
+
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.http.HttpClient;
+import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
+import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
+import io.kubernetes.client.util.ClientBuilder;
+import io.kubernetes.client.util.KubeConfig;
+import java.io.IOException;
+import java.io.StringReader;
+import java.time.Duration;
+import java.util.ServiceLoader;
+
+/** The Kubernetes clients that users bring, with their default settings. */
+final class Clients {
+
+  enum Kind {
+    FABRIC8_DEFAULT,
+    FABRIC8_JDK,
+    FABRIC8_OKHTTP,
+    OFFICIAL
+  }
+
+  record Client(KubernetesApi api, Runnable closer) implements AutoCloseable {
+    @Override
+    public void close() {
+      closer.run();
+    }
+  }
+
+  private Clients() {}
+
+  static Client open(Kind kind, String kubeconfig) throws IOException {
+    return switch (kind) {
+      case FABRIC8_DEFAULT -> of(fabric8(kubeconfig, vertx()));
+      case FABRIC8_JDK -> of(fabric8(kubeconfig, new JdkHttpClientFactory()));
+      case FABRIC8_OKHTTP -> of(fabric8(kubeconfig));
+      case OFFICIAL -> {
+        var config = KubeConfig.loadKubeConfig(new StringReader(kubeconfig));
+        yield new Client(OfficialClient.api(ClientBuilder.kubeconfig(config).build()), () -> {});
+      }
+    };
+  }
+
+  /** Its class differs between versions of fabric8. */
+  private static HttpClient.Factory vertx() {
+    return ServiceLoader.load(HttpClient.Factory.class).stream()
+        .filter(factory -> factory.type().getName().contains("vertx"))
+        .findFirst()
+        .orElseThrow()
+        .get();
+  }
+
+  private static Client of(KubernetesClient client) {
+    return new Client(Fabric8.api(client), client::close);
+  }
+
+  static KubernetesClient fabric8(String kubeconfig) {
+    return fabric8(kubeconfig, new OkHttpClientFactory());
+  }
+
+  private static KubernetesClient fabric8(String kubeconfig, HttpClient.Factory http) {
+    return new KubernetesClientBuilder()
+        .withConfig(Config.fromKubeconfig(kubeconfig))
+        .withHttpClientFactory(http)
+        .build();
+  }
+
+  /** Without credentials, and with a short timeout for the start of a list or a watch. */
+  static KubernetesApi plain(String url, Duration streamTimeout) {
+    return OkHttp.api(new okhttp3.OkHttpClient(), url, Timeouts.REQUEST, streamTimeout);
+  }
+
+  static KubernetesApi plain(String url) {
+    return plain(url, Timeouts.STREAM);
+  }
+}

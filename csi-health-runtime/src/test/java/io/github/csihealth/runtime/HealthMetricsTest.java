@@ -1,0 +1,103 @@
+package io.github.csihealth.runtime;
+
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class HealthMetricsTest {
+  private static final String DATA =
+      "csi_controller_volume_health_status{namespace=\"shop\",persistentvolumeclaim=\"data\",status=\"Degraded\"} 1.0";
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  @AutoClose private final FakeDriver driver = FakeDriver.start();
+  private final PrometheusMeterRegistry registry =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final RecordingLogger log = new RecordingLogger();
+
+  private HealthMonitor.Builder builder() {
+    return HealthMonitor.builder(Clients.plain(server.url()), driver.name())
+        .source(
+            CsiSource.of(driver.channel()).withPoller(poller -> poller.withCentralController(true)))
+        .interval(Duration.ofMillis(20))
+        .logger(log);
+  }
+
+  private void awaitSeries(String series) {
+    eventually(series, () -> registry.scrape().contains(series));
+  }
+
+  private String leader(int value) {
+    return "csi_health_monitor_leader{driver_name=\"" + driver.name() + "\"} " + value;
+  }
+
+  @Test
+  void prometheusGetsTheSeriesOfTheSidecar() throws IOException {
+    server.boundClaim("shop", "data", driver.name(), "vol-1");
+    server.boundClaim("shop", "deleted", driver.name(), "vol-2");
+    driver.setHealth("vol-1", MonitorRig.SLOW);
+    try (var monitor = builder().start()) {
+      new HealthMetrics(monitor).bindTo(registry);
+      awaitSeries(DATA);
+      awaitSeries("csi_health_monitor_volume_missing{");
+      awaitSeries("csi_health_monitor_writes_total{driver_name=\"" + driver.name() + "\"} 1.0");
+      List<String> ofSidecar =
+          Files.readAllLines(Path.of("../docs/api/health-monitor.txt")).stream()
+              .filter(line -> line.matches("  csi_(?!health_node_).*"))
+              .map(line -> line.strip().replaceFirst(" .*", ""))
+              .toList();
+      assertThat(registry.scrape().lines())
+          .filteredOn(line -> !line.startsWith("#") && !line.contains("_seconds_max{"))
+          .map(line -> line.replaceAll("=\"[^\"]*\"| \\S+$", ""))
+          .hasSameElementsAs(ofSidecar);
+      assertThat(registry.scrape()).contains("le=\"0.25\"", "le=\"600.0\"");
+
+      driver.healthy("vol-1");
+      eventually("the series is gone", () -> !registry.scrape().contains("Degraded"));
+    }
+    assertThat(log.has("metrics cannot be updated")).isFalse();
+  }
+
+  @Test
+  void theCallsOfALambdaCountAsProbes() {
+    var failing =
+        builder()
+            .source(
+                () -> {
+                  throw new IOException("down");
+                });
+    try (var monitor = failing.start()) {
+      new HealthMetrics(monitor).bindTo(registry);
+      awaitSeries("method=\"poll\",result=\"success\"} 0.0");
+      awaitSeries("csi_volume_health_probe_duration_seconds_count{");
+      assertThat(registry.scrape()).containsPattern("method=\"poll\",result=\"error\"} [1-9]");
+    }
+  }
+
+  @Test
+  void theMonitorOfTheNextTermReplacesTheMetersOfTheLast() {
+    server.boundClaim("shop", "data", driver.name(), "vol-1");
+    driver.setHealth("vol-1", MonitorRig.SLOW);
+    for (int term = 0; term < 2; term++) {
+      try (var monitor = builder().start()) {
+        new HealthMetrics(monitor).bindTo(registry);
+        System.gc(); // Micrometer has only weak references to most meters.
+        awaitSeries(leader(1));
+        awaitSeries(DATA);
+      }
+      assertThat(registry.scrape()).contains(leader(0)).doesNotContain("Degraded");
+    }
+  }
+}

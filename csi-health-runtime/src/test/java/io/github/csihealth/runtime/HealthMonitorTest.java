@@ -1,0 +1,327 @@
+package io.github.csihealth.runtime;
+
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.Freshness;
+import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.runtime.MonitorException.Reason;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A monitor with a lambda, from its start to its end. */
+@Timeout(120)
+class HealthMonitorTest {
+  private static final String DRIVER = "csi.vendor.com";
+  private static final Map<String, VolumeHealthReport> OFFLINE =
+      Map.of(
+          "vol-1",
+          VolumeHealthReport.of(
+              new VolumeHealthCondition(VolumeHealthStatusType.INACCESSIBLE, "Offline", "")));
+  private static final Map<String, VolumeHealthReport> HEALTHY =
+      Map.of("vol-1", VolumeHealthReport.HEALTHY);
+  private static final LeaderElection PATIENT =
+      LeaderElection.in("storage")
+          .withTiming(Duration.ofMinutes(10), Duration.ofMinutes(9), Duration.ofMillis(20));
+  private static final Predicate<ApiRequest> ELECTION =
+      request -> request.resource().equals("leases") && request.name().contains("leader");
+
+  private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final RecordingLogger log = new RecordingLogger();
+  private final List<HealthMonitor> monitors = new ArrayList<>();
+  private volatile Callable<Map<String, VolumeHealthReport>> vendor = () -> OFFLINE;
+
+  @BeforeEach
+  void bind() {
+    server.boundClaim("shop", "data", DRIVER, "vol-1");
+  }
+
+  @AfterEach
+  void close() {
+    server.clearFaults();
+    monitors.forEach(HealthMonitor::close);
+    server.close();
+  }
+
+  private HealthMonitor.Builder builder() {
+    return HealthMonitor.builder(Clients.plain(server.url()), DRIVER)
+        .source(() -> vendor.call())
+        .interval(Duration.ofMillis(20))
+        .logger(log);
+  }
+
+  private HealthMonitor start(HealthMonitor.Builder builder) {
+    monitors.add(builder.start());
+    return monitors.get(monitors.size() - 1);
+  }
+
+  private boolean isHealthy() {
+    return server.claim("shop", "data").health().isHealthy();
+  }
+
+  private Freshness freshness() {
+    return Freshness.of(
+        server.claim("shop", "data"),
+        PersistentVolume.parse(server.list("persistentvolumes").get(0)),
+        Heartbeat.parseList("{\"items\": " + server.list("leases") + "}"),
+        Set.of("storage"),
+        Instant.now());
+  }
+
+  private static void awaitStandby(HealthMonitor monitor) {
+    eventually(
+        "it stands by", () -> monitor.readiness().equals(new ProbeResult(true, "ok: standing by")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "exception, 'java.io.IOException: 503 second line'",
+    "error, java.lang.NoClassDefFoundError",
+    "null, the source returned null",
+    "hang, did not return within 300 ms"
+  })
+  void aFailedPollKeepsTheHealthButEndsItsFreshness(String fault, String message) {
+    HealthMonitor monitor = start(builder().heartbeat("storage").timeout(Duration.ofMillis(300)));
+    eventually("it is stored", () -> !isHealthy() && freshness() == Freshness.FRESH);
+    vendor =
+        () -> {
+          switch (fault) {
+            case "exception" -> throw new IOException("503\nsecond line");
+            case "error" -> throw new NoClassDefFoundError();
+            case "hang" -> Thread.sleep(Long.MAX_VALUE);
+            default -> {}
+          }
+          return null;
+        };
+    eventually("it is stale", () -> freshness() == Freshness.STALE && log.has(message));
+    assertThat(isHealthy()).isFalse();
+    assertThat(monitor.readiness().isOk()).isTrue();
+    assertThat(log.lines)
+        .filteredOn(line -> line.contains(message))
+        .singleElement()
+        .asString()
+        .startsWith("WARNING health poll failed");
+
+    vendor = () -> HEALTHY;
+    eventually("it recovers", () -> isHealthy() && freshness() == Freshness.FRESH);
+  }
+
+  @Test
+  void callsThatIgnoreTheInterruptAreLimitedAndDelayNoClose() {
+    var release = new CountDownLatch(1);
+    var calls = new AtomicInteger();
+    vendor =
+        () -> {
+          calls.incrementAndGet();
+          Uninterruptibles.awaitUninterruptibly(release);
+          return OFFLINE;
+        };
+    try {
+      HealthMonitor monitor = start(builder().timeout(Duration.ofMillis(100)));
+      eventually("it says so", () -> log.has("8 earlier calls of the source still hang"));
+      assertThat(calls).hasValue(8);
+      monitor.close();
+    } finally {
+      release.countDown();
+    }
+    assertThat(isHealthy()).as("late results are dropped").isTrue();
+  }
+
+  @Test
+  void aSourceCanAskForTheVolumesAndOmitSome() {
+    server.boundClaim("shop", "foreign", "other.example.com", "vol-2");
+    var handles = new CopyOnWriteArrayList<List<String>>();
+    start(
+        builder()
+            .heartbeat("storage")
+            .source(
+                volumes -> {
+                  handles.add(volumes);
+                  return vendor.call();
+                }));
+    eventually("it is stored", () -> !isHealthy() && freshness() == Freshness.FRESH);
+    vendor = Map::of;
+    eventually("an omitted volume is stale", () -> freshness() == Freshness.STALE);
+    assertThat(isHealthy()).isFalse();
+    assertThat(handles).containsOnly(List.of("vol-1"));
+  }
+
+  @Test
+  void aClosedLeaderHandsOverAtOnce() throws Exception {
+    HealthMonitor first = start(builder().leaderElection(PATIENT));
+    eventually("it is stored", () -> !isHealthy() && freshness() == Freshness.FRESH);
+    HealthMonitor second = start(builder().leaderElection(PATIENT).source(() -> HEALTHY));
+    awaitStandby(second);
+    assertThat(second.isLeader()).isFalse();
+    assertThat(isHealthy()).isFalse();
+
+    first.close();
+    first.awaitTermination();
+    assertThat(first.readiness()).isEqualTo(new ProbeResult(false, "stopped"));
+    eventually("the second writes", () -> isHealthy() && freshness() == Freshness.FRESH);
+    second.close();
+    assertThat(freshness()).isEqualTo(Freshness.STALE);
+  }
+
+  @Test
+  void aLeaderThatLosesItsLeaseStopsWritingAndCompetesAgain() {
+    var losses = new AtomicInteger();
+    var quick =
+        PATIENT.withTiming(Duration.ofSeconds(3), Duration.ofSeconds(2), Duration.ofMillis(50));
+    HealthMonitor monitor =
+        start(builder().leaderElection(quick).onLeadershipLost(losses::incrementAndGet));
+    eventually("it is stored", () -> !isHealthy());
+    server.failNext(Integer.MAX_VALUE, ELECTION, Fault.status(503, "Unavailable"));
+    eventually("it says why", () -> monitor.readiness().message().contains("cannot be used (503"));
+    vendor = () -> HEALTHY;
+    assertThat(monitor.isLeader()).isFalse();
+    assertThat(monitor.liveness().isOk()).isTrue();
+    assertThat(losses).hasPositiveValue();
+    assertThat(freshness()).isEqualTo(Freshness.STALE);
+    assertThat(isHealthy()).isFalse();
+
+    server.clearFaults();
+    eventually("it writes again", () -> isHealthy() && monitor.isLeader());
+  }
+
+  @Test
+  void monitorsWithDifferentSelectorsBothLead() {
+    HealthMonitor gold = start(builder().leaderElection(PATIENT).claimSelector("tier=gold"));
+    HealthMonitor rest = start(builder().leaderElection(PATIENT).claimSelector("tier!=gold"));
+    eventually("both lead", () -> gold.isLeader() && rest.isLeader() && !isHealthy());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "401, Unauthorized, check the client's credentials",
+    "403, 'User \"system:anonymous\" cannot get', check the client's credentials",
+    "403, 'User \"me\" cannot get', grant that permission"
+  })
+  void aReplicaThatMayNotUseTheLeaseIsNoStandby(int status, String message, String advice) {
+    HealthMonitor leader = start(builder().leaderElection(PATIENT));
+    eventually("it leads", leader::isLeader);
+    HealthMonitor standby = start(builder().leaderElection(PATIENT));
+    awaitStandby(standby);
+    server.failNext(Integer.MAX_VALUE, ELECTION, Fault.status(status, "No").withMessage(message));
+    eventually("it is not ready", () -> !standby.readiness().isOk());
+    assertThat(standby.readiness().message()).contains(message).endsWith(advice);
+    server.clearFaults();
+    awaitStandby(standby);
+  }
+
+  @Test
+  void aStandbyStaysReadyThroughAShortOutage() {
+    HealthMonitor leader = start(builder().leaderElection(PATIENT));
+    eventually("it leads", leader::isLeader);
+    var ofStandby = new RecordingLogger();
+    HealthMonitor standby = start(builder().leaderElection(PATIENT).logger(ofStandby));
+    awaitStandby(standby);
+    server.failNext(Integer.MAX_VALUE, ELECTION, Fault.status(503, "Unavailable"));
+    eventually("a warning", () -> ofStandby.has("cannot be used (503"));
+    assertThat(standby.readiness().isOk()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, list, persistentvolumes",
+    "true, watch, persistentvolumeclaims",
+    "false, list, persistentvolumeclaims"
+  })
+  void aMonitorThatMayNotReadStopsAndSaysWhy(boolean elects, String verb, String resource) {
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching(verb, resource, ""),
+        Fault.status(403, "Forbidden").withMessage("cannot " + verb));
+    HealthMonitor monitor = start(elects ? builder().leaderElection(PATIENT) : builder());
+    assertThatThrownBy(monitor::awaitTermination)
+        .hasMessageContainingAll(server.url(), "403 cannot " + verb, "grant that permission")
+        .isInstanceOfSatisfying(
+            MonitorException.class, e -> assertThat(e.reason()).isEqualTo(Reason.REQUEST_FAILED));
+    assertThat(monitor.readiness().isOk()).isFalse();
+    assertThat(monitor.liveness().message()).startsWith("stopped: ").contains("403");
+    eventually("it is logged", () -> log.has("ERROR the health monitor has stopped: "));
+    assertThat(server.list("leases")).isEmpty();
+  }
+
+  @Test
+  void anApiServerThatIsDownAtStartupIsWaitedFor() {
+    server.failNext(Integer.MAX_VALUE, request -> true, Fault.cut());
+    HealthMonitor monitor = start(builder().leaderElection(PATIENT));
+    eventually(
+        "it says so",
+        () -> monitor.readiness().message().startsWith("waiting for the API server: "));
+    assertThat(monitor.liveness().isOk()).isTrue();
+    server.clearFaults();
+    eventually("it is stored", () -> !isHealthy() && monitor.readiness().isOk());
+  }
+
+  @Test
+  void closingEndsAWaitForTheApiServer() throws Exception {
+    server.failNext(Integer.MAX_VALUE, request -> request.verb().equals("list"), Fault.hang());
+    HealthMonitor monitor = start(builder());
+    eventually("a list hangs", () -> server.requestCount("list", "persistentvolumes", "") > 0);
+    monitor.close();
+    monitor.awaitTermination();
+  }
+
+  @Test
+  void aBuilderStartsOneMonitorForEachTermOfAnotherElection() {
+    HealthMonitor.Builder builder = builder().heartbeat("storage");
+    HealthMonitor first = start(builder);
+    eventually("it is stored", () -> !isHealthy());
+    first.close();
+    vendor = () -> HEALTHY;
+    start(builder);
+    eventually("it recovers", () -> isHealthy() && freshness() == Freshness.FRESH);
+    assertThat(server.list("leases")).hasSize(1);
+  }
+
+  @Test
+  void aChannelToAnotherDriverStopsTheMonitorBeforeItWrites() {
+    try (var driver = FakeDriver.start().setHealth("vol-1", MonitorRig.SLOW)) {
+      HealthMonitor monitor = start(builder().source(CsiSource.of(driver.channel())));
+      assertThatThrownBy(monitor::awaitTermination)
+          .hasMessageStartingWith(
+              "driver " + driver.name() + " responds instead of driver " + DRIVER);
+      assertThat(isHealthy()).isTrue();
+    }
+  }
+
+  @Test
+  void invalidOptionsAreRejectedAtOnce() {
+    assertThatThrownBy(HealthMonitor.builder(Clients.plain(server.url()), DRIVER)::start)
+        .hasMessageContaining("call source(...)");
+    assertThatIllegalArgumentException().isThrownBy(() -> builder().interval(Duration.ZERO));
+    assertThatIllegalArgumentException().isThrownBy(() -> builder().leaderElection("Storage"));
+    assertThatIllegalArgumentException().isThrownBy(() -> PATIENT.withLeaseName("a/b"));
+    assertThatIllegalArgumentException()
+        .isThrownBy(builder().controller(options -> options.rateLimit(0, 0))::start);
+  }
+}

@@ -1,0 +1,219 @@
+package io.github.csihealth.runtime;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import io.github.csihealth.reconcile.ApiAnswer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What each client's adapter must do. */
+@Timeout(120)
+class KubernetesApiTest {
+
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private String token = "secret-token";
+  private HttpServer server;
+  private Clients.Client client;
+
+  private KubernetesApi serve(Clients.Kind kind, HttpHandler handler) throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", handler);
+    server.setExecutor(threads);
+    server.start();
+    String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/prefix";
+    String kubeconfig =
+        """
+        apiVersion: v1
+        kind: Config
+        clusters: [{name: test, cluster: {server: "%s"}}]
+        users: [{name: test, user: {token: "%s"}}]
+        contexts: [{name: test, context: {cluster: test, user: test}}]
+        current-context: test
+        """;
+    client = Clients.open(kind, kubeconfig.formatted(url, token));
+    return client.api();
+  }
+
+  @AfterEach
+  void close() {
+    server.stop(0);
+    client.close();
+    threads.shutdownNow();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void concurrentRequestsGetTheirResponsesWithoutRetries(Clients.Kind kind) throws Exception {
+    var arrived = new CountDownLatch(25);
+    var requests = new AtomicInteger();
+    KubernetesApi api =
+        serve(
+            kind,
+            exchange -> {
+              requests.incrementAndGet();
+              arrived.countDown();
+              Uninterruptibles.awaitUninterruptibly(arrived);
+              String echo =
+                  String.join(
+                      " ",
+                      exchange.getRequestMethod(),
+                      exchange.getRequestURI().toString(),
+                      exchange.getRequestHeaders().get("Authorization").toString(),
+                      exchange.getRequestHeaders().getFirst("Content-Type").split(";")[0],
+                      new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+              exchange.getResponseHeaders().set("Retry-After", "7");
+              exchange.sendResponseHeaders(429, 0);
+              exchange.getResponseBody().write(echo.getBytes(UTF_8));
+              exchange.close();
+            });
+    var responses =
+        IntStream.range(0, 25)
+            .mapToObj(
+                i -> threads.submit(() -> api.send("PATCH", "/x?i=%2F" + i, "a/b", "Größe 大")))
+            .toList();
+    for (int i = 0; i < responses.size(); i++) {
+      ApiAnswer response = responses.get(i).get();
+      assertThat(response.status()).isEqualTo(429);
+      assertThat(response.retryAfter()).hasSeconds(7);
+      assertThat(response.body())
+          .isEqualTo("PATCH /prefix/x?i=%2F" + i + " [Bearer secret-token] a/b Größe 大");
+    }
+    assertThat(requests).hasValue(25);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aStreamDeliversEachPartAtOnceAndALargeBodyWhole(Clients.Kind kind) throws Exception {
+    byte[] large = new byte[5 << 20];
+    new Random(1).nextBytes(large);
+    var firstIsRead = new CountDownLatch(1);
+    KubernetesApi api =
+        serve(
+            kind,
+            exchange -> {
+              exchange.sendResponseHeaders(200, 0);
+              exchange.getResponseBody().write(7);
+              exchange.getResponseBody().flush();
+              Uninterruptibles.awaitUninterruptibly(firstIsRead);
+              exchange.getResponseBody().write(large);
+              exchange.close();
+            });
+    try (InputStream body = api.stream("/").body()) {
+      assertThat(body.read()).isEqualTo(7);
+      firstIsRead.countDown();
+      assertThat(Arrays.equals(body.readAllBytes(), large)).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aRejectedStreamHasItsMessageAndRetryAfter(Clients.Kind kind) throws Exception {
+    var api =
+        new ApiCaller(
+            serve(
+                kind,
+                exchange -> {
+                  exchange.getResponseHeaders().set("Retry-After", "7");
+                  exchange.sendResponseHeaders(429, 0);
+                  exchange.getResponseBody().write("{\"message\": \"too\\nmany\"}".getBytes(UTF_8));
+                  exchange.close();
+                }));
+    assertThatThrownBy(() -> api.stream("/", Duration.ofMinutes(1), Duration.ofMinutes(1)))
+        .hasMessage("429 too many")
+        .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.retryAfter()).hasSeconds(7));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aSilentStreamIsAborted(Clients.Kind kind) throws Exception {
+    var api =
+        new ApiCaller(
+            serve(
+                kind,
+                exchange -> {
+                  exchange.sendResponseHeaders(200, 0);
+                  exchange.getResponseBody().flush();
+                }));
+    try (var body = api.stream("/", Duration.ofMillis(100), Duration.ofHours(1))) {
+      assertThatThrownBy(body::read).isInstanceOf(SocketTimeoutException.class);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aConnectionThatBreaksIsRetryableAndAWriteIsSentOnce(Clients.Kind kind) throws Exception {
+    var writes = new AtomicInteger();
+    var api =
+        new ApiCaller(
+            serve(
+                kind,
+                exchange -> {
+                  if (exchange.getRequestMethod().equals("GET")) {
+                    exchange.sendResponseHeaders(200, -1);
+                  } else {
+                    writes.incrementAndGet();
+                  }
+                  exchange.close();
+                }));
+    api.send("GET", "/", ""); // Clients resend on a connection that they have used before.
+    assertThatThrownBy(() -> api.send("PUT", "/", "{}"))
+        .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.isRetryable()).isTrue());
+    assertThat(writes).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anInterruptEndsEachWait(Clients.Kind kind) throws Exception {
+    Thread caller = Thread.currentThread();
+    KubernetesApi api =
+        serve(
+            kind,
+            exchange -> {
+              if (exchange.getRequestURI().getPath().endsWith("body")) {
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().flush();
+              } else {
+                caller.interrupt();
+              }
+            });
+    assertThatThrownBy(() -> api.send("GET", "/", "", "")).isInstanceOf(InterruptedException.class);
+    assertThatThrownBy(() -> api.stream("/")).isInstanceOf(InterruptedException.class);
+    try (InputStream body = api.stream("/body").body()) {
+      caller.interrupt();
+      assertThatThrownBy(body::read).isInstanceOf(IOException.class);
+      assertThat(Thread.interrupted()).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anErrorQuotesNoCredentials(Clients.Kind kind) throws Exception {
+    token = "hunter2\\nx\\u0001";
+    var api = new ApiCaller(serve(kind, HttpExchange::close));
+    assertThatThrownBy(() -> api.send("GET", "/", ""))
+        .hasMessage("the credentials cannot be sent")
+        .satisfies(e -> assertThat(Throwables.getStackTraceAsString(e)).doesNotContain("hunter2"));
+  }
+}

@@ -1,0 +1,163 @@
+package io.github.csihealth.runtime;
+
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DATA_LOSS;
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.INACCESSIBLE;
+import static io.github.csihealth.testkit.driver.FakeDriver.entry;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthPlace;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * The monitor continues what released versions stored. Clusters hold these fixtures, so never
+ * change one: add another for a new format.
+ */
+@Timeout(120)
+class StoredFormatsTest {
+
+  private static final String DRIVER = "disk.csi.example.com";
+
+  private static final String VOLUME =
+      """
+      {"kind": "PersistentVolume", "metadata": {"name": "pv-1"},
+       "spec": {"csi": {"driver": "%s", "volumeHandle": "vol-1"},
+                "claimRef": {"namespace": "shop", "name": "orders", "uid": "uid-1"}},
+       "status": {"phase": "Bound"}}
+      """;
+
+  private static final String FORMAT_1_STATUS =
+      """
+      {"kind": "PersistentVolumeClaim",
+       "metadata": {"namespace": "shop", "name": "orders", "uid": "uid-1"},
+       "spec": {"volumeName": "pv-1"},
+       "status": {"phase": "Bound", "healthStatus": {
+         "healthConditions": [
+           {"status": "DataLoss", "reason": "BlocksLost", "message": "3 blocks"},
+           {"status": "Inaccessible", "reason": "PathLost", "message": "no path"},
+           {"status": "Degraded", "reason": "DiskSlow"}],
+         "lastTransitionTime": "2026-01-02T03:04:05Z"}}}
+      """;
+
+  private static final String FORMAT_1_LEASE =
+      """
+      {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
+       "metadata": {"namespace": "shop",
+                    "name": "external-health-monitor-leader-disk-csi-example-com"},
+       "spec": {"holderIdentity": "released_5b1c6f0e-7a52-4d0b-9c3e-2f8a41d6e790",
+                "leaseDurationSeconds": 1, "leaseTransitions": 4,
+                "acquireTime": "2026-01-02T03:00:00.123456Z",
+                "renewTime": "2026-01-02T03:04:05.123456Z"}}
+      """;
+
+  private static final String FORMAT_2_ANNOTATIONS =
+      """
+      {"kind": "PersistentVolumeClaim",
+       "metadata": {"namespace": "shop", "name": "orders", "uid": "uid-1", "annotations": {
+         "csihealth.github.io/health-claim-uid": "uid-1",
+         "csihealth.github.io/health": "{\\"healthConditions\\":[\
+      {\\"status\\":\\"DataLoss\\",\\"reason\\":\\"BlocksLost\\",\\"message\\":\\"3 blocks\\"},\
+      {\\"status\\":\\"Inaccessible\\",\\"reason\\":\\"PathLost\\",\\"message\\":\\"no path\\"},\
+      {\\"status\\":\\"Degraded\\",\\"reason\\":\\"DiskSlow\\"}],\
+      \\"lastTransitionTime\\":\\"2026-01-02T03:04:05Z\\"}"}},
+       "spec": {"volumeName": "pv-1"},
+       "status": {"phase": "Bound"}}
+      """;
+
+  private MonitorRig rig;
+
+  @BeforeEach
+  void open() throws Exception {
+    rig = new MonitorRig();
+    rig.server.create(VOLUME.formatted(rig.fake.name()));
+    rig.fake.setHealth(
+        "vol-1",
+        entry(DATA_LOSS, "BlocksLost", "3 blocks"),
+        entry(INACCESSIBLE, "PathLost", "no path"),
+        entry(DEGRADED, "DiskSlow", ""));
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    rig.close();
+  }
+
+  @Test
+  void theStatusIsContinued() {
+    Claim stored = startWith(FORMAT_1_STATUS);
+    assertThat(claim()).isEqualTo(stored);
+    assertThat(rig.writes()).isZero();
+    recover();
+  }
+
+  @Test
+  void annotationsAreContinued() {
+    rig.annotates = true;
+    rig.server.setVolumeHealthEnabled(false);
+    Claim stored = startWith(FORMAT_2_ANNOTATIONS);
+    assertThat(claim().annotations()).isEqualTo(stored.annotations());
+    assertThat(rig.writes()).as("probes of the feature gate").isLessThanOrEqualTo(1);
+    assertThat(rig.server.requestCount("patch", MonitorRig.CLAIMS, "")).isZero();
+    recover();
+  }
+
+  @Test
+  void annotationsMoveToTheStatusIfTheFeatureGateIsEnabled() {
+    rig.annotates = true;
+    Claim stored = startWith(FORMAT_2_ANNOTATIONS);
+    eventually("health has moved", () -> claim().place() == HealthPlace.STATUS);
+    assertThat(claim().health()).isEqualTo(stored.health());
+    recover();
+  }
+
+  @Test
+  void anExpiredLeaseIsTakenOver() throws Exception {
+    rig.server.create(FORMAT_1_LEASE);
+    try (var monitor =
+        HealthMonitor.builder(Clients.plain(rig.server.url()), DRIVER)
+            .source(() -> Map.of())
+            .leaderElection(
+                LeaderElection.in("shop").withTiming(ofSeconds(30), ofSeconds(20), ofMillis(100)))
+            .withoutHeartbeat()
+            .logger(new RecordingLogger())
+            .start()) {
+      eventually("it leads", monitor::isLeader);
+      assertThat(rig.server.list("leases"))
+          .singleElement()
+          .asString()
+          .contains("\"leaseTransitions\":5")
+          .doesNotContain("released_");
+    }
+  }
+
+  private Claim startWith(String fixture) {
+    Claim stored = Claim.parse(rig.server.create(fixture));
+    assertThat(stored.problems()).isEmpty();
+    assertThat(stored.health().lastTransitionTime()).isEqualTo("2026-01-02T03:04:05Z");
+    assertThat(stored.health().conditions())
+        .map(each -> each.status().name() + "/" + each.reason() + "/" + each.message())
+        .containsExactlyInAnyOrder(
+            "DATA_LOSS/BlocksLost/3 blocks", "INACCESSIBLE/PathLost/no path", "DEGRADED/DiskSlow/");
+    rig.start();
+    rig.awaitPolls(5);
+    return stored;
+  }
+
+  private void recover() {
+    rig.fake.healthy("vol-1");
+    rig.awaitHealth("orders");
+    eventually("the annotations are removed", () -> claim().annotations().isEmpty());
+  }
+
+  private Claim claim() {
+    return rig.server.claim("shop", "orders");
+  }
+}

@@ -1,0 +1,33 @@
+package io.github.csihealth.testkit.support;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.util.Base64;
+
+/** Puts Secrets into an API server. */
+public final class TestSecrets {
+
+  public static final String NAMESPACE = "storage";
+
+  private TestSecrets() {}
+
+  /** Lets the volume of a claim name this Secret. */
+  public static void nameSecret(InMemoryApiServer server, String claim, String secret) {
+    String volume = server.claim("shop", claim).volumeName();
+    String json = server.get("persistentvolumes", "", volume).orElseThrow();
+    String reference =
+        "\"csi\":{\"controllerExpandSecretRef\":{\"namespace\":\"%s\",\"name\":\"%s\"},"
+            .formatted(NAMESPACE, secret);
+    server.delete("persistentvolumes", "", volume);
+    server.create(json.replace("\"csi\":{", reference));
+  }
+
+  /** Creates a Secret with one key. */
+  public static void secret(InMemoryApiServer server, String name, String key, String value) {
+    server.create(
+        "{\"kind\":\"Secret\",\"metadata\":{\"namespace\":\"%s\",\"name\":\"%s\"},\"data\":{\"%s\":\"%s\"}}"
+            .formatted(
+                NAMESPACE, name, key, Base64.getEncoder().encodeToString(value.getBytes(UTF_8))));
+  }
+}

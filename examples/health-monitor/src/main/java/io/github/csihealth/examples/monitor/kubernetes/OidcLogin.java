@@ -1,0 +1,159 @@
+package io.github.csihealth.examples.monitor.kubernetes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.concurrent.TimeUnit.MINUTES;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.base.Splitter;
+import com.google.common.base.Strings;
+import com.google.common.base.Throwables;
+import io.fabric8.kubernetes.api.model.AuthProviderConfig;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
+import io.fabric8.kubernetes.client.utils.OpenIDConnectionUtils;
+import io.github.csihealth.examples.monitor.telemetry.ExitException;
+import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The tokens of a kubeconfig user with the {@code oidc} auth provider. Many issuers accept a
+ * refresh token only once, so it is used only if its successor can be stored for kubectl.
+ */
+record OidcLogin(Path file, String user) {
+  private static final String ID_TOKEN = "id-token";
+  private static final String REFRESH_TOKEN = "refresh-token";
+  private static final String AUTHORITY = "idp-certificate-authority";
+  private static final Duration CLOCK_SKEW = Duration.ofSeconds(10);
+
+  static boolean isUsedBy(JsonNode user) {
+    return user.at("/auth-provider/name").asText().equals("oidc");
+  }
+
+  /** The ID token. If it has expired, it is refreshed first. */
+  Credentials.Value read() throws ExitException {
+    try {
+      Map<String, String> settings = settings(Files.readString(file));
+      String token =
+          (needsRefresh(settings) ? refreshInFile() : settings).getOrDefault(ID_TOKEN, "");
+      return new Credentials.Value(token, "", "", expiry(token));
+    } catch (IOException e) {
+      throw cannotRefresh("the file cannot be updated (" + e.getClass().getSimpleName() + ")");
+    }
+  }
+
+  private Map<String, String> settings(String kubeconfig) {
+    var settings = new HashMap<String, String>();
+    Kubeconfig.find(Kubeconfig.parse(kubeconfig), "user", user)
+        .orElseThrow()
+        .at("/auth-provider/config")
+        .properties()
+        .forEach(field -> settings.put(field.getKey(), field.getValue().asText()));
+    return settings;
+  }
+
+  private static boolean needsRefresh(Map<String, String> settings) {
+    return !settings.getOrDefault(REFRESH_TOKEN, "").isEmpty()
+        && expiry(settings.getOrDefault(ID_TOKEN, "")).isBefore(Instant.now());
+  }
+
+  /** Long ago for what is not a JWT. */
+  private static Instant expiry(String token) {
+    try {
+      byte[] claims = Base64.getUrlDecoder().decode(Splitter.on('.').splitToList(token).get(1));
+      long seconds = Kubeconfig.parse(new String(claims, UTF_8)).path("exp").asLong();
+      return Instant.ofEpochSecond(seconds).minus(CLOCK_SKEW);
+    } catch (RuntimeException e) {
+      return Instant.EPOCH;
+    }
+  }
+
+  /** Changes only the two tokens in the text, so that comments and formatting stay. */
+  private Map<String, String> refreshInFile() throws IOException, ExitException {
+    try (var channel = FileChannel.open(file, READ, WRITE)) {
+      var unused = channel.lock(); // Another process may be refreshing the same token.
+      String text = new String(Channels.newInputStream(channel).readAllBytes(), UTF_8);
+      Map<String, String> old = settings(text);
+      if (!needsRefresh(old)) {
+        return old;
+      }
+      String trial = replace(text, old, Map.of(REFRESH_TOKEN, "trial"));
+      if (!"trial".equals(settings(trial).get(REFRESH_TOKEN))) {
+        throw cannotRefresh("its refresh-token is not written in a form that can be replaced");
+      }
+      Map<String, String> fresh = refresh(old);
+      byte[] updated = replace(text, old, fresh).getBytes(UTF_8);
+      Channels.newOutputStream(channel.position(0)).write(updated);
+      channel.truncate(updated.length).force(true);
+      if (expiry(fresh.getOrDefault(ID_TOKEN, "")).isBefore(Instant.now().minus(CLOCK_SKEW))) {
+        throw cannotRefresh("the issuer sent no valid ID token");
+      }
+      return fresh;
+    }
+  }
+
+  private static String replace(String text, Map<String, String> old, Map<String, String> fresh) {
+    for (String key : List.of(REFRESH_TOKEN, ID_TOKEN)) {
+      String before = old.getOrDefault(key, "");
+      String after = fresh.get(key);
+      if (after != null && !before.isEmpty() && !after.equals(before)) {
+        String field =
+            "(%s[\"']?\\s*:\\s*)([\"']?)%s\\2(?![^\\s,}])".formatted(key, Pattern.quote(before));
+        text =
+            text.replaceAll(field, "$1" + Matcher.quoteReplacement(new TextNode(after).toString()));
+      }
+    }
+    return text;
+  }
+
+  /** The new tokens, or the old ones if the issuer rejects the request. */
+  private Map<String, String> refresh(Map<String, String> old) throws ExitException {
+    var tokens = new HashMap<>(old);
+    Config config = Config.empty();
+    config.setAuthProvider(new AuthProviderConfig(tokens, "oidc"));
+    try {
+      tokens.putIfAbsent(AUTHORITY + "-data", authorityFromFile(old.getOrDefault(AUTHORITY, "")));
+      var http = new OkHttpClientFactory().newBuilder();
+      OpenIDConnectionUtils.resolveOIDCTokenFromAuthConfig(config, tokens, http).get(1, MINUTES);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw cannotRefresh("interrupted");
+    } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
+      // A message may quote a token.
+      String cause = Throwables.getRootCause(e).getClass().getSimpleName();
+      throw cannotRefresh("the issuer cannot be used (" + cause + ")");
+    }
+    tokens.values().removeIf(Strings::isNullOrEmpty); // An issuer may keep the refresh token.
+    return tokens;
+  }
+
+  /** In Base64; empty for the system's authorities. */
+  private String authorityFromFile(String path) throws IOException {
+    return path.isEmpty()
+        ? ""
+        : Base64.getEncoder().encodeToString(Files.readAllBytes(file.resolveSibling(path)));
+  }
+
+  private ExitException cannotRefresh(String cause) {
+    return new ExitException(
+        Code.NO_PERMISSION,
+        "the OIDC token of user '%s' in %s has expired, and %s: run any kubectl command, or log in again"
+            .formatted(user, file, cause));
+  }
+}

@@ -1,0 +1,126 @@
+package io.github.csihealth.examples.monitor.kubernetes;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.runtime.KubernetesApi;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(120)
+class ClusterApiTest {
+
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final ConfigBuilder config = new ConfigBuilder(Config.empty()).withRequestTimeout(60_000);
+  private HttpServer server;
+  private KubernetesClient client;
+
+  private KubernetesApi serve(HttpHandler handler) throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", handler);
+    server.setExecutor(threads);
+    server.start();
+    client =
+        Cluster.client(
+            config
+                .withMasterUrl("http://127.0.0.1:" + server.getAddress().getPort() + "/prefix")
+                .build());
+    return Cluster.api(client);
+  }
+
+  @AfterEach
+  void close() {
+    server.stop(0);
+    client.close();
+    threads.shutdownNow();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aStalledResponseTimesOut(boolean hasHeaders) throws Exception {
+    config.withRequestTimeout(200);
+    KubernetesApi api =
+        serve(
+            exchange -> {
+              if (hasHeaders) {
+                exchange.sendResponseHeaders(200, 10);
+                exchange.getResponseBody().flush();
+              }
+            });
+    assertThatThrownBy(() -> api.send("GET", "/", "", ""))
+        .isInstanceOf(SocketTimeoutException.class)
+        .hasMessage("no response within 200 ms");
+  }
+
+  @Test
+  void aRequestThatTimesOutWaitingForCredentialsIsNotSent() throws Exception {
+    var requests = new AtomicInteger();
+    config
+        .withRequestTimeout(100)
+        .withOauthTokenProvider(
+            () -> {
+              Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
+              return "late";
+            });
+    KubernetesApi api = serve(exchange -> requests.incrementAndGet());
+    assertThatThrownBy(() -> api.send("PUT", "/", "a/b", "{}"))
+        .isInstanceOf(SocketTimeoutException.class);
+    assertThat(requests).hasValue(0);
+  }
+
+  @Test
+  void rawAndTypedRequestsHaveEachHeaderOnce() throws Exception {
+    config.withOauthToken("t").withImpersonateUsername("Zoë").withImpersonateGroups("a", "b");
+    var received = new CopyOnWriteArrayList<Headers>();
+    KubernetesApi api =
+        serve(
+            exchange -> {
+              received.add(exchange.getRequestHeaders());
+              exchange.sendResponseHeaders(404, -1);
+              exchange.close();
+            });
+    api.send("GET", "/", "", "");
+    client.secrets().inNamespace("a").withName("b").get();
+    assertThat(received)
+        .hasSize(2)
+        .allSatisfy(
+            headers -> {
+              assertThat(headers.get("Authorization")).containsExactly("Bearer t");
+              assertThat(headers.get("Impersonate-Group")).containsExactly("a", "b");
+              assertThat(headers.get("Impersonate-User"))
+                  .containsExactly(new String("Zoë".getBytes(UTF_8), ISO_8859_1));
+            });
+  }
+
+  @Test
+  void anErrorQuotesNoCredentials() throws Exception {
+    config.withOauthToken("hunter2\nx");
+    KubernetesApi api = serve(HttpExchange::close);
+    assertThatThrownBy(() -> api.send("GET", "/", "", ""))
+        .hasMessage("the Authorization header has a control character")
+        .satisfies(e -> assertThat(Throwables.getStackTraceAsString(e)).doesNotContain("hunter2"));
+  }
+}

@@ -1,0 +1,29 @@
+package example;
+
+import io.github.csihealth.runtime.HealthMetrics;
+import io.github.csihealth.runtime.HealthMonitor;
+import io.github.csihealth.runtime.OfficialClient;
+import io.github.csihealth.runtime.VolumeSource;
+import io.kubernetes.client.openapi.ApiClient;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.context.annotation.Bean;
+
+/** Needs your beans for the Kubernetes client and for your storage API. */
+@SpringBootApplication
+class Application {
+
+  /** Spring closes it at shutdown. */
+  @Bean
+  HealthMonitor healthMonitor(ApiClient client, VolumeSource vendor) {
+    return HealthMonitor.builder(OfficialClient.api(client), "csi.vendor.com")
+        .source(vendor)
+        .leaderElection("storage")
+        .start();
+  }
+
+  /** Spring binds it to its meter registry. */
+  @Bean
+  HealthMetrics healthMetrics(HealthMonitor monitor) {
+    return new HealthMetrics(monitor);
+  }
+}
