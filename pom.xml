@@ -55,7 +55,7 @@
     <!-- Histories in the simulation of the controller. .ci/nightly sets more. -->
     <csihealth.histories>100</csihealth.histories>
     <!-- They run with -Pslow, as in .ci/run, or when -Dtest or -Dit.test names them. -->
-    <csihealth.slowTests>**/monitor/conformance/*IT.*,**/LargeDumpIT.*,**/examples/controller/ControllersTest.*,**/contract/BrokenControllersTest.*,**/ConnectionIT.*,**/ControllerSimulationTest.*,**/EngineContractTest.*,**/PlainControllerTest.*,**/ScalerHistoryTest.*,**/StaleHealthTest.*,**/KubeconfigTest.*,**/SidecarTest.*,**/RemediatorTest.*,**/EventsTest.*,**/LeaderElectorTest.*,**/RuntimeContractTest.*</csihealth.slowTests>
+    <csihealth.slowTests>**/monitor/conformance/*IT.*,**/LargeDumpIT.*,**/examples/controller/ControllersTest.*,**/contract/BrokenControllersTest.*,**/ConnectionIT.*,**/ControllerSimulationTest.*,**/EngineContractTest.*,**/PlainControllerTest.*,**/ScalerHistoryTest.*,**/StaleHealthTest.*,**/KubeconfigTest.*,**/SidecarTest.*,**/RemediatorTest.*,**/EventsTest.*,**/LeaderElectorTest.*,**/RuntimeContractTest.*,**/ReplacementHistoryTest.*</csihealth.slowTests>
     <skipTests>false</skipTests>
     <!-- Set to "package" in those modules that have the libraries of all others. -->
     <duplicate-classes.phase>none</duplicate-classes.phase>
@@ -768,6 +768,7 @@
             <jqwik.database>${project.build.directory}/jqwik-database</jqwik.database>
             <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
             <jqwik.tries.default>${csihealth.tries}</jqwik.tries.default>
+            <csihealth.tries>${csihealth.tries}</csihealth.tries>
             <csihealth.histories>${csihealth.histories}</csihealth.histories>
           </systemPropertyVariables>
         </configuration>

@@ -22,6 +22,10 @@ rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   verbs: [list]
+# Optional: without it, a replica counts even if its node reports the backend unreachable.
+- apiGroups: [storage.k8s.io]
+  resources: [csinodes]
+  verbs: [list]
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [list]

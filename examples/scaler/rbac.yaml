@@ -6,6 +6,10 @@ rules:
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
   verbs: [list]
+# Optional: without it, any Terminating PVC of the namespace blocks a scale-down during a rollout.
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [list]
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [list, update]

@@ -1,22 +1,29 @@
 package example;
 
+import io.fabric8.generator.annotation.Required;
+import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.Namespaced;
 import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Version;
-import io.github.csihealth.model.PodStorageHealth;
-import io.github.csihealth.model.StorageHealthStatus;
-import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.VolumeHealthStatus;
+import java.util.List;
 
-/** A custom resource with health in its status. */
+/** A database on one local volume. It restores its last backup when it starts on an empty one. */
 @Group("example.com")
 @Version("v1")
-public class Database extends CustomResource<Void, Database.Status> implements Namespaced {
+public class Database extends CustomResource<Database.Spec, Database.Status> implements Namespaced {
 
-  public record Status(
-      PodStorageHealth storage,
-      VolumeHealthStatus volume,
-      StorageHealthStatus backend,
-      VolumeHealthReport lastCheck) {}
+  /**
+   * What a user asks for.
+   *
+   * @param replaceAfterSeconds how long the volume may be inaccessible; null for five minutes
+   */
+  public record Spec(@Required String image, Long replaceAfterSeconds) {}
+
+  public record Status(List<Condition> conditions) {}
+
+  @Override
+  protected Status initStatus() {
+    return new Status(List.of());
+  }
 }

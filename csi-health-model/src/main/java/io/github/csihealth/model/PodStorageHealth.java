@@ -37,6 +37,10 @@ public record PodStorageHealth(
     boolean isReportedHealthy,
     @Nullable Instant healthySince) {
 
+  static final Comparator<Finding> WORST_FIRST =
+      Comparator.comparing(Finding::severity)
+          .thenComparing(finding -> Objects.requireNonNullElse(finding.since, Instant.MAX));
+
   /** Who reported a finding. */
   public enum Source {
     /** The driver's controller plugin, about the volume. Stored on the PVC. */
@@ -142,11 +146,7 @@ public record PodStorageHealth(
   }
 
   public PodStorageHealth {
-    findings =
-        ImmutableList.sortedCopyOf(
-            Comparator.comparing(Finding::severity)
-                .thenComparing(finding -> Objects.requireNonNullElse(finding.since, Instant.MAX)),
-            findings);
+    findings = ImmutableList.sortedCopyOf(WORST_FIRST, findings);
     isReportedHealthy &= findings.isEmpty();
     healthySince = findings.isEmpty() ? healthySince : null;
   }

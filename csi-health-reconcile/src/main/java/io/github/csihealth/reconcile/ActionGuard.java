@@ -11,17 +11,21 @@ import java.time.Instant;
 import java.util.Set;
 
 /**
- * Decides whether it is safe to act on the health of a PVC. It does no I/O and reads no clock.
+ * Decides whether a PVC has failed for long enough, and alone. It does no I/O and reads no clock.
  *
  * <pre>{@code
- * guard.observe(claim, now); // every PVC and PV, not only those that you act on
- * guard.observe(volume);
- * Decision decision = guard.checkLoneFailure(claim, Set.of(INACCESSIBLE), minAge, now);
+ * guard.observeListed(claim, now); // every PVC of each list, not only those that you act on
+ * guard.observe(claim, now); // each watch event
+ * Decision decision = guard.checkAge(claim, Set.of(INACCESSIBLE), minAge, now);
  * }</pre>
  *
- * <p>Use {@link #checkAge} before an action that you can undo. Before one that you cannot, use
- * {@link #checkLoneFailure} and {@link Disruption#check}. The guard needs no persistent state:
- * after a restart it waits longer. It is thread-safe.
+ * <p>That is enough for an action that you can undo. <b>Before one that you cannot, call {@code
+ * HealthWatcher.mayReplace} in {@code csi-health-runtime}</b>, which includes these rules. The
+ * guard knows only what you pass it: not whether a list is complete, a watch has stalled, the
+ * monitor is dead, or another copy of the data exists. Nor can it notice a relist that your
+ * informer hides, as those of fabric8 before 7.8 do.
+ *
+ * <p>The guard needs no persistent state: after a restart it waits longer. It is thread-safe.
  */
 public final class ActionGuard {
 
@@ -46,7 +50,7 @@ public final class ActionGuard {
     failures = new ObservedFailures(settleTime);
   }
 
-  /** Records a PVC from a watch event. */
+  /** Records a PVC from a watch event. A failure that it has at first sight counts as listed. */
   public synchronized void observe(Claim claim, Instant now) {
     failures.observe(claim, now, false);
   }
@@ -83,11 +87,19 @@ public final class ActionGuard {
    */
   public synchronized Decision checkAge(
       Claim claim, Set<VolumeHealthStatusType> statuses, Duration minAge, Instant now) {
+    checkCriteria(statuses, minAge);
+    return failures.checkAge(claim, statuses, minAge, now);
+  }
+
+  static void checkCriteria(Set<VolumeHealthStatusType> statuses, Duration minAge) {
     checkArgument(!minAge.isNegative(), "minAge must not be negative: %s", minAge);
     checkArgument(
         !statuses.contains(VolumeHealthStatusType.UNKNOWN),
         "UNKNOWN is no evidence of a failure; remove it from the statuses");
-    return failures.checkAge(claim, statuses, minAge, now);
+  }
+
+  synchronized void relisted(Instant now) {
+    failures.relisted(now);
   }
 
   /**

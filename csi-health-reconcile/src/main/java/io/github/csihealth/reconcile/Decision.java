@@ -1,16 +1,31 @@
 package io.github.csihealth.reconcile;
 
+import io.github.csihealth.model.Claim;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
  * Whether it is safe to act on the health of a PVC now, and if not, why.
  *
- * @param message an explanation for an Event or a log line
+ * @param message an explanation for an Event or a log line. It stays the same while the cause does
  * @param checkAgain the earliest that waiting alone can change the decision. If empty, check again
  *     when an object changes, or at your resync interval
+ * @param claimUid of the PVC that was judged; empty if there is none, and from {@link ActionGuard}
+ *     or {@link Disruption}
+ * @param claimVersion its {@code resourceVersion}. Make it a precondition of your action, so that
+ *     the API server rejects that if the PVC has changed since
  */
-public record Decision(Reason reason, String message, Optional<Duration> checkAgain) {
+public record Decision(
+    Reason reason,
+    String message,
+    Optional<Duration> checkAgain,
+    String claimUid,
+    String claimVersion) {
+
+  /** A decision that names no PVC. */
+  public Decision(Reason reason, String message, Optional<Duration> checkAgain) {
+    this(reason, message, checkAgain, "", "");
+  }
 
   /** Why it is safe to act or not. Later versions may add reasons not to act. */
   public enum Reason {
@@ -36,7 +51,29 @@ public record Decision(Reason reason, String message, Optional<Duration> checkAg
     DISRUPTION_BUDGET,
 
     /** Another replica is not Ready, or none has a working volume. */
-    REPLICA_UNAVAILABLE
+    REPLICA_UNAVAILABLE,
+
+    /** Something that the decision needs is missing, cannot be read, or is not up to date. */
+    INCOMPLETE_VIEW,
+
+    /** The monitor does not vouch for the health, or has yet to show that it still runs. */
+    STALE,
+
+    /** No trusted heartbeat covers the PVC, so its health may be of any age. */
+    NO_HEARTBEAT,
+
+    /** The pods that use the PVC are not those of one workload of a known kind. */
+    UNKNOWN_WORKLOAD,
+
+    /** No pod uses the PVC, or its workload is stopping or scaling down. */
+    WORKLOAD_STOPPED,
+
+    /** The workload has no other replica, so the PVC may hold the only copy of its data. */
+    ONLY_COPY
+  }
+
+  Decision about(Claim claim) {
+    return new Decision(reason, message, checkAgain, claim.uid(), claim.resourceVersion());
   }
 
   /** Whether it is safe to act. */

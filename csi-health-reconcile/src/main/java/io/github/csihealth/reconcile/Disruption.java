@@ -2,6 +2,7 @@ package io.github.csihealth.reconcile;
 
 import com.google.common.collect.ImmutableList;
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
@@ -11,6 +12,10 @@ import java.util.List;
  * What a workload has left if one replica loses its volume. Check it before the first irreversible
  * step: the deletion of a PVC cannot be undone when the eviction of its pod is rejected later.
  *
+ * <p>It cannot know whether you passed all replicas, whether their health is fresh, or what their
+ * nodes report. {@code HealthWatcher.mayReplace} in {@code csi-health-runtime} finds that out, and
+ * then applies this check.
+ *
  * @param otherReplicas the replicas of the workload that do not use the PVC
  * @param budgets the PodDisruptionBudgets that select a pod that uses the PVC
  */
@@ -19,7 +24,7 @@ public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
   /**
    * Another replica of the workload.
    *
-   * @param claims the PVCs that it uses
+   * @param claims the PVCs that it uses. Without any, it has no copy of the data
    */
   public record Replica(String name, boolean isReady, List<Claim> claims) {
     public Replica {
@@ -27,9 +32,15 @@ public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
     }
 
     private boolean hasWorkingVolumes() {
-      return claims.stream()
-          .flatMap(claim -> claim.health().conditions().stream())
-          .allMatch(condition -> condition.status() == VolumeHealthStatusType.DEGRADED);
+      return !claims.isEmpty() && claims.stream().allMatch(Replica::works);
+    }
+
+    /** csi-addons reports no severity, so any of its conditions may mean a failure. */
+    private static boolean works(Claim claim) {
+      return claim.isBound()
+          && claim.nodeHealth().values().stream().allMatch(VolumeHealthStatus::isHealthy)
+          && claim.health().conditions().stream()
+              .allMatch(condition -> condition.status() == VolumeHealthStatusType.DEGRADED);
     }
   }
 

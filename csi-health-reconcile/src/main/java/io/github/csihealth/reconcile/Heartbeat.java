@@ -13,6 +13,7 @@ import io.github.csihealth.reconcile.internal.queue.Response;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -50,9 +51,14 @@ public final class Heartbeat {
         "expected the JSON of a Lease or a list of Leases%s",
         kind.isEmpty() ? "" : ", not a " + kind);
     return (root.has("items") ? Streams.stream(root.get("items")) : Stream.of(root))
-        .filter(lease -> lease.at("/metadata/annotations").has(HeartbeatLease.DRIVER))
-        .map(Heartbeat::new)
+        .flatMap(lease -> fromTree(lease).stream())
         .toList();
+  }
+
+  static Optional<Heartbeat> fromTree(JsonNode lease) {
+    return Optional.of(lease)
+        .filter(json -> json.at("/metadata/annotations").has(HeartbeatLease.DRIVER))
+        .map(Heartbeat::new);
   }
 
   /** The name of the Lease, for RBAC with {@code resourceNames}. The shard is usually empty. */

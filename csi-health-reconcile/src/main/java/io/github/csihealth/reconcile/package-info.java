@@ -17,7 +17,9 @@
  *
  * <p>{@link io.github.csihealth.reconcile.ConditionAges} is for readers of health: it knows since
  * when a claim has been, say, inaccessible. {@link io.github.csihealth.reconcile.ActionGuard}
- * builds on it, and decides whether it is safe to act.
+ * builds on it, and tells a lone failure from an outage. {@link
+ * io.github.csihealth.reconcile.ClusterView} adds all other evidence that an irreversible action
+ * needs.
  *
  * <p>Later versions may add constants to enums and components to records. So write a {@code
  * default} in each {@code switch} over an enum. Record patterns are not supported.

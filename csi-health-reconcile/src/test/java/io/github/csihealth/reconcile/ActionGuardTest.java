@@ -48,7 +48,10 @@ class ActionGuardTest {
   void aLoneFailureIsSafeAtItsMinimumAge() {
     expect(watch(healthy("a1"), 0), 0, Reason.NOT_FAILED);
     watch(failed("b0", 0), 0);
+    watch(healthy("a0"), 0);
     Claim claim = watch(failed("a0", 0), 0);
+    assertThat(check(claim, 2).message()).isEqualTo(check(claim, 3).message());
+    assertThat(check(claim, 2).claimUid()).isEqualTo("a0");
     assertThat(check(claim, 2).checkAgain()).contains(Duration.ofMinutes(3));
     expect(claim, 5, Reason.SAFE);
   }
@@ -106,6 +109,24 @@ class ActionGuardTest {
     }
     expect(failed("a0", 0), 69, Reason.SETTLING);
     expect(failed("a0", 0), 70, Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60, 0", "60, 60", "65, 0"})
+  void soMayOneThatANewGuardGetsAsAWatchEvent(int minute, int since) {
+    watch(healthy("a1"), 60);
+    Claim claim = watch(failed("a0", since), minute);
+    expect(claim, minute + 9, Reason.SETTLING);
+    expect(claim, minute + 10, Reason.SAFE);
+  }
+
+  @Test
+  void aReplicaHasNoWorkingVolumeWithoutAPvcOrIfItsNodeReportsAFault() {
+    for (List<Claim> claims :
+        List.of(List.<Claim>of(), List.of(onNodes("a1", 0, node("unhealthy", 0, 1))))) {
+      var replica = new Disruption.Replica("db-1", true, claims);
+      assertThat(new Disruption(List.of(replica), List.of()).check().isSafe()).isFalse();
+    }
   }
 
   @Test

@@ -45,6 +45,24 @@ class ControllerWritesTest {
   }
 
   @Test
+  void restoredHealthGetsANewTimeOnceTheDriverConfirmsIt() {
+    var restored = new VolumeHealthStatus(SLOW.conditions(), T0.minusSeconds(3600));
+    rig.api.patch(
+        "data",
+        "{'metadata': {'creationTimestamp': '%s', 'labels': {'velero.io/restore-name': 'r'}}, 'status': {'healthStatus': %s}}"
+            .formatted(T0, restored.toJson()));
+    rig.deliver();
+    store(UNKNOWN);
+    assertThat(rig.stored("data")).isEqualTo(restored);
+
+    store(SLOW);
+    assertThat(rig.api.claim("data").mayHaveCopiedHealth()).isFalse();
+    rig.restart();
+    store(SLOW);
+    assertThat(rig.sent(PATCHES)).hasSize(1);
+  }
+
+  @Test
   void anUnknownReportCancelsNoPendingWrite() {
     rig.report("data", LOST);
     store(UNKNOWN);

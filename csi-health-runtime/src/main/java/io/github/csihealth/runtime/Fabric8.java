@@ -4,6 +4,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
+import com.google.common.collect.Iterables;
+import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.RequestConfig;
 import io.fabric8.kubernetes.client.RequestConfigBuilder;
@@ -11,9 +13,13 @@ import io.fabric8.kubernetes.client.http.AsyncBody;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.github.csihealth.model.StatusCondition;
+import io.github.csihealth.model.WorkloadHealth;
 import io.github.csihealth.reconcile.ApiAnswer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
@@ -40,6 +46,43 @@ public final class Fabric8 {
     // By name, because the class may be absent.
     boolean isOkHttp = http.getClass().getName().endsWith(".okhttp.OkHttpClientImpl");
     return isOkHttp ? Fabric8OkHttp.api(http, url) : new Api(http, url);
+  }
+
+  /**
+   * Replaces the condition of this type in a status that has fabric8's conditions, or adds it. See
+   * {@link WorkloadHealth#toCondition}.
+   *
+   * @return a new list
+   */
+  public static List<Condition> withCondition(
+      List<Condition> conditions, String type, long generation, WorkloadHealth health) {
+    var all = new ArrayList<>(conditions);
+    int index = Iterables.indexOf(all, condition -> type.equals(condition.getType()));
+    StatusCondition previous =
+        index < 0
+            ? null
+            : new StatusCondition(
+                type,
+                all.get(index).getStatus(),
+                0,
+                all.get(index).getLastTransitionTime(),
+                "",
+                "");
+    StatusCondition next = health.toCondition(type, generation, previous);
+    var converted =
+        new Condition(
+            next.lastTransitionTime(),
+            next.message(),
+            generation,
+            next.reason(),
+            next.status(),
+            type);
+    if (index < 0) {
+      all.add(converted);
+    } else {
+      all.set(index, converted);
+    }
+    return all;
   }
 
   private static final class Api implements KubernetesApi {

@@ -69,6 +69,8 @@ public final class Informer implements AutoCloseable {
   private final Duration firstRetry;
   private final Consumer<JsonNode> changed;
   private final Consumer<ObjectId> deleted;
+  private final Runnable listStarted;
+  private final Runnable listEnded;
   private final Thread thread;
   private final Map<Key, Revision> known = new HashMap<>();
   private final CompletableFuture<Boolean> listed = new CompletableFuture<>();
@@ -94,6 +96,8 @@ public final class Informer implements AutoCloseable {
     firstRetry = options.firstRetry;
     changed = options.changed;
     deleted = options.deleted;
+    listStarted = options.listStarted;
+    listEnded = options.listEnded;
     thread = Threads.daemons("informer-" + resource).newThread(this::run);
   }
 
@@ -196,6 +200,7 @@ public final class Informer implements AutoCloseable {
    * to nine times and for up to a minute each. Do not call it after {@link #start}.
    */
   public void list() throws ApiException, InterruptedException {
+    listStarted.run();
     Set<Key> missing = new HashSet<>(known.keySet());
     JsonNode metadata = MissingNode.getInstance();
     do {
@@ -203,6 +208,7 @@ public final class Informer implements AutoCloseable {
       metadata = readPage(next + "limit=" + PAGE_SIZE, missing);
     } while (!metadata.path("continue").asText().isEmpty());
     missing.forEach(this::remove);
+    listEnded.run();
     resourceVersion = metadata.path("resourceVersion").asText();
     if (!listed.isDone()) {
       unwatchedSince = System.nanoTime();
@@ -386,6 +392,8 @@ public final class Informer implements AutoCloseable {
     private String fieldSelector = "";
     private Consumer<JsonNode> changed = object -> {};
     private Consumer<ObjectId> deleted = id -> {};
+    private Runnable listStarted = () -> {};
+    private Runnable listEnded = () -> {};
     private Log log = Log.of(Informer.class);
     private Duration firstRetry = Duration.ofSeconds(1);
 
@@ -422,6 +430,13 @@ public final class Informer implements AutoCloseable {
     /** Receives each object that was deleted, also if only a later list shows that. */
     public Builder onDelete(Consumer<ObjectId> callback) {
       deleted = callback;
+      return this;
+    }
+
+    /** A list that fails is started again, and ends only once. */
+    Builder onList(Runnable started, Runnable ended) {
+      listStarted = started;
+      listEnded = ended;
       return this;
     }
 

@@ -1,6 +1,7 @@
 /**
- * Runs a volume health controller on your Kubernetes client. Start with {@link
- * io.github.csihealth.runtime.HealthMonitor}.
+ * Writes and reads volume health through your Kubernetes client. Start with {@link
+ * io.github.csihealth.runtime.HealthMonitor} to write it, or {@link
+ * io.github.csihealth.runtime.HealthWatcher} to act on it.
  *
  * <p>This package does the I/O: watches, requests, leader election and lifecycle. All rules about
  * health are in {@link io.github.csihealth.reconcile}. fabric8, the official Kubernetes client,

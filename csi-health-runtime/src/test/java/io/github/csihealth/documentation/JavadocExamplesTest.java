@@ -27,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class JavadocExamplesTest {
   private static final Path OVERVIEW = Path.of("../docs/javadoc-overview.html");
-  private static final Path GUIDE = Path.of("../docs/controllers.md");
+  private static final List<Path> GUIDES =
+      List.of(Path.of("../docs/controllers.md"), Path.of("../docs/acting-on-health.md"));
   private static final Pattern EXAMPLE =
       Pattern.compile("(?s)(?:<pre>\\{@code|```java)\n(.*?)(?:}</pre>|```)");
 
@@ -81,7 +82,8 @@ class JavadocExamplesTest {
   }
 
   private static List<Path> pages() throws IOException {
-    var pages = new ArrayList<>(List.of(OVERVIEW, GUIDE));
+    var pages = new ArrayList<>(GUIDES);
+    pages.add(OVERVIEW);
     try (DirectoryStream<Path> modules = Files.newDirectoryStream(Path.of(".."), "csi-health-*")) {
       for (Path module : modules) {
         if (Files.exists(module.resolve("src/main/java"))) {

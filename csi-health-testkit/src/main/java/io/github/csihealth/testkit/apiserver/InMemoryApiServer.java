@@ -44,7 +44,7 @@ import java.util.function.Supplier;
  * <p>Where it is simpler than a real server:
  *
  * <ul>
- *   <li>There is no authentication, and no controller runs: nobody binds claims or schedules pods.
+ *   <li>There is no authentication, and no controller runs, unless you add a {@link FakeCluster}.
  *   <li>Validated are health, metadata, Events and leases, and of claims, volumes and StatefulSets
  *       what must be there and must not change. Other content is stored as it is sent, without
  *       defaults.
@@ -69,12 +69,34 @@ public final class InMemoryApiServer implements AutoCloseable {
   private final Queue<ApiRequest> requests = new ConcurrentLinkedQueue<>();
   private final Writes writes;
   private final StoredHealth health;
+  private final Api api;
   private final HttpEndpoint endpoint;
+  final InstantSource clock;
 
   private InMemoryApiServer(InstantSource clock, KubernetesVersion version) throws IOException {
     writes = new Writes(store, types, clock, version);
     health = new StoredHealth(store, writes, clock);
-    endpoint = new HttpEndpoint(store, new Api(store, types, writes), faults, requests::add);
+    this.clock = clock;
+    api = new Api(store, types, writes);
+    endpoint = new HttpEndpoint(store, api, faults, requests::add);
+  }
+
+  /** A request of a simulated part of the cluster. It meets no fault, and is not recorded. */
+  Reply.Answer sendDirectly(String method, String path, String contentType, String body) {
+    return (Reply.Answer) api.reply(ApiRequest.of(method, path, "", contentType, body));
+  }
+
+  /** Runs an action between two requests. */
+  void exclusively(Runnable action) {
+    store.exclusively(
+        () -> {
+          action.run();
+          return true;
+        });
+  }
+
+  List<ObjectNode> trees(String resource) {
+    return store.list(types.named(resource)).objects();
   }
 
   /** Starts an empty server on a free port. */

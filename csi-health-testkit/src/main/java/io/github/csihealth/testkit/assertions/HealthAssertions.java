@@ -17,6 +17,7 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Plan;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.util.List;
 
 /**
@@ -123,6 +124,11 @@ public final class HealthAssertions {
           NodeGetStorageHealthResponse, StorageHealthStatusType, StorageHealthCondition>
       assertThat(NodeGetStorageHealthResponse actual) {
     return new HealthAssert<>(actual, Observed::of, StorageHealthCondition::status);
+  }
+
+  /** Asserts on the PVCs, Events and deletions in an API server. */
+  public static ServerAssert assertThat(InMemoryApiServer actual) {
+    return new ServerAssert(actual);
   }
 
   /** Asserts on a plan. */

@@ -4,6 +4,7 @@ import static io.github.csihealth.model.KubernetesVersion.V1_37;
 
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.ManualClock;
+import io.github.csihealth.testkit.apiserver.FakeCluster;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.kubelet.FakeKubelet;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * Gives each test a {@link FakeDriver}, an {@link InMemoryApiServer}, a {@link FakeKubelet} between
- * them and a {@link ManualClock} of its own, as parameters.
+ * them, a {@link FakeCluster} and a {@link ManualClock} of its own, as parameters.
  *
  * <pre>{@code
  * @ExtendWith(CsiHealthExtension.class)
@@ -49,7 +50,12 @@ public final class CsiHealthExtension implements ParameterResolver {
       ExtensionContext.Namespace.create(CsiHealthExtension.class);
 
   private static final Set<Class<?>> TYPES =
-      Set.of(FakeDriver.class, InMemoryApiServer.class, FakeKubelet.class, ManualClock.class);
+      Set.of(
+          FakeDriver.class,
+          InMemoryApiServer.class,
+          FakeKubelet.class,
+          FakeCluster.class,
+          ManualClock.class);
 
   private final KubernetesVersion version;
 
@@ -85,6 +91,10 @@ public final class CsiHealthExtension implements ParameterResolver {
     if (type == InMemoryApiServer.class) {
       var server = InMemoryApiServer.start((ManualClock) get(ManualClock.class, store), version);
       return new Resource(server, server::close);
+    }
+    if (type == FakeCluster.class) {
+      var cluster = FakeCluster.on((InMemoryApiServer) get(InMemoryApiServer.class, store));
+      return new Resource(cluster, cluster::close);
     }
     if (type == FakeKubelet.class) {
       var driver = (FakeDriver) get(FakeDriver.class, store);

@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile.internal.claims;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Comparators;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.model.HealthPlace;
@@ -93,8 +94,9 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   private void addWrites(TimedReport report, List<ClaimPatch> writes) {
     Claim claim = newest();
     VolumeHealthStatus stored = storage.maintained(claim);
+    VolumeHealthStatus next = report.applyTo(stored, KubernetesVersion.V1_37);
     var status =
-        ClaimPatch.toStatus(claim, stored, report.applyTo(stored, KubernetesVersion.V1_37));
+        ClaimPatch.toStatus(claim, stored, report.report().isUnknown() ? next : asOwn(claim, next));
     if (!hasSent(status.health())) {
       transitioned();
     }
@@ -123,6 +125,16 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
         writes.add(explicit);
       }
     }
+  }
+
+  /**
+   * Confirmed conditions whose time came with a restore get a new one, so that readers trust it.
+   */
+  private VolumeHealthStatus asOwn(Claim claim, VolumeHealthStatus confirmed) {
+    Instant created = claim.healthNotBefore();
+    return created != null && TimedReport.isOlder(confirmed, created)
+        ? confirmed.since(Comparators.max(time.wall(), created))
+        : confirmed;
   }
 
   @Override

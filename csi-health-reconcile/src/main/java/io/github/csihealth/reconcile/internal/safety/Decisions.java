@@ -12,6 +12,11 @@ public final class Decisions {
     return new Decision(reason, message, Optional.empty());
   }
 
+  /** For a cause that usually ends within seconds. */
+  public static Decision soon(Decision.Reason reason, String message) {
+    return waitFor(Duration.ofSeconds(5), reason, message);
+  }
+
   public static Decision waitFor(Duration delay, Decision.Reason reason, String message) {
     return new Decision(reason, message, Optional.of(delay));
   }

@@ -32,7 +32,7 @@ final class FailureHistory {
   }
 
   /** Lists that follow each other more closely miss no outage. */
-  private static final Duration GAP = Duration.ofMinutes(1);
+  static final Duration GAP = Duration.ofMinutes(1);
 
   private final AgeStore ages;
   private final Map<VolumeHealthStatusType, Period> periods =
@@ -106,12 +106,12 @@ final class FailureHistory {
     if (age.isEmpty()) {
       return withoutAge(claim, statuses);
     }
-    String message =
-        "The failure has lasted %ss; %ss are required"
-            .formatted(age.get().toSeconds(), minAge.toSeconds());
     return age.get().compareTo(minAge) < 0
-        ? Decisions.waitFor(minAge.minus(age.get()), Reason.TOO_EARLY, message)
-        : Decisions.of(Reason.SAFE, message);
+        ? Decisions.waitFor(
+            minAge.minus(age.get()),
+            Reason.TOO_EARLY,
+            "The failure has not lasted " + minAge.toSeconds() + "s yet")
+        : Decisions.of(Reason.SAFE, "The failure has lasted at least " + minAge.toSeconds() + "s");
   }
 
   private Decision withoutAge(Claim claim, Set<VolumeHealthStatusType> statuses) {
@@ -119,7 +119,7 @@ final class FailureHistory {
       return mayBeCopied(claim)
           ? Decisions.of(
               Reason.UNPROVEN,
-              "The health may have come with a copy or a restore of the PVC. Remove it from the PVC so that it is reported again")
+              "The health may have come with a copy or a restore of the PVC. It counts once the health monitor confirms it, or if you remove it and it is reported again")
           : Decisions.of(Reason.TOO_EARLY, "The failure has not been observed yet");
     }
     return claim.nodeHealth().values().stream()

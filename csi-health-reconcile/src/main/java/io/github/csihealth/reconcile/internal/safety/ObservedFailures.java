@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.internal.safety;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
@@ -26,6 +27,8 @@ public final class ObservedFailures {
   private final Map<String, String> driverByUid = new HashMap<>();
   private final Map<String, Instant> lastDeletionByDriver = new HashMap<>();
   private final Set<String> deleted = new LinkedHashSet<>();
+  private Instant start = Instant.MAX;
+  private Instant lastRelist = Instant.MIN;
 
   public ObservedFailures(Duration settleTime) {
     outages = new OutageRule(settleTime);
@@ -38,7 +41,22 @@ public final class ObservedFailures {
     }
     deleted.remove(claim.uid());
     ages.observe(claim, now, isListed);
-    history(claim).observe(claim, now, isListed);
+    boolean isUnwatched = isFoundAtStart(claim, now) || isListed;
+    history(claim).observe(claim, now, isUnwatched);
+  }
+
+  /** Informers deliver their first list as watch events. */
+  private boolean isFoundAtStart(Claim claim, Instant now) {
+    start = Comparators.min(start, now);
+    Instant since = claim.health().lastTransitionTime();
+    return !historyByUid.containsKey(claim.uid())
+        && (now.isBefore(start.plus(FailureHistory.GAP))
+            || (since != null && since.isBefore(now.minus(FailureHistory.GAP))));
+  }
+
+  /** Records that any PVC may have failed and recovered unseen until now. */
+  public void relisted(Instant now) {
+    lastRelist = now;
   }
 
   public void observe(PersistentVolume volume) {
@@ -99,7 +117,7 @@ public final class ObservedFailures {
   /** The reason to think that an observed PVC has not failed alone, if there is one. */
   public Optional<Decision> outage(Claim claim, Set<VolumeHealthStatusType> statuses, Instant now) {
     Instant lastDeletion = lastDeletionByDriver.getOrDefault(driver(claim), Instant.MIN);
-    return outages.objection(history(claim), peers(claim), statuses, lastDeletion, now);
+    return outages.objection(history(claim), peers(claim), statuses, lastDeletion, lastRelist, now);
   }
 
   private String driver(Claim claim) {

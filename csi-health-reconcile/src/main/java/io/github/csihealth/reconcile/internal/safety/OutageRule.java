@@ -38,6 +38,7 @@ record OutageRule(Duration settleTime) {
       Iterable<FailureHistory> peers,
       Set<VolumeHealthStatusType> statuses,
       Instant lastDeletion,
+      Instant lastRelist,
       Instant now) {
     var symptoms = EnumSet.complementOf(EnumSet.of(VolumeHealthStatusType.DEGRADED));
     symptoms.addAll(statuses);
@@ -47,7 +48,7 @@ record OutageRule(Duration settleTime) {
     int recovered = 0;
     boolean hasRelatedFailure = false;
     Instant lastChange = lastDeletion;
-    Instant lastGap = volume.unwatchedUntil();
+    Instant lastGap = Comparators.max(lastRelist, volume.unwatchedUntil());
     for (FailureHistory peer : peers) {
       total++;
       // After a relist, an informer may deliver only the PVCs that changed.

@@ -1,3 +1,3 @@
-/** Evidence for acting on health: ages and outages. */
+/** Evidence for acting on health: ages, outages, workloads and budgets. */
 @org.jspecify.annotations.NullMarked
 package io.github.csihealth.reconcile.internal.safety;

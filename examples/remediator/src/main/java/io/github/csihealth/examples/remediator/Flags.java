@@ -1,6 +1,10 @@
 package io.github.csihealth.examples.remediator;
 
+import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.reconcile.ActionGuard;
+import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.Fabric8;
+import io.github.csihealth.runtime.HealthWatcher;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -48,6 +52,14 @@ record Flags(boolean isDryRun, Duration settleTime, HeartbeatPolicy heartbeats) 
         !all.contains("--act") || all.contains("--dry-run"),
         settleTime,
         new HeartbeatPolicy(namespaces, all.contains("--require-heartbeat")));
+  }
+
+  HealthWatcher startWatcher(KubernetesClient client) throws ApiException, InterruptedException {
+    return HealthWatcher.builder(Fabric8.api(client))
+        .trustHeartbeatsIn(heartbeats.trustedNamespaces().toArray(String[]::new))
+        .settleTime(settleTime)
+        .withoutPods()
+        .start();
   }
 
   private static boolean hasName(String word, String name) {

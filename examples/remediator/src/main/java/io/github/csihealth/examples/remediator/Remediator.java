@@ -9,19 +9,21 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.github.csihealth.reconcile.ActionGuard;
+import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.HealthWatcher;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
+import io.javaoperatorsdk.operator.processing.event.source.inbound.SimpleInboundEventSource;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +63,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
   /** On a replaced PV, until a pod is Ready on its successor. */
   static final String AWAITING_READY = "csihealth.github.io/awaiting-ready";
 
-  private static final Duration WHILE_LISTING = Duration.ofSeconds(1);
+  private static final Duration WHILE_TERMINATING = Duration.ofSeconds(2);
 
   private static final Logger LOG = LoggerFactory.getLogger(Remediator.class);
 
@@ -69,68 +71,53 @@ final class Remediator implements Reconciler<PersistentVolume> {
   private final Events events;
   private final boolean isDryRun;
   private final Duration pause;
-  private final ActionGuard guard;
+  private final HealthWatcher health;
+  private final Preflight preflight;
   private final Replacements replacements;
-  private final FreshnessCheck freshness;
 
   /**
    * A reconciler for one thread.
    *
-   * @param isDryRun whether to tell the next step by an Event instead of taking it
    * @param pause between two looks at a volume
    */
-  Remediator(KubernetesClient client, boolean isDryRun, Duration pause) {
-    this(client, isDryRun, pause, new ActionGuard(), HeartbeatPolicy.DEFAULT);
-  }
-
-  Remediator(
-      KubernetesClient client,
-      boolean isDryRun,
-      Duration pause,
-      ActionGuard guard,
-      HeartbeatPolicy heartbeats) {
-    this.freshness = new FreshnessCheck(client, heartbeats);
-    this.guard = guard;
-    this.replacements = new Replacements(client);
+  Remediator(KubernetesClient client, HealthWatcher health, Flags flags, Duration pause) {
     this.client = client;
-    this.events = new Events(client);
-    this.isDryRun = isDryRun;
+    this.health = health;
     this.pause = pause;
+    isDryRun = flags.isDryRun();
+    events = new Events(client);
+    replacements = new Replacements(client);
+    preflight = new Preflight(client, health, events, flags.heartbeats().isRequired());
   }
 
   /** Starts a dry run, or the real thing with the argument {@code --act}. */
-  public static void main(String[] args) {
+  public static void main(String[] args) throws ApiException, InterruptedException {
     Flags flags = Flags.parseOrExit(args);
     LOG.info(
         flags.isDryRun()
             ? "dry run: emitting Events only; --act replaces volumes"
             : "replacing failed volumes");
     var operator = new Operator(options -> options.withConcurrentReconciliationThreads(1));
+    KubernetesClient client = operator.getKubernetesClient();
     operator.register(
-        new Remediator(
-            operator.getKubernetesClient(),
-            flags.isDryRun(),
-            Duration.ofMinutes(1),
-            new ActionGuard(flags.settleTime()),
-            flags.heartbeats()));
+        new Remediator(client, flags.startWatcher(client), flags, Duration.ofMinutes(1)));
     operator.start();
   }
 
   @Override
   public List<EventSource<?, PersistentVolume>> prepareEventSources(
       EventSourceContext<PersistentVolume> context) {
-    return List.of(new Claims(context, guard));
+    var claims = new SimpleInboundEventSource<PersistentVolume>();
+    health.onClaimChange(claim -> claims.propagateEvent(new ResourceID(claim.volumeName())));
+    return List.of(claims);
   }
 
   @Override
   public UpdateControl<PersistentVolume> reconcile(
       PersistentVolume volume, Context<PersistentVolume> context) {
-    var claims =
-        (Claims) context.eventSourceRetriever().getEventSourceFor(PersistentVolumeClaim.class);
-    claims.observe(volume);
     Duration delay = pause;
     try {
-      delay = claims.isListing() ? WHILE_LISTING : advance(volume, claims);
+      delay = needsALook(volume) ? takeStep(volume) : pause;
     } catch (KubernetesClientException e) {
       LOG.warn("volume {} has to wait: {}", name(volume), Throwables.getRootCause(e).toString());
     }
@@ -138,20 +125,17 @@ final class Remediator implements Reconciler<PersistentVolume> {
         .rescheduleAfter(Comparators.min(delay, pause));
   }
 
-  /** Takes the next step if one is due, and returns when to reconcile again. */
-  private Duration advance(PersistentVolume volume, Claims claims) {
-    var preflight = new Preflight(client, claims, events);
-    if (!Replacements.isInProgress(volume) && !Replacements.isAwaitingReady(volume)) {
-      Optional<Decision> decision =
-          claims.getSecondaryResources(volume).stream()
-              .filter(claim -> name(volume).equals(claim.getSpec().getVolumeName()))
-              .findFirst()
-              .flatMap(preflight::checkHealth);
-      if (decision.filter(Decision::isSafe).isEmpty()) {
-        return decision.flatMap(Decision::checkAgain).orElse(pause);
-      }
-    }
-    return takeStep(volume, preflight);
+  private boolean needsALook(PersistentVolume volume) {
+    ObjectReference bound = volume.getSpec().getClaimRef();
+    return Replacements.isInProgress(volume)
+        || Replacements.isAwaitingReady(volume)
+        || (bound != null
+            && health
+                .claim(bound.getNamespace(), bound.getName())
+                .filter(
+                    claim ->
+                        claim.volumeName().equals(name(volume)) && Preflight.deservesALook(claim))
+                .isPresent());
   }
 
   private static String name(HasMetadata object) {
@@ -159,7 +143,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
   }
 
   /** Takes the next step if its checks pass, and returns when to reconcile again. */
-  private Duration takeStep(PersistentVolume cached, Preflight preflight) {
+  private Duration takeStep(PersistentVolume cached) {
     // The caches may be behind. What is destroyed depends on what the API server says now.
     PersistentVolume volume = client.resource(cached).get();
     ObjectReference bound = volume == null ? null : volume.getSpec().getClaimRef();
@@ -174,26 +158,13 @@ final class Remediator implements Reconciler<PersistentVolume> {
             .get();
     boolean isBound = claim != null && claim.getMetadata().getUid().equals(bound.getUid());
     if (Replacements.isAwaitingReady(volume)) {
-      if (!isDryRun && (claim == null || new Workload(client, claim).hasReadyPod(name(claim)))) {
+      if (!isDryRun && (claim == null || new ClaimPods(client, claim).hasReadyPod(name(claim)))) {
         replacements.end(volume);
       }
       return pause;
     }
     if (!Replacements.isInProgress(volume)) {
-      if (!isBound || claim.isMarkedForDeletion() || !preflight.passes(claim)) {
-        return pause;
-      }
-      return whenFresh(
-          claim,
-          volume,
-          () ->
-              step(
-                  "ReplacingVolume",
-                  "Volume %s does not recover: %s. It is replaced, and kept with its data"
-                      .formatted(name(volume), preflight.claims().health(claim)),
-                  claim,
-                  volume,
-                  () -> replacements.begin(volume, claim)));
+      return isBound && !claim.isMarkedForDeletion() ? begin(volume, claim) : pause;
     }
     if (claim == null) {
       var anew = client.resource(volume.getMetadata().getAnnotations().get(CLAIM));
@@ -217,9 +188,36 @@ final class Remediator implements Reconciler<PersistentVolume> {
     }
     if (claim.isMarkedForDeletion()) {
       evictPods(claim);
-      return pause;
+      return WHILE_TERMINATING;
     }
-    if (!preflight.passes(claim)) {
+    return delete(volume, claim);
+  }
+
+  private Duration begin(PersistentVolume volume, PersistentVolumeClaim claim) {
+    Decision decision = preflight.check(claim);
+    if (!decision.isSafe()) {
+      return decision.checkAgain().orElse(pause);
+    }
+    Claim read = Claim.parse(client.getKubernetesSerialization().asJson(claim));
+    String fault =
+        read.health().conditions().isEmpty()
+            ? "unhealthy on the nodes " + read.nodeHealth().keySet()
+            : "%s, stored as %s".formatted(read.health().conditions(), read.place());
+    return step(
+        "ReplacingVolume",
+        "Volume %s does not recover: %s. It is replaced, and kept with its data"
+            .formatted(name(volume), fault),
+        claim,
+        volume,
+        () -> replacements.begin(volume, claim));
+  }
+
+  private Duration delete(PersistentVolume volume, PersistentVolumeClaim claim) {
+    Decision decision = preflight.check(claim);
+    if (Preflight.isMomentary(decision)) {
+      return decision.checkAgain().orElse(pause);
+    }
+    if (!decision.isSafe()) {
       return step(
           "KeepingVolume",
           "The volume is not replaced after all. Its reclaim policy is Retain now",
@@ -236,27 +234,12 @@ final class Remediator implements Reconciler<PersistentVolume> {
               .formatted(name(volume)));
       return pause;
     }
-    return whenFresh(
+    return step(
+        "DeletingClaim",
+        "The PVC is deleted, to be created again",
         claim,
-        volume,
-        () ->
-            step(
-                "DeletingClaim",
-                "The PVC is deleted, to be created again",
-                claim,
-                claim,
-                () -> client.resource(claim).lockResourceVersion().delete()));
-  }
-
-  /** Stale health is often momentary, so it delays a step and does not cancel the replacement. */
-  private Duration whenFresh(
-      PersistentVolumeClaim claim, PersistentVolume volume, Supplier<Duration> step) {
-    Optional<String> blocking = freshness.blocking(claim, volume);
-    if (blocking.isEmpty()) {
-      return step.get();
-    }
-    events.publish(claim, claim, "NotReplacingVolume", blocking.get());
-    return freshness.backoff(claim);
+        claim,
+        () -> client.resource(claim).lockResourceVersion(decision.claimVersion()).delete());
   }
 
   /** Publishes an Event and does what it says; in a dry run, only an Event. */
@@ -271,17 +254,17 @@ final class Remediator implements Reconciler<PersistentVolume> {
     return Duration.ZERO;
   }
 
-  /** Evicts the pods that keep the PVC from being deleted. Its deletion triggers the next step. */
+  /** Evicts the pods that keep the PVC from being deleted. */
   private void evictPods(PersistentVolumeClaim claim) {
-    var workload = new Workload(client, claim);
-    for (Pod pod : workload.podsToEvict()) {
+    var pods = new ClaimPods(client, claim);
+    for (Pod pod : pods.podsToEvict()) {
       step(
           "DeletingPod",
           "Pod %s uses the PVC, and is evicted".formatted(name(pod)),
           claim,
           pod,
           () -> {
-            if (!workload.evict(pod)) {
+            if (!pods.evict(pod)) {
               events.publish(
                   claim,
                   pod,

@@ -44,7 +44,7 @@ record Replacements(KubernetesClient client) {
   }
 
   /** Describes the unfinished replacement that this PVC has to wait for, if there is one. */
-  Optional<String> blocking(PersistentVolumeClaim claim, Workload workload) {
+  Optional<String> blocking(PersistentVolumeClaim claim, ClaimPods pods) {
     String recently = Instant.now().minus(PATIENCE).toString();
     for (PersistentVolume other : client.persistentVolumes().list().getItems()) {
       ObjectReference bound = other.getSpec().getClaimRef();
@@ -60,8 +60,8 @@ record Replacements(KubernetesClient client) {
       }
       if (isAwaitingReady(other)
           && isNeighbor
-          && !workload.isSameReplica(bound.getName())
-          && !workload.hasReadyPod(bound.getName())) {
+          && !pods.isSameReplica(bound.getName())
+          && !pods.hasReadyPod(bound.getName())) {
         return Optional.of(
             "PVC %s was replaced and has no Ready pod yet. To proceed anyway, remove the annotation %s from PV %s"
                 .formatted(bound.getName(), AWAITING_READY, name));

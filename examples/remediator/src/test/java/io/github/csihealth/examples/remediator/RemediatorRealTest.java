@@ -8,11 +8,9 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
-import io.github.csihealth.reconcile.ActionGuard;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.testkit.apiserver.ControlPlane;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
-import io.javaoperatorsdk.operator.Operator;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +36,7 @@ class RemediatorRealTest {
   private KubernetesClient admin;
   private Database database;
   private String kubeconfig;
-  private Operator operator;
+  private RunningRemediator operator;
 
   @BeforeEach
   void start() throws Exception {
@@ -64,21 +62,10 @@ class RemediatorRealTest {
     return new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(kubeconfig)).build();
   }
 
-  private void startRemediator(ActionGuard guard) {
+  private void startRemediator(String settleTime) {
     operator =
-        new Operator(
-            options ->
-                options
-                    .withKubernetesClient(client(kubeconfig))
-                    .withConcurrentReconciliationThreads(1));
-    operator.register(
-        new Remediator(
-            operator.getKubernetesClient(),
-            false,
-            Duration.ofMillis(200),
-            guard,
-            HeartbeatPolicy.DEFAULT));
-    operator.start();
+        RunningRemediator.start(
+            client(kubeconfig), Duration.ofMillis(200), "--act", "--settle-time=" + settleTime);
   }
 
   private void awaitReadyPods(int count) throws InterruptedException {
@@ -101,13 +88,13 @@ class RemediatorRealTest {
   void theLastVolumeOfAnOutageSurvivesItsEndAndARestart() throws Exception {
     setMinAvailable(2);
     List.of("db-0", "db-1", "db-2").forEach(name -> database.failDisk(name, HOUR));
-    startRemediator(new ActionGuard());
+    startRemediator("10m");
     cluster.await(() -> database.hasEvent("backend outage"));
     database.repairDisk("db-0");
     database.repairDisk("db-1");
     cluster.await(() -> database.hasEvent("recovered recently"));
     operator.stop();
-    startRemediator(new ActionGuard());
+    startRemediator("10m");
     cluster.await(() -> database.hasEvent("not watched"));
     assertThat(database.events()).doesNotContain("ReplacingVolume", "DeletingClaim");
   }
@@ -116,7 +103,7 @@ class RemediatorRealTest {
   void replicasAreReplacedWithinTheBudgetAndOneAfterTheOther() throws Exception {
     String failed = database.claim("db-2").getSpec().getVolumeName();
     database.failDisk("db-2", HOUR);
-    startRemediator(new ActionGuard(Duration.ZERO));
+    startRemediator("0s");
     cluster.await(() -> database.hasEvent("PodDisruptionBudget db"));
     assertThat(database.volume(failed).getSpec().getPersistentVolumeReclaimPolicy())
         .isEqualTo("Delete");

@@ -10,11 +10,9 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.reconcile.ActionGuard;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
-import io.javaoperatorsdk.operator.Operator;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -48,7 +46,7 @@ class RemediatorTest {
 
   private final KubernetesClient client = client();
   private final Database database = new Database(client);
-  private Operator operator;
+  private RunningRemediator operator;
 
   private KubernetesClient client() {
     Config config = Config.fromKubeconfig(server.kubeconfig());
@@ -57,22 +55,11 @@ class RemediatorTest {
   }
 
   private void startRemediator(boolean isDryRun) {
-    startRemediator(isDryRun, new ActionGuard(Duration.ZERO));
+    startRemediator(isDryRun ? "--dry-run" : "--act", "--settle-time=0s");
   }
 
-  private void startRemediator(boolean isDryRun, ActionGuard guard) {
-    operator =
-        new Operator(
-            options ->
-                options.withKubernetesClient(client()).withConcurrentReconciliationThreads(1));
-    operator.register(
-        new Remediator(
-            operator.getKubernetesClient(),
-            isDryRun,
-            Duration.ofMillis(20),
-            guard,
-            HeartbeatPolicy.DEFAULT));
-    operator.start();
+  private void startRemediator(String... flags) {
+    operator = RunningRemediator.start(client(), Duration.ofMillis(20), flags);
   }
 
   @AfterEach
@@ -353,6 +340,52 @@ class RemediatorTest {
     assertThat(database.events()).containsExactly("NotReplacingVolume");
   }
 
+  @Test
+  void aPvcWithoutAPodIsLeftAlone() throws Exception {
+    database.start("db-0", CONSENT);
+    server.delete("pods", "shop", "db-0");
+    database.failDisk("db-0", HOUR);
+    startRemediator(false);
+    awaitLooks(3);
+    assertThat(database.events()).containsExactly("NotReplacingVolume");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, NotReplacingVolume", "1, ReplacingVolume"})
+  void thePodOfAnotherOperatorNeedsAWorkingPeer(int peers, String event) throws Exception {
+    for (int i = 0; i <= peers; i++) {
+      database.start("db-" + i, CONSENT);
+      var pod = client.pods().inNamespace("shop").withName("db-" + i);
+      pod.edit(
+          old ->
+              old.edit()
+                  .editMetadata()
+                  .addNewOwnerReference()
+                  .withApiVersion("example.com/v1")
+                  .withKind("Cluster")
+                  .withName("db")
+                  .withUid("uid-db")
+                  .endOwnerReference()
+                  .endMetadata()
+                  .build());
+      server.patchStatus(
+          "pods",
+          "shop",
+          "db-" + i,
+          "{\"status\": {\"conditions\": [{\"type\": \"Ready\", \"status\": \"True\"}]}}");
+    }
+    // As with the RBAC of 0b0a909.
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("list", "csinodes", ""),
+        Fault.status(403, "Forbidden"));
+    database.failDisk("db-0", HOUR);
+    startRemediator(false);
+    database.await(() -> !database.events().isEmpty());
+    assertThat(database.events()).first().isEqualTo(event);
+    server.clearFaults();
+  }
+
   private void expectBlocked(String message) throws InterruptedException {
     database.start("db-0", CONSENT);
     database.failDisk("db-0", HOUR);
@@ -399,7 +432,7 @@ class RemediatorTest {
     database.start("db-1", CONSENT);
     database.failDisk("db-0", HOUR);
     database.failDisk("db-1", Duration.ZERO);
-    startRemediator(false, new ActionGuard());
+    startRemediator("--act");
     awaitLooks(3);
     assertThat(database.events()).containsExactly("NotReplacingVolume");
 
@@ -493,6 +526,7 @@ class RemediatorTest {
     assertThat(database.isRunning("db-1")).isTrue();
 
     server.boundClaim("bank", "data", "other.example.com", "disk");
+    server.runPod("bank", "web", "node-1", "data");
     client
         .persistentVolumeClaims()
         .inNamespace("bank")

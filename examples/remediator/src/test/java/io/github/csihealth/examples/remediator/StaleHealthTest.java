@@ -7,17 +7,14 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.reconcile.ActionGuard;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
-import io.javaoperatorsdk.operator.Operator;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,10 +29,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StaleHealthTest {
 
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final HeartbeatPolicy TRUSTING =
-      new HeartbeatPolicy(Set.of("storage", "other"), false);
-  private static final HeartbeatPolicy REQUIRING =
-      new HeartbeatPolicy(Set.of("storage", "other"), true);
+  private static final String DEFAULT = "--act --settle-time=0s";
+  private static final String TRUSTING =
+      DEFAULT + " --heartbeat-namespace=storage --heartbeat-namespace=other";
+  private static final String REQUIRING = TRUSTING + " --require-heartbeat";
   private static final Predicate<ApiRequest> LIST_LEASES =
       ApiRequest.matching("list", "leases", "");
   private static final String STALE = "health is stale";
@@ -44,9 +41,7 @@ class StaleHealthTest {
       InMemoryApiServer.start(() -> Instant.now().minus(Duration.ofDays(1)));
   private final KubernetesClient client = client();
   private final Database database = new Database(client);
-  private final Operator operator =
-      new Operator(
-          options -> options.withKubernetesClient(client()).withConcurrentReconciliationThreads(1));
+  private RunningRemediator operator;
   private Monitor monitor;
   private String handle;
 
@@ -61,7 +56,6 @@ class StaleHealthTest {
   @AfterEach
   void stop() {
     operator.stop();
-    operator.getKubernetesClient().close();
     client.close();
     server.close();
   }
@@ -69,7 +63,7 @@ class StaleHealthTest {
   @Test
   void aDeadMonitorBlocksUntilItIsBackWithoutWaitingForTheResync() throws Exception {
     new Monitor(client, "storage", HOUR).poll(Monitor.FAILED, handle);
-    start(HeartbeatPolicy.DEFAULT, HOUR);
+    start(DEFAULT, HOUR);
     expectBlocked(STALE);
     monitor.poll(Monitor.FAILED, handle);
     expectDeletion();
@@ -79,7 +73,7 @@ class StaleHealthTest {
   @ValueSource(booleans = {true, false})
   void aMonitorThatJustDiedBlocksBeforeItsLeaseExpires(boolean isRequired) throws Exception {
     monitor.poll(Monitor.FAILED, handle);
-    start(isRequired ? REQUIRING : HeartbeatPolicy.DEFAULT);
+    start(isRequired ? REQUIRING : DEFAULT);
     expectBlocked("next heartbeat");
     monitor.poll(Monitor.FAILED, handle);
     expectDeletion();
@@ -102,7 +96,7 @@ class StaleHealthTest {
   void aTenantCannotVouchForADeadMonitor(boolean hasTrustedNamespace) throws Exception {
     new Monitor(client, "storage", HOUR).poll(Monitor.FAILED, handle);
     new Monitor(client, "shop", Duration.ZERO).poll(Monitor.FAILED, handle);
-    start(hasTrustedNamespace ? TRUSTING : HeartbeatPolicy.DEFAULT);
+    start(hasTrustedNamespace ? TRUSTING : DEFAULT);
     expectBlocked(STALE);
   }
 
@@ -129,7 +123,7 @@ class StaleHealthTest {
     PrintStream stderr = System.err;
     System.setErr(new PrintStream(log, true, UTF_8));
     try {
-      start(HeartbeatPolicy.DEFAULT);
+      start(DEFAULT);
       expectDeletion();
     } finally {
       System.setErr(stderr);
@@ -149,7 +143,7 @@ class StaleHealthTest {
   @ValueSource(ints = {404, 500})
   void unreadableLeasesBlock(int code) throws Exception {
     server.failNext(Integer.MAX_VALUE, LIST_LEASES, Fault.status(code, "Failed"));
-    start(HeartbeatPolicy.DEFAULT);
+    start(DEFAULT);
     expectBlocked("cannot be read");
   }
 
@@ -166,34 +160,18 @@ class StaleHealthTest {
     assertThat(database.events()).doesNotContain("KeepingVolume", "ReplacingVolume");
   }
 
-  @Test
-  void aHeartbeatAfterARecoveryDoesNotVouchForTheEarlierCopy() {
-    var failed = database.claim("db-0");
-    database.repairDisk("db-0");
-    monitor.poll(VolumeHealthReport.HEALTHY, handle);
-    var volume = database.volume(failed.getSpec().getVolumeName());
-    var check = new FreshnessCheck(client, REQUIRING);
-    assertThat(check.blocking(database.claim("db-0"), volume)).isPresent();
-    monitor.poll(VolumeHealthReport.HEALTHY, handle);
-    assertThat(check.blocking(database.claim("db-0"), volume)).isEmpty();
-    assertThat(check.blocking(failed, volume)).isPresent();
-  }
-
   private KubernetesClient client() {
     Config config = Config.fromKubeconfig(server.kubeconfig());
     config.setRequestRetryBackoffLimit(0);
     return new KubernetesClientBuilder().withConfig(config).build();
   }
 
-  private void start(HeartbeatPolicy policy) {
-    start(policy, Duration.ofMillis(20));
+  private void start(String flags) {
+    start(flags, Duration.ofMillis(20));
   }
 
-  private void start(HeartbeatPolicy policy, Duration pause) {
-    operator.register(
-        new Remediator(
-            operator.getKubernetesClient(), false, pause, new ActionGuard(Duration.ZERO), policy));
-    operator.start();
+  private void start(String flags, Duration pause) {
+    operator = RunningRemediator.start(client(), pause, flags.split(" "));
   }
 
   private void expectBlocked(String message) throws InterruptedException {

@@ -28,7 +28,6 @@ import io.github.csihealth.reconcile.ClaimHealthWriter;
 import io.github.csihealth.reconcile.HealthReconciler;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
-import io.javaoperatorsdk.operator.Operator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -130,7 +129,7 @@ class UserStoriesTest {
 
       localDriver.setHealth(database.volumeHandle("db-0"), entry(INACCESSIBLE, "DiskFailure", ""));
       healthMonitorPolls(localDriver, NOW.minus(Duration.ofMinutes(6)));
-      Operator remediator = startRemediator();
+      var remediator = RunningRemediator.start(client(), Duration.ofMillis(20), "--act");
       database.await(() -> database.events().contains("VolumeReplaced"));
       remediator.stop();
 
@@ -248,16 +247,6 @@ class UserStoriesTest {
                     .anyMatch(condition -> condition.status().value().equals(status)))
         .map(Claim::name)
         .toList();
-  }
-
-  private Operator startRemediator() {
-    var operator =
-        new Operator(
-            options ->
-                options.withKubernetesClient(client()).withConcurrentReconciliationThreads(1));
-    operator.register(new Remediator(operator.getKubernetesClient(), false, Duration.ofMillis(20)));
-    operator.start();
-    return operator;
   }
 
   private KubernetesClient client() {

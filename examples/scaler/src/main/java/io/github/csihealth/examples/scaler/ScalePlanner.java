@@ -3,6 +3,7 @@ package io.github.csihealth.examples.scaler;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -12,6 +13,7 @@ import io.github.csihealth.reconcile.ActionGuard;
 import io.github.csihealth.reconcile.Decision;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +31,9 @@ record ScalePlanner(StatefulSet set, SetClaims.Index allClaims) {
 
   /** On a stopped StatefulSet: its PVCs that had no volume, and so no data to lose. */
   private static final String UNBOUND = "scaler.example.com/unbound-claims";
+
+  /** On a stopped StatefulSet that lacked a PVC: the PVCs that it had. Otherwise it had all. */
+  private static final String EXISTING = "scaler.example.com/existing-claims";
 
   /** On a StatefulSet that a user started during a failure, until its PVCs are accessible. */
   private static final String OVERRIDDEN = "scaler.example.com/overridden";
@@ -87,7 +92,11 @@ record ScalePlanner(StatefulSet set, SetClaims.Index allClaims) {
             "ScaledDown",
             "%s: scale from %s to 0".formatted(cause, replicas(set)),
             0,
-            stopped(replicas(set), generation() + 1, String.join(",", claims.unbound())));
+            stopped(
+                replicas(set),
+                generation() + 1,
+                String.join(",", claims.unbound()),
+                claims.missing() > 0 ? String.join(",", claims.names()) : ""));
   }
 
   private Optional<String> whyScalingDeletes(SetClaims claims) {
@@ -104,6 +113,7 @@ record ScalePlanner(StatefulSet set, SetClaims.Index allClaims) {
             () ->
                 claims
                     .terminating()
+                    .or(() -> allClaims.terminatingInPodOf(set))
                     .map(name -> name + " is Terminating, and only its pod keeps it"));
   }
 
@@ -129,7 +139,7 @@ record ScalePlanner(StatefulSet set, SetClaims.Index allClaims) {
           "SpecChanged",
           "The spec changed, but not its replicas; the StatefulSet is still restarted on recovery",
           0,
-          stopped(replicas, generation(), annotation(UNBOUND)));
+          stopped(replicas, generation(), annotation(UNBOUND), annotation(EXISTING)));
     }
     var claims = SetClaims.of(set, replicas, allClaims);
     Optional<String> loss = whyDataIsMissing(claims);
@@ -146,8 +156,13 @@ record ScalePlanner(StatefulSet set, SetClaims.Index allClaims) {
   }
 
   private Optional<String> whyDataIsMissing(SetClaims claims) {
-    if (claims.missing() > 0) {
-      return Optional.of("The StatefulSet is missing " + claims.missing() + " of its PVCs");
+    List<String> existed = Splitter.on(',').omitEmptyStrings().splitToList(annotation(EXISTING));
+    long lost =
+        existed.isEmpty()
+            ? claims.missing()
+            : Sets.difference(Set.copyOf(existed), Set.copyOf(claims.names())).size();
+    if (lost > 0) {
+      return Optional.of("The StatefulSet is missing " + lost + " of its PVCs");
     }
     List<String> neverBound = Splitter.on(',').splitToList(annotation(UNBOUND));
     return claims
@@ -157,18 +172,26 @@ record ScalePlanner(StatefulSet set, SetClaims.Index allClaims) {
             () ->
                 claims.unbound().stream()
                     .filter(name -> !neverBound.contains(name))
+                    .filter(name -> existed.isEmpty() || existed.contains(name))
                     .map(name -> "PVC " + name + " is no longer Bound")
                     .findFirst());
   }
 
-  private static Map<String, String> stopped(int replicas, long generation, String unbound) {
-    return Map.of(
-        REPLICAS,
-        Integer.toString(replicas),
-        GENERATION,
-        Long.toString(generation),
-        UNBOUND,
-        unbound);
+  private static Map<String, String> stopped(
+      int replicas, long generation, String unbound, String existing) {
+    var state =
+        new HashMap<>(
+            Map.of(
+                REPLICAS,
+                Integer.toString(replicas),
+                GENERATION,
+                Long.toString(generation),
+                UNBOUND,
+                unbound));
+    if (!existing.isEmpty()) {
+      state.put(EXISTING, existing);
+    }
+    return state;
   }
 
   static int replicas(StatefulSet set) {
@@ -190,7 +213,8 @@ record ScalePlanner(StatefulSet set, SetClaims.Index allClaims) {
   private Optional<Step> update(
       String reason, String message, int replicas, Map<String, String> state) {
     var metadata = new StatefulSetBuilder(set).editMetadata();
-    List.of(REPLICAS, GENERATION, UNBOUND, OVERRIDDEN).forEach(metadata::removeFromAnnotations);
+    List.of(REPLICAS, GENERATION, UNBOUND, EXISTING, OVERRIDDEN)
+        .forEach(metadata::removeFromAnnotations);
     StatefulSet next =
         metadata
             .addToAnnotations(state)

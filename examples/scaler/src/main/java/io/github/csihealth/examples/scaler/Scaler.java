@@ -1,15 +1,19 @@
 package io.github.csihealth.examples.scaler;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.ActionGuard;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -97,7 +101,7 @@ final class Scaler {
     Instant now = clock.instant();
     observe(listed.stream().map(SetClaims.Entry::claim).toList(), now);
 
-    var index = new SetClaims.Index(listed);
+    var index = new SetClaims.Index(listed, podsBesideTerminating(listed));
     for (StatefulSet set : sets) {
       attempt(
           "scale " + set.getMetadata().getName(), () -> scale(new ScalePlanner(set, index), now));
@@ -105,6 +109,24 @@ final class Scaler {
     atZero.retainAll(
         sets.stream().map(set -> set.getMetadata().getUid()).collect(Collectors.toSet()));
     events.flush();
+  }
+
+  private Map<String, List<Pod>> podsBesideTerminating(List<SetClaims.Entry> listed) {
+    var pods = new HashMap<String, List<Pod>>();
+    try {
+      listed.stream()
+          .filter(SetClaims.Entry::isTerminating)
+          .forEach(
+              entry ->
+                  pods.computeIfAbsent(
+                      entry.claim().namespace(),
+                      namespace -> client.pods().inNamespace(namespace).list().getItems()));
+    } catch (KubernetesClientException e) {
+      if (e.getCode() != 403) { // The permission is optional.
+        throw e;
+      }
+    }
+    return pods;
   }
 
   private void observe(List<Claim> listed, Instant now) {

@@ -2,31 +2,83 @@ package io.github.csihealth.examples.scaler;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
+import static java.util.stream.Collectors.toSet;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import io.github.csihealth.model.Claim;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The PVCs of a StatefulSet's replicas. Those left over from an earlier scale-down do not count.
+ * The PVCs of a StatefulSet's replicas, also those that they share. Those left over from an earlier
+ * scale-down do not count.
  *
  * @param missing how many do not exist
  */
 record SetClaims(List<Entry> entries, long missing) {
 
   /** A PVC with the metadata that the health model omits. */
-  record Entry(Claim claim, ObjectMeta metadata) {}
+  record Entry(Claim claim, ObjectMeta metadata) {
+    boolean isTerminating() {
+      return metadata.getDeletionTimestamp() != null;
+    }
+  }
 
-  /** All PVCs of the cluster. */
-  record Index(ListMultimap<String, Entry> byPrefix, ListMultimap<String, Entry> byPodOwnerSet) {
+  /**
+   * All PVCs of the cluster.
+   *
+   * @param podsByNamespace for those with a Terminating PVC, as far as RBAC allows
+   */
+  record Index(
+      ListMultimap<String, Entry> byPrefix,
+      ListMultimap<String, Entry> byPodOwnerSet,
+      ListMultimap<String, Entry> terminatingByNamespace,
+      Map<String, List<Pod>> podsByNamespace) {
 
-    Index(List<Entry> all) {
-      this(Multimaps.index(all, SetClaims::prefix), Multimaps.index(all, SetClaims::podOwnerSet));
+    Index(List<Entry> all, Map<String, List<Pod>> podsByNamespace) {
+      this(
+          Multimaps.index(all, SetClaims::prefix),
+          Multimaps.index(all, SetClaims::podOwnerSet),
+          Multimaps.index(
+              Iterables.filter(all, Entry::isTerminating), entry -> entry.claim.namespace()),
+          podsByNamespace);
+    }
+
+    Optional<Entry> named(String namespace, String name) {
+      return byPrefix.get(prefix(namespace, name)).stream()
+          .filter(entry -> entry.claim.name().equals(name))
+          .findFirst();
+    }
+
+    /** A Terminating PVC that a pod of the set may keep, although the template does not name it. */
+    Optional<String> terminatingInPodOf(StatefulSet set) {
+      String namespace = set.getMetadata().getNamespace();
+      List<Pod> pods = podsByNamespace.get(namespace);
+      var status = Objects.requireNonNullElseGet(set.getStatus(), StatefulSetStatus::new);
+      boolean isRollingOut =
+          !Objects.equals(status.getCurrentRevision(), status.getUpdateRevision());
+      return terminatingByNamespace.get(namespace).stream()
+          .map(entry -> entry.claim.name())
+          .filter(
+              name ->
+                  pods == null
+                      ? isRollingOut
+                      : pods.stream()
+                          .filter(pod -> pod.hasOwnerReferenceFor(set))
+                          .flatMap(pod -> claimNames(pod.getSpec().getVolumes().stream()))
+                          .anyMatch(name::equals))
+          .findFirst();
     }
 
     /** A PVC that is deleted with a pod of the set, which may run an older template. */
@@ -43,7 +95,7 @@ record SetClaims(List<Entry> entries, long missing) {
     var ordinals = set.getSpec().getOrdinals();
     long first = ordinals == null || ordinals.getStart() == null ? 0 : ordinals.getStart();
     var templates = set.getSpec().getVolumeClaimTemplates();
-    List<Entry> entries =
+    List<Entry> own =
         templates.stream()
             .map(
                 template ->
@@ -55,13 +107,38 @@ record SetClaims(List<Entry> entries, long missing) {
             .flatMap(prefix -> index.byPrefix.get(prefix).stream())
             .filter(entry -> ordinal(entry) >= first && ordinal(entry) < first + replicas)
             .toList();
-    return new SetClaims(entries, (long) replicas * templates.size() - entries.size());
+    // A claim template replaces the volume of the same name.
+    Set<String> replaced =
+        templates.stream().map(each -> each.getMetadata().getName()).collect(toSet());
+    List<String> shared =
+        claimNames(
+                set.getSpec().getTemplate().getSpec().getVolumes().stream()
+                    .filter(volume -> !replaced.contains(volume.getName())))
+            .distinct()
+            .toList();
+    List<Entry> entries =
+        Stream.concat(
+                own.stream(),
+                shared.stream()
+                    .flatMap(name -> index.named(set.getMetadata().getNamespace(), name).stream()))
+            .toList();
+    return new SetClaims(
+        entries, (long) replicas * templates.size() + shared.size() - entries.size());
+  }
+
+  private static Stream<String> claimNames(Stream<Volume> volumes) {
+    return volumes
+        .flatMap(volume -> Stream.ofNullable(volume.getPersistentVolumeClaim()))
+        .map(source -> source.getClaimName());
   }
 
   /** The namespace and name of a PVC without its ordinal, such as {@code shop/data-db-}. */
   private static String prefix(Entry entry) {
-    String name = entry.claim.name();
-    return entry.claim.namespace() + "/" + name.substring(0, name.lastIndexOf('-') + 1);
+    return prefix(entry.claim.namespace(), entry.claim.name());
+  }
+
+  private static String prefix(String namespace, String name) {
+    return namespace + "/" + name.substring(0, name.lastIndexOf('-') + 1);
   }
 
   /** The StatefulSet of a pod that owns the PVC, such as {@code shop/db}; empty if no pod does. */
@@ -89,13 +166,17 @@ record SetClaims(List<Entry> entries, long missing) {
         .noneMatch(claim -> claim.health().has(INACCESSIBLE) || claim.health().has(UNKNOWN));
   }
 
+  List<String> names() {
+    return claims().map(Claim::name).toList();
+  }
+
   List<String> unbound() {
     return claims().filter(claim -> !claim.isBound()).map(Claim::name).toList();
   }
 
   Optional<String> terminating() {
     return entries.stream()
-        .filter(entry -> entry.metadata.getDeletionTimestamp() != null)
+        .filter(Entry::isTerminating)
         .map(entry -> entry.claim.name())
         .findFirst();
   }

@@ -181,6 +181,90 @@ class ScalerTest {
     expect(2, "NotScalingDown");
   }
 
+  /** Creates a PVC that a finalizer keeps. */
+  private void createClaim(String name) {
+    client
+        .resource(
+            database
+                .claim("data-db-0")
+                .get()
+                .edit()
+                .withNewMetadata()
+                .withNamespace(database.namespace())
+                .withName(name)
+                .withFinalizers("example.com/in-use")
+                .endMetadata()
+                .build())
+        .create();
+  }
+
+  private void share(String claim) {
+    createClaim(claim);
+    database.patch(
+        "{'spec': {'template': {'spec': {'volumes': [{'name': 'shared', 'persistentVolumeClaim': {'claimName': '%s'}}]}}}}"
+            .formatted(claim));
+  }
+
+  @Test
+  void aSharedPvcStopsAndRestartsTheSet() {
+    share("backups");
+    report("backups", INACCESSIBLE);
+    fail();
+    recover();
+    expect(0, "ScaledDown");
+    report("backups");
+    recover();
+    expect(2, "ScaledDown", "ScaledUp");
+  }
+
+  @Test
+  void aSharedPvcThatIsTerminatingIsNotReleased() {
+    share("backups");
+    database.claim("backups").delete();
+    fail();
+    expect(2, "NotScalingDown");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 2, NotScalingDown", "false, 0, ScaledDown"})
+  void norIsOneThatOnlyAPodOfAnOlderRevisionUses(boolean isOfTheSet, int replicas, String event) {
+    createClaim("old");
+    var pod =
+        client
+            .resource(
+                """
+                kind: Pod
+                apiVersion: v1
+                metadata: {namespace: %s, name: db-0}
+                spec:
+                  containers: [{name: db, image: db}]
+                  volumes: [{name: old, persistentVolumeClaim: {claimName: old}}]
+                """
+                    .formatted(database.namespace()))
+            .item();
+    if (isOfTheSet) {
+      pod.addOwnerReference(
+          client.apps().statefulSets().inNamespace(database.namespace()).withName("db").get());
+    }
+    client.resource(pod).create();
+    database.claim("old").delete();
+    fail();
+    expect(replicas, event);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 3, ScaledUp", "true, 0, NotScalingUp"})
+  void aSetThatLackedAPvcNeedsOnlyThoseThatItHad(boolean losesOne, int replicas, String event) {
+    database.scale(3);
+    fail();
+    if (losesOne) {
+      createClaim("data-db-2");
+      database.claim("data-db-0").delete();
+    }
+    recover();
+    expect(replicas, "ScaledDown", event);
+  }
+
   @Test
   void itNeverRestartsWithoutAPvc() {
     fail();

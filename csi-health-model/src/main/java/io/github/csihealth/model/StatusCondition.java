@@ -1,0 +1,16 @@
+package io.github.csihealth.model;
+
+/**
+ * A standard Kubernetes condition, {@code metav1.Condition}, for the status of your own resource.
+ * Jackson and fabric8's CRD generator give it the standard fields.
+ *
+ * @param status {@code True}, {@code False} or {@code Unknown}
+ * @param lastTransitionTime when the status last changed, such as {@code 2026-03-01T10:00:00Z}
+ */
+public record StatusCondition(
+    String type,
+    String status,
+    long observedGeneration,
+    String lastTransitionTime,
+    String reason,
+    String message) {}

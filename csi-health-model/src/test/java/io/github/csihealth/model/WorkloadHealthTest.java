@@ -1,0 +1,69 @@
+package io.github.csihealth.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.PodStorageHealth.Finding;
+import io.github.csihealth.model.PodStorageHealth.Source;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class WorkloadHealthTest {
+  private static final Instant THEN = Instant.parse("2026-03-01T10:00:00Z");
+  private static final Instant NOW = THEN.plusMillis(60_500);
+  private static final PodStorageHealth HEALTHY = new PodStorageHealth("a", List.of(), true, null);
+  private static final PodStorageHealth SILENT = new PodStorageHealth("b", List.of(), false, null);
+
+  private static PodStorageHealth with(
+      VolumeHealthStatusType status, String reason, String message) {
+    var condition = new VolumeHealthCondition(status, reason, message);
+    var finding = new Finding("data", "data", Source.NODE_AGENT, status, condition, THEN, null);
+    return new PodStorageHealth("c", List.of(finding), false, null);
+  }
+
+  private static StatusCondition of(StatusCondition previous, PodStorageHealth... pods) {
+    var byName = new HashMap<String, PodStorageHealth>();
+    List.of(pods).forEach(pod -> byName.put("db-" + byName.size(), pod));
+    return new WorkloadHealth(byName, NOW).toCondition("StorageHealthy", 3, previous);
+  }
+
+  private static String summary(PodStorageHealth... pods) {
+    return of(null, pods).status() + "/" + of(null, pods).reason();
+  }
+
+  @Test
+  void onlyEvidenceMakesItTrue() {
+    var unknown = with(VolumeHealthStatusType.UNKNOWN, "Odd", "");
+    var slow = with(VolumeHealthStatusType.DEGRADED, "Slow", "");
+    assertThat(summary(HEALTHY, HEALTHY)).isEqualTo("True/Healthy");
+    assertThat(summary()).isEqualTo("Unknown/NoVolumes");
+    assertThat(summary(HEALTHY, SILENT)).isEqualTo("Unknown/NotReported");
+    assertThat(summary(HEALTHY, unknown)).isEqualTo("Unknown/Odd");
+    assertThat(summary(unknown, slow)).isEqualTo("False/Slow");
+    assertThat(summary(slow, with(VolumeHealthStatusType.DATA_LOSS, "Lost", "")))
+        .isEqualTo("False/Lost");
+  }
+
+  @Test
+  void theTimeMovesOnlyWithTheStatus() {
+    StatusCondition first = of(null, with(VolumeHealthStatusType.DEGRADED, "Slow", ""));
+    assertThat(first.lastTransitionTime()).isEqualTo("2026-03-01T10:00:00Z");
+    assertThat(
+            of(first, with(VolumeHealthStatusType.INACCESSIBLE, "Gone", "")).lastTransitionTime())
+        .isEqualTo(first.lastTransitionTime());
+    assertThat(of(first, HEALTHY).lastTransitionTime()).isEqualTo("2026-03-01T10:01:00Z");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "not valid", "1st", "Größe", "Ends:"})
+  void whatTenantsWriteCannotMakeItInvalid(String reason) {
+    var pods = new PodStorageHealth[100];
+    Arrays.fill(pods, with(VolumeHealthStatusType.DEGRADED, reason, "x".repeat(100_000)));
+    assertThat(of(null, pods).reason()).isEqualTo("Degraded");
+    assertThat(of(null, pods).message()).hasSizeLessThan(2000).endsWith("; and 97 more");
+  }
+}

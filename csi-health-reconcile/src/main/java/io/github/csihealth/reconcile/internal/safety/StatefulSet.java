@@ -1,0 +1,49 @@
+package io.github.csihealth.reconcile.internal.safety;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Streams;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Which pods and PVCs a StatefulSet has.
+ *
+ * @param replicas 0 while it is being deleted
+ * @param claimTemplates their names
+ */
+record StatefulSet(
+    String name, String uid, long firstOrdinal, long replicas, List<String> claimTemplates) {
+
+  static StatefulSet read(JsonNode json) {
+    JsonNode metadata = json.path("metadata");
+    return new StatefulSet(
+        metadata.path("name").asText(),
+        metadata.path("uid").asText(),
+        json.at("/spec/ordinals/start").asLong(0),
+        metadata.hasNonNull("deletionTimestamp") ? 0 : json.at("/spec/replicas").asLong(1),
+        Streams.stream(json.at("/spec/volumeClaimTemplates"))
+            .map(template -> template.at("/metadata/name").asText())
+            .toList());
+  }
+
+  boolean isOwnerOf(WorkloadPod pod) {
+    return pod.owner().equals(new Owner("StatefulSet", uid));
+  }
+
+  /** Whether the pod is one of its replicas, and is not about to be scaled away. */
+  boolean wants(WorkloadPod pod) {
+    long ordinal = ordinal(pod.pod().name(), name);
+    return isOwnerOf(pod) && ordinal >= firstOrdinal && ordinal < firstOrdinal + replicas;
+  }
+
+  boolean mayHaveCreated(String claim) {
+    return claimTemplates.stream().anyMatch(template -> ordinal(claim, template + "-" + name) >= 0);
+  }
+
+  /** The number after the prefix and a hyphen, or -1. */
+  private static long ordinal(String name, String prefix) {
+    return name.matches(Pattern.quote(prefix) + "-\\d{1,18}")
+        ? Long.parseLong(name.substring(prefix.length() + 1))
+        : -1;
+  }
+}

@@ -1,0 +1,75 @@
+package io.github.csihealth.runtime;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.net.UrlEscapers;
+import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
+import io.github.csihealth.reconcile.ClusterView;
+import io.github.csihealth.reconcile.Heartbeat;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Where the objects of a {@link ClusterView} are, and how they are listed. */
+record ClusterReader(KubernetesApi api, Set<String> trustedNamespaces, Log log) {
+
+  /** An empty namespace stands for all. */
+  Informer.Builder informer(Resource resource, String namespace) {
+    String scope =
+        namespace.isEmpty()
+            ? ""
+            : "namespaces/" + UrlEscapers.urlPathSegmentEscaper().escape(namespace) + "/";
+    String path =
+        switch (resource) {
+          case HEARTBEATS -> "/apis/coordination.k8s.io/v1/" + scope + "leases";
+          case PODS -> "/api/v1/" + scope + "pods";
+          case STATEFUL_SETS -> "/apis/apps/v1/" + scope + "statefulsets";
+          case DISRUPTION_BUDGETS -> "/apis/policy/v1/" + scope + "poddisruptionbudgets";
+          case CSI_NODES -> "/apis/storage.k8s.io/v1/csinodes";
+          case CLAIMS -> ApiCaller.CLAIMS;
+          case VOLUMES -> ApiCaller.VOLUMES;
+        };
+    return Informer.builder(api, path)
+        .labelSelector(resource == Resource.HEARTBEATS ? Heartbeat.LABEL : "")
+        .log(log);
+  }
+
+  /**
+   * The objects that a decision about a PVC in this namespace needs, as the API server has them
+   * now.
+   */
+  List<JsonNode> list(Resource resource, String namespace)
+      throws ApiException, InterruptedException {
+    var objects = new ArrayList<JsonNode>();
+    Consumer<JsonNode> keep =
+        object -> objects.add(resource == Resource.CLAIMS ? identity(object) : object);
+    if (resource != Resource.HEARTBEATS) {
+      informer(resource, namespace).onChange(keep).build().list();
+      return objects;
+    }
+    int forbidden = 0;
+    for (String scope : trustedNamespaces.isEmpty() ? Set.of("") : trustedNamespaces) {
+      try {
+        informer(resource, scope).onChange(keep).build().list();
+      } catch (ApiException e) {
+        if (e.status() != 403 || ++forbidden >= trustedNamespaces.size()) {
+          throw e;
+        }
+        log.warnRarely(
+            "no permission to list Leases in " + scope + ", which counts as no heartbeat");
+      }
+    }
+    return objects;
+  }
+
+  /** All PVCs of a large cluster would take much memory. */
+  private static JsonNode identity(JsonNode object) {
+    ObjectNode only = ApiCaller.JSON.createObjectNode();
+    ObjectNode metadata = only.putObject("metadata");
+    for (String field : List.of("namespace", "name", "resourceVersion")) {
+      metadata.set(field, object.path("metadata").get(field));
+    }
+    return only;
+  }
+}

@@ -1,0 +1,280 @@
+package io.github.csihealth.runtime;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.kubernetes.api.model.Condition;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.StatusCondition;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthStatusType;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.WorkloadHealth;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.testkit.ManualClock;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.FakeCluster;
+import io.github.csihealth.testkit.apiserver.FakeMonitor;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A StatefulSet of three replicas, as an operator sees it. */
+@Timeout(120)
+class HealthWatcherTest {
+  private static final ReplacementPolicy POLICY =
+      ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE));
+
+  private final ManualClock clock = new ManualClock(Instant.parse("2026-03-01T10:00:00Z"));
+  private final InMemoryApiServer server = InMemoryApiServer.start(clock);
+  private final FakeCluster cluster =
+      FakeCluster.on(server).runStatefulSets().bindNewClaims().readyNewPods();
+  private final FakeMonitor monitor = cluster.monitor();
+  private HealthWatcher watcher;
+
+  @BeforeEach
+  void start() throws Exception {
+    server.create(
+        """
+        {"kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "db"},
+         "spec": {"replicas": 3, "template": {"metadata": {"labels": {"app": "db"}}},
+           "volumeClaimTemplates": [{"metadata": {"name": "data"},
+             "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}]}}
+        """);
+    cluster.sync();
+    watcher = builder(Clients.plain(server.url())).trustHeartbeatsIn("storage").start();
+  }
+
+  private HealthWatcher.Builder builder(KubernetesApi api) {
+    return HealthWatcher.builder(api).clock(clock).logger(new RecordingLogger());
+  }
+
+  @AfterEach
+  void close() {
+    watcher.close();
+    cluster.close();
+    server.clearFaults();
+    server.close();
+  }
+
+  private StatusCondition condition(StatusCondition previous) {
+    return watcher.ofPods("shop", "app=db").toCondition("StorageHealthy", 7, previous);
+  }
+
+  private void awaitCondition(String status, String reason) {
+    eventually(
+        status + "/" + reason,
+        () -> condition(null).status().equals(status) && condition(null).reason().equals(reason));
+  }
+
+  private Decision decide() {
+    return watcher.mayReplace("shop", "data-db-0", POLICY);
+  }
+
+  private Decision awaitReason(Reason reason) {
+    var last = new AtomicReference<Decision>();
+    eventually(
+        "a decision " + reason, () -> last.updateAndGet(unused -> decide()).reason() == reason);
+    return last.get();
+  }
+
+  private void failForFiveMinutes() {
+    monitor.report("shop", "data-db-0", INACCESSIBLE, "DiskFailure");
+    awaitCondition("False", "DiskFailure");
+    clock.advance(Duration.ofMinutes(5));
+  }
+
+  @Test
+  void aFailureReachesTheListenerAndTheConditionWithItsTime() {
+    var changed = new CopyOnWriteArrayList<String>();
+    StatusCondition healthy = condition(null);
+    assertThat(healthy.status()).isEqualTo("True");
+    watcher.onChange(pod -> changed.add(pod.name() + " " + condition(null).reason()));
+
+    Instant start = clock.advance(Duration.ofSeconds(10));
+    monitor.report("shop", "data-db-1", DEGRADED, "Slow");
+    eventually("a callback", () -> changed.contains("db-1 Slow"));
+    assertThat(watcher.ofPods("shop", "app=db").since()).contains(start);
+    StatusCondition degraded = condition(healthy);
+    assertThat(degraded)
+        .isEqualTo(
+            new StatusCondition(
+                "StorageHealthy",
+                "False",
+                7,
+                start.toString(),
+                "Slow",
+                "pod db-1, volume data: Degraded/Slow"));
+
+    clock.advance(Duration.ofSeconds(10));
+    assertThat(condition(degraded)).isEqualTo(degraded);
+    assertThat(watcher.ofPods("shop", "app=web").state()).isEqualTo(HealthState.NOT_REPORTED);
+    assertThat(watcher.ofPods("bank", "").pods()).isEmpty();
+  }
+
+  @Test
+  void faultsOfTheNodeCountToo() {
+    server.setPodHealth(
+        "shop",
+        "db-0",
+        "data",
+        clock.instant(),
+        new VolumeHealthCondition(DEGRADED, "PathDown", ""));
+    awaitCondition("False", "PathDown");
+    server.setStorageHealth(
+        server.pod("shop", "db-2").nodeName(),
+        FakeCluster.DRIVER,
+        new StorageHealthCondition(
+            StorageHealthStatusType.STORAGE_UNREACHABLE, "NoRoute", "", null, null, null));
+    awaitCondition("False", "NoRoute");
+  }
+
+  @Test
+  void nothingIsHealthyWithoutEvidence() throws Exception {
+    var changed = new CopyOnWriteArrayList<String>();
+    watcher.onChange(pod -> changed.add(condition(null).reason()));
+    monitor.kill();
+    clock.advance(Duration.ofMinutes(2));
+    eventually("a callback without any event", () -> changed.contains("HealthStale"));
+    monitor.restart();
+    awaitCondition("True", "Healthy");
+
+    watcher.close();
+    awaitCondition("Unknown", "WatchDown");
+    watcher = builder(Clients.plain(server.url())).start();
+    awaitCondition("Unknown", "NoHeartbeat");
+  }
+
+  @Test
+  void aMomentOfStaleHealthIsNoTransition() {
+    monitor.kill();
+    server.patchStatus(
+        "persistentvolumeclaims",
+        "shop",
+        "data-db-0",
+        "{\"status\": {\"capacity\": {\"storage\": \"2Gi\"}}}");
+    eventually(
+        "it is seen",
+        () -> watcher.claim("shop", "data-db-0").get().equals(server.claim("shop", "data-db-0")));
+    assertThat(condition(null).status()).isEqualTo("True");
+    clock.advance(Duration.ofSeconds(30));
+    assertThat(condition(null).reason()).isEqualTo("HealthStale");
+  }
+
+  @Test
+  void aDecisionNamesItsPvcVersionAndReadsNothingUntilItIsDue() {
+    monitor.report("shop", "data-db-0", INACCESSIBLE, "DiskFailure");
+    Decision early = awaitReason(Reason.TOO_EARLY);
+    server.clearRequests();
+    clock.advance(Duration.ofMinutes(4));
+    assertThat(decide().message()).isEqualTo(early.message());
+    assertThat(decide().checkAgain().orElseThrow())
+        .isCloseTo(Duration.ofMinutes(1), Duration.ofSeconds(1));
+    assertThat(server.requests()).noneMatch(request -> request.verb().equals("list"));
+
+    clock.advance(Duration.ofMinutes(1));
+    Decision safe = awaitReason(Reason.SAFE);
+    Claim claim = server.claim("shop", "data-db-0");
+    assertThat(List.of(safe.claimUid(), safe.claimVersion()))
+        .containsExactly(claim.uid(), claim.resourceVersion());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aRelistIsNoticedOnEachClient(Clients.Kind kind) throws Exception {
+    watcher.close();
+    try (var client = Clients.open(kind, server.kubeconfig())) {
+      watcher = builder(client.api()).trustHeartbeatsIn("storage").start();
+      failForFiveMinutes();
+      awaitReason(Reason.SAFE);
+      server.expireWatches();
+      server.boundClaim("bank", "data", "other.example.com", "vol-1");
+      assertThat(awaitReason(Reason.SETTLING).message()).contains("not watched");
+      clock.advance(Duration.ofMinutes(10));
+      awaitReason(Reason.SAFE);
+      watcher.close();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "leases",
+        "pods",
+        "statefulsets",
+        "poddisruptionbudgets",
+        "csinodes",
+        "persistentvolumeclaims"
+      })
+  void whatCannotBeReadBlocks(String resource) {
+    failForFiveMinutes();
+    awaitReason(Reason.SAFE);
+    var list = ApiRequest.matching("list", resource, "");
+    server.failNext(1, list, Fault.status(500, "InternalError").withMessage("etcd is down"));
+    assertThat(decide().message()).endsWith("cannot be read: 500 etcd is down");
+    server.failNext(1, list, Fault.status(403, "Forbidden").withMessage("RBAC does not allow it"));
+    assertThat(decide().message()).contains("RBAC does not allow");
+    assertThat(server.unusedFaults()).isEmpty();
+  }
+
+  @Test
+  void aMissingHeartbeatOrPermissionCanBeWaived() {
+    failForFiveMinutes();
+    server.failNext(999, ApiRequest.matching("list", "leases", ""), Fault.status(403, "Forbidden"));
+    server.failNext(
+        999, ApiRequest.matching("list", "csinodes", ""), Fault.status(403, "Forbidden"));
+    assertThat(decide().reason()).isEqualTo(Reason.NO_HEARTBEAT);
+    ReplacementPolicy policy = POLICY.allowingMissingHeartbeat();
+    assertThat(watcher.mayReplace("shop", "data-db-0", policy).reason())
+        .isEqualTo(Reason.INCOMPLETE_VIEW);
+    assertThat(watcher.mayReplace("shop", "data-db-0", policy.allowingForbiddenCsiNodes()).isSafe())
+        .isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"list", "watch"})
+  void aMissingPermissionFailsTheStart(String verb) {
+    server.failNext(
+        1,
+        ApiRequest.matching(verb, "csinodes", ""),
+        Fault.status(403, "Forbidden").withMessage("cannot " + verb));
+    assertThatThrownBy(builder(Clients.plain(server.url()))::start)
+        .hasMessage("403 cannot " + verb);
+  }
+
+  @Test
+  void aConditionOfFabric8IsReplacedInPlace() {
+    var ready = new Condition("2026-01-01T00:00:00Z", "", 1L, "Up", "True", "Ready");
+    var old = new Condition("2026-01-02T00:00:00Z", "", 1L, "Old", "True", "StorageHealthy");
+    WorkloadHealth health = watcher.ofPods("shop", "app=db");
+    assertThat(Fabric8.withCondition(List.of(old, ready), "StorageHealthy", 2, health))
+        .containsExactly(
+            new Condition(
+                "2026-01-02T00:00:00Z",
+                "All volumes are healthy",
+                2L,
+                "Healthy",
+                "True",
+                "StorageHealthy"),
+            ready);
+    assertThat(Fabric8.withCondition(List.of(ready), "StorageHealthy", 2, health)).hasSize(2);
+  }
+}

@@ -1,0 +1,138 @@
+package io.github.csihealth.testkit.assertions;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.base.Stopwatch;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.assertj.core.api.AbstractAssert;
+
+/** Assertions on what an operator has done in an {@link InMemoryApiServer}. */
+public final class ServerAssert extends AbstractAssert<ServerAssert, InMemoryApiServer> {
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private Duration patience = Duration.ZERO;
+
+  ServerAssert(InMemoryApiServer actual) {
+    super(actual, ServerAssert.class);
+  }
+
+  /** Gives each following assertion up to 30 seconds to become true. */
+  public ServerAssert eventually() {
+    patience = PATIENCE;
+    return this;
+  }
+
+  /** Verifies that the PVC exists, and is not Terminating. */
+  public ServerAssert hasClaim(String namespace, String name) {
+    return check(
+        "PVC " + namespace + "/" + name + ", not Terminating",
+        () ->
+            actual
+                .get("persistentvolumeclaims", namespace, name)
+                .filter(json -> !parse(json).path("metadata").has("deletionTimestamp"))
+                .isPresent(),
+        () -> "deletions: " + deletions());
+  }
+
+  /**
+   * Verifies that a client has deleted or evicted this object, even if it has been created again.
+   *
+   * @param resource a plural, such as {@code persistentvolumeclaims} or {@code pods}
+   */
+  public ServerAssert hasDeleted(String resource, String namespace, String name) {
+    var unused = ApiRequest.matching("delete", resource, ""); // It rejects a wrong name.
+    String deletion = deletion(resource.replaceFirst("\\..*", ""), namespace, name);
+    return check(
+        "the deletion of " + deletion,
+        () -> deletions().contains(deletion),
+        () -> "deletions: " + deletions());
+  }
+
+  /** Verifies that no client has deleted or evicted anything. */
+  public ServerAssert hasDeletedNothing() {
+    return check("no deletion", () -> deletions().isEmpty(), () -> "deletions: " + deletions());
+  }
+
+  /** Verifies that there is an Event with this reason, about an object with this name. */
+  public ServerAssert hasEvent(String namespace, String objectName, String reason) {
+    String event = event(namespace, objectName, reason);
+    return check(
+        "the Event " + event, () -> hasEventStartingWith(event), () -> "Events: " + events());
+  }
+
+  /** Verifies that there is no Event with this reason about an object with this name. */
+  public ServerAssert hasNoEvent(String namespace, String objectName, String reason) {
+    String event = event(namespace, objectName, reason);
+    return check(
+        "no Event " + event, () -> !hasEventStartingWith(event), () -> "Events: " + events());
+  }
+
+  private boolean hasEventStartingWith(String event) {
+    return events().stream().anyMatch(each -> each.startsWith(event + ":"));
+  }
+
+  private List<String> events() {
+    return actual.list("events").stream()
+        .map(ServerAssert::parse)
+        .map(
+            json ->
+                event(
+                        json.at("/metadata/namespace").asText(),
+                        json.at("/involvedObject/name").asText(),
+                        json.path("reason").asText())
+                    + ": "
+                    + json.path("message").asText())
+        .toList();
+  }
+
+  private static String event(String namespace, String objectName, String reason) {
+    return reason + " about " + namespace + "/" + objectName;
+  }
+
+  private List<String> deletions() {
+    return actual.requests().stream()
+        .filter(request -> request.code() / 100 == 2)
+        .filter(
+            request ->
+                request.verb().startsWith("delete") || request.subresource().equals("eviction"))
+        .filter(
+            request ->
+                !request.query().contains("dryRun")
+                    && parse(request.body()).findPath("dryRun").isEmpty())
+        .map(request -> deletion(request.resource(), request.namespace(), request.name()))
+        .toList();
+  }
+
+  private static String deletion(String resource, String namespace, String name) {
+    return resource + " " + namespace + "/" + name;
+  }
+
+  private ServerAssert check(String expected, BooleanSupplier isSo, Supplier<String> found) {
+    isNotNull();
+    var time = Stopwatch.createStarted();
+    while (!isSo.getAsBoolean()) {
+      if (time.elapsed().compareTo(patience) >= 0 || Thread.currentThread().isInterrupted()) {
+        throw failure(
+            "%nExpecting the API server to have %s%nbut it has these %s", expected, found.get());
+      }
+      Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(10));
+    }
+    return this;
+  }
+
+  private static JsonNode parse(String json) {
+    try {
+      return JSON.readTree(json);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

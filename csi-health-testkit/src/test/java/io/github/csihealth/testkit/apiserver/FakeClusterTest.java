@@ -1,0 +1,124 @@
+package io.github.csihealth.testkit.apiserver;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.testkit.assertions.HealthAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.reconcile.Freshness;
+import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.testkit.ManualClock;
+import io.github.csihealth.testkit.junit.CsiHealthExtension;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(CsiHealthExtension.class)
+class FakeClusterTest {
+  private InMemoryApiServer server;
+
+  @BeforeEach
+  void start(InMemoryApiServer server, FakeCluster cluster) {
+    this.server = server;
+    server.create(
+        """
+        {"kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "db"},
+         "spec": {"replicas": 2, "volumeClaimTemplates": [{"metadata": {"name": "data"},
+           "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}]}}
+        """);
+    cluster.runStatefulSets().readyNewPods();
+    assertThat(server.pod("shop", "db-1").isRunning()).as("without a volume").isFalse();
+    cluster.bindNewClaims();
+  }
+
+  private void send(String method, String path, String body) throws Exception {
+    var request =
+        HttpRequest.newBuilder(URI.create(server.url() + "/api/v1/namespaces/shop/" + path))
+            .header("Content-Type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofString(body));
+    var response =
+        HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
+    assertThat(response.statusCode()).as(response.body()).isBetween(200, 201);
+  }
+
+  private Freshness freshness(Instant now) {
+    Claim claim = server.claim("shop", "data-db-0");
+    return Freshness.of(
+        claim,
+        PersistentVolume.parse(
+            server.get("persistentvolumes", "", claim.volumeName()).orElseThrow()),
+        Heartbeat.parseList(server.list("leases").get(0)),
+        Set.of(FakeCluster.MONITOR_NAMESPACE),
+        now);
+  }
+
+  @Test
+  void aDeletedPvcWaitsForItsPodAndComesBackHealthy(FakeCluster cluster) throws Exception {
+    assertThat(server.pod("shop", "db-0").isRunning()).isTrue();
+    cluster.monitor().report("shop", "data-db-0", INACCESSIBLE, "DiskFailure");
+    assertThat(server.requests()).isEmpty();
+
+    send("DELETE", "persistentvolumeclaims/data-db-0", "");
+    cluster.sync();
+    assertThat(server.claim("shop", "data-db-0")).hasCondition(INACCESSIBLE, "DiskFailure");
+    assertThatThrownBy(() -> assertThat(server).hasClaim("shop", "data-db-0"))
+        .hasMessageContaining("deletions: [persistentvolumeclaims shop/data-db-0]");
+
+    send("POST", "pods/db-0/eviction", "{\"metadata\": {\"name\": \"db-0\"}}");
+    assertThat(server)
+        .eventually()
+        .hasClaim("shop", "data-db-0")
+        .hasDeleted("pods", "shop", "db-0");
+    cluster.sync();
+    assertThat(server.claim("shop", "data-db-0")).isHealthy();
+    assertThat(server.pod("shop", "db-0").isRunning()).isTrue();
+  }
+
+  @Test
+  void theHeartbeatFollowsTheMonitor(FakeCluster cluster, ManualClock clock) {
+    FakeMonitor monitor =
+        cluster.monitor().report("shop", "data-db-0", INACCESSIBLE, "DiskFailure");
+    assertThat(freshness(clock.instant())).isEqualTo(Freshness.FRESH);
+    assertThat(freshness(clock.advance(Duration.ofMinutes(10)))).isEqualTo(Freshness.FRESH);
+    monitor.failCalls("shop", "data-db-0");
+    assertThat(freshness(clock.instant())).isEqualTo(Freshness.STALE);
+    monitor.report("shop", "data-db-0", VolumeHealthReport.HEALTHY).kill();
+    assertThat(freshness(clock.instant())).isEqualTo(Freshness.FRESH);
+    assertThat(freshness(clock.advance(Duration.ofSeconds(61)))).isEqualTo(Freshness.STALE);
+  }
+
+  @Test
+  void assertionsSeeEventsAndNoDryRuns() throws Exception {
+    send(
+        "POST",
+        "pods/db-0/eviction",
+        "{\"metadata\": {\"name\": \"db-0\"}, \"deleteOptions\": {\"dryRun\": [ \"All\"]}}");
+    send(
+        "POST",
+        "events",
+        """
+        {"metadata": {"name": "e"}, "involvedObject": {"namespace": "shop", "name": "db"},
+         "reason": "Replacing", "message": "100%"}
+        """);
+    assertThat(server)
+        .hasDeletedNothing()
+        .hasEvent("shop", "db", "Replacing")
+        .hasNoEvent("shop", "db", "Replac");
+    assertThatThrownBy(() -> assertThat(server).hasEvent("shop", "db", "Replaced"))
+        .hasMessageContaining("Events: [Replacing about shop/db: 100%]");
+    assertThatThrownBy(() -> assertThat(server).hasNoEvent("shop", "db", "Replacing"))
+        .isInstanceOf(AssertionError.class);
+    assertThatThrownBy(() -> assertThat(server).hasDeleted("pods", "shop", "db-0"))
+        .isInstanceOf(AssertionError.class);
+  }
+}

@@ -1,0 +1,31 @@
+package io.github.csihealth.examples.remediator;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.HealthWatcher;
+import io.javaoperatorsdk.operator.Operator;
+import java.time.Duration;
+
+/** The remediator with its own client, as {@code main} starts it. */
+record RunningRemediator(Operator operator, HealthWatcher health) {
+
+  static RunningRemediator start(KubernetesClient client, Duration pause, String... arguments) {
+    Flags flags = Flags.parse(arguments);
+    var operator =
+        new Operator(
+            options -> options.withKubernetesClient(client).withConcurrentReconciliationThreads(1));
+    try {
+      HealthWatcher health = flags.startWatcher(client);
+      operator.register(new Remediator(client, health, flags, pause));
+      operator.start();
+      return new RunningRemediator(operator, health);
+    } catch (ApiException | InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  void stop() {
+    health.close();
+    operator.stop();
+  }
+}

@@ -1,0 +1,85 @@
+package example;
+
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.EventBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.UUID;
+
+/** The objects of a database. Its pod has its name. */
+final class Manifests {
+  static final String LABEL = "example.com/database";
+
+  private Manifests() {}
+
+  static PersistentVolumeClaim claim(Database database) {
+    return new PersistentVolumeClaimBuilder()
+        .withMetadata(metadata(database, "data-" + database.getMetadata().getName()))
+        .withNewSpec()
+        .withAccessModes("ReadWriteOnce")
+        .withNewResources()
+        .addToRequests("storage", new Quantity("1Gi"))
+        .endResources()
+        .endSpec()
+        .build();
+  }
+
+  static Pod pod(Database database) {
+    var pod =
+        new PodBuilder()
+            .withMetadata(metadata(database, database.getMetadata().getName()))
+            .withNewSpec()
+            .addNewContainer()
+            .withName("database")
+            .withImage(database.getSpec().image())
+            .addNewVolumeMount()
+            .withName("data")
+            .withMountPath("/data")
+            .endVolumeMount()
+            .endContainer()
+            .addNewVolume()
+            .withName("data")
+            .withNewPersistentVolumeClaim(claim(database).getMetadata().getName(), false)
+            .endVolume()
+            .endSpec()
+            .build();
+    pod.addOwnerReference(database).setController(true);
+    return pod;
+  }
+
+  static Event warning(Database database, String reason, String message) {
+    var of = database.getMetadata();
+    return new EventBuilder()
+        .withNewMetadata()
+        .withNamespace(of.getNamespace())
+        .withName(of.getName() + "." + UUID.randomUUID())
+        .endMetadata()
+        .withNewInvolvedObject()
+        .withApiVersion(database.getApiVersion())
+        .withKind(database.getKind())
+        .withNamespace(of.getNamespace())
+        .withName(of.getName())
+        .withUid(of.getUid())
+        .endInvolvedObject()
+        .withType("Warning")
+        .withReason(reason)
+        .withMessage(message)
+        .withLastTimestamp(Instant.now().truncatedTo(ChronoUnit.SECONDS).toString())
+        .build();
+  }
+
+  private static ObjectMeta metadata(Database database, String name) {
+    return new ObjectMetaBuilder()
+        .withNamespace(database.getMetadata().getNamespace())
+        .withName(name)
+        .addToLabels(LABEL, database.getMetadata().getName())
+        .build();
+  }
+}

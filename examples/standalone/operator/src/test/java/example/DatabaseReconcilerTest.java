@@ -1,0 +1,118 @@
+package example;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.testkit.assertions.HealthAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.github.csihealth.runtime.Fabric8;
+import io.github.csihealth.runtime.HealthWatcher;
+import io.github.csihealth.testkit.ManualClock;
+import io.github.csihealth.testkit.apiserver.FakeCluster;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.junit.CsiHealthExtension;
+import io.javaoperatorsdk.operator.Operator;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@Timeout(60)
+@ExtendWith(CsiHealthExtension.class)
+class DatabaseReconcilerTest {
+  private KubernetesClient client;
+  private HealthWatcher watcher;
+  private Operator operator;
+
+  @BeforeEach
+  void start(InMemoryApiServer server, FakeCluster cluster, ManualClock clock) throws Exception {
+    cluster.bindNewClaims().readyNewPods().monitor();
+    client =
+        new KubernetesClientBuilder()
+            .withConfig(Config.fromKubeconfig(server.kubeconfig()))
+            .build();
+    client
+        .resource(getClass().getResourceAsStream("/META-INF/fabric8/databases.example.com-v1.yml"))
+        .create();
+    watcher =
+        HealthWatcher.builder(Fabric8.api(client))
+            .trustHeartbeatsIn(FakeCluster.MONITOR_NAMESPACE)
+            .clock(clock)
+            .start();
+    operator = new Operator(options -> options.withKubernetesClient(client));
+    operator.register(new DatabaseReconciler(client, watcher, Duration.ofMillis(50)));
+    operator.start();
+    server.create(
+        """
+        {"apiVersion": "example.com/v1", "kind": "Database",
+         "metadata": {"namespace": "shop", "name": "db", "generation": 1}, "spec": {"image": "db"}}
+        """);
+    awaitCondition("True", "Healthy");
+  }
+
+  @AfterEach
+  void stop() {
+    watcher.close();
+    operator.stop();
+  }
+
+  private Condition awaitCondition(String status, String reason) throws InterruptedException {
+    while (true) {
+      var database = client.resources(Database.class).inNamespace("shop").withName("db").get();
+      for (Condition condition : database.getStatus().conditions()) {
+        if (condition.getStatus().equals(status) && condition.getReason().equals(reason)) {
+          return condition;
+        }
+      }
+      Thread.sleep(10);
+    }
+  }
+
+  @Test
+  void aFailedDiskIsReplacedAfterFiveMinutes(
+      InMemoryApiServer server, FakeCluster cluster, ManualClock clock) throws Exception {
+    String failed = server.claim("shop", "data-db").uid();
+    cluster.monitor().report("shop", "data-db", INACCESSIBLE, "DiskFailure");
+    assertThat(awaitCondition("False", "DiskFailure").getObservedGeneration()).isEqualTo(1);
+
+    clock.advance(Duration.ofMinutes(4));
+    awaitReconciliations(server);
+    assertThat(server).hasClaim("shop", "data-db").hasDeletedNothing();
+
+    clock.advance(Duration.ofMinutes(1));
+    assertThat(server)
+        .eventually()
+        .hasEvent("shop", "db", "ReplacingVolume")
+        .hasDeleted("persistentvolumeclaims", "shop", "data-db")
+        .hasDeleted("pods", "shop", "db");
+    awaitCondition("True", "Healthy");
+    assertThat(server.claim("shop", "data-db").uid()).isNotEqualTo(failed);
+  }
+
+  @Test
+  void aDeadMonitorProvesNothing(InMemoryApiServer server, FakeCluster cluster, ManualClock clock)
+      throws Exception {
+    cluster.monitor().kill();
+    clock.advance(Duration.ofMinutes(2));
+    awaitCondition("Unknown", "HealthStale");
+
+    cluster.monitor().restart().report("shop", "data-db", INACCESSIBLE, "DiskFailure").kill();
+    awaitCondition("False", "DiskFailure");
+    clock.advance(Duration.ofHours(1));
+    awaitReconciliations(server);
+    assertThat(server).hasDeletedNothing().hasNoEvent("shop", "db", "ReplacingVolume");
+  }
+
+  /** Each one reads the pod. */
+  private static void awaitReconciliations(InMemoryApiServer server) throws InterruptedException {
+    long before = server.requestCount("get", "pods", "");
+    while (server.requestCount("get", "pods", "") < before + 5) {
+      Thread.sleep(10);
+    }
+  }
+}
