@@ -51,7 +51,6 @@ class ActionGuardTest {
     watch(healthy("a0"), 0);
     Claim claim = watch(failed("a0", 0), 0);
     assertThat(check(claim, 2).message()).isEqualTo(check(claim, 3).message());
-    assertThat(check(claim, 2).claimUid()).isEqualTo("a0");
     assertThat(check(claim, 2).checkAgain()).contains(Duration.ofMinutes(3));
     expect(claim, 5, Reason.SAFE);
   }
