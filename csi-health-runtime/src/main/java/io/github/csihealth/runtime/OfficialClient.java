@@ -1,6 +1,5 @@
 package io.github.csihealth.runtime;
 
-
 import com.google.common.net.HttpHeaders;
 import io.kubernetes.client.openapi.ApiClient;
 import io.kubernetes.client.openapi.auth.ApiKeyAuth;
