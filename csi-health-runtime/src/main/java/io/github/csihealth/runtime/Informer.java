@@ -72,6 +72,7 @@ public final class Informer implements AutoCloseable {
   private final Runnable listStarted;
   private final Runnable listEnded;
   private final Thread thread;
+  private final StartupRetries startup = new StartupRetries();
   private final Map<Key, Revision> known = new HashMap<>();
   private final CompletableFuture<Boolean> listed = new CompletableFuture<>();
 
@@ -169,7 +170,7 @@ public final class Informer implements AutoCloseable {
     if (error.status() == 410) {
       return true;
     }
-    boolean isRetried = listed.isDone() || error.isRetryable();
+    boolean isRetried = listed.isDone() || startup.shouldRetry(error);
     if (isRetried) {
       log.warnRarely(resource + " cannot be watched: " + error.getMessage());
     }

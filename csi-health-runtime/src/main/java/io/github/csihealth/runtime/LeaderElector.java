@@ -1,12 +1,10 @@
 package io.github.csihealth.runtime;
 
-import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
 import io.github.csihealth.reconcile.ApiAnswer;
 import java.io.IOException;
@@ -15,7 +13,6 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
-import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,7 +27,7 @@ import java.util.function.BooleanSupplier;
  * elapsed clock and whatever the API server does. The lease itself lasts longer, so no other
  * replica leads yet.
  *
- * <p>An instance serves one term. To compete again, create another.
+ * <p>An instance serves one term. To compete again, create another for the same {@link Candidate}.
  */
 final class LeaderElector implements AutoCloseable {
 
@@ -43,17 +40,14 @@ final class LeaderElector implements AutoCloseable {
 
   private static final int RELEASE_ATTEMPTS = 3;
 
-  /** How long a standby stays ready while the API server is unreachable. */
-  private static final Duration OUTAGE_GRACE = Duration.ofMinutes(1);
-
   private final ApiCaller api;
   private final String namespace;
   private final String name;
   private final LeaderElection times;
   private final Log log;
   private final Runnable lost;
-  private final String identity =
-      requireNonNullElse(System.getenv("HOSTNAME"), "") + "_" + UUID.randomUUID();
+  private final Candidate candidate;
+  private final String identity;
   private final ExecutorService threads =
       Executors.newCachedThreadPool(Threads.daemons("leader-election"));
   private final AtomicBoolean hasEnded = new AtomicBoolean();
@@ -64,35 +58,30 @@ final class LeaderElector implements AutoCloseable {
   /** Whether the Lease may name this replica, even if no response said so. */
   private volatile boolean mayBeHolder;
 
-  private volatile ProbeResult readiness = ProbeResult.failing("waiting for the Lease");
-
-  /** Since the last attempt that showed this replica could lead; stopped until there is one. */
-  private final Stopwatch sinceGoodAttempt = Stopwatch.createUnstarted();
-
   // The Lease as a standby last saw it change.
   private JsonNode seen = MissingNode.getInstance();
   private long seenAt;
 
   /**
-   * A candidate that sends nothing yet.
+   * An elector that sends nothing yet.
    *
    * @param lost called when the leadership was won and lost again. Nothing may be written then
    */
   LeaderElector(
-      KubernetesApi api, LeaderElection election, String leaseName, Log log, Runnable lost) {
+      KubernetesApi api,
+      LeaderElection election,
+      String leaseName,
+      Candidate candidate,
+      Log log,
+      Runnable lost) {
+    this.candidate = candidate;
+    identity = candidate.identity;
     this.api = new ApiCaller(api.withOwnConnections());
     this.namespace = election.namespace;
     this.name = leaseName;
     this.times = election;
     this.log = log;
     this.lost = lost;
-  }
-
-  /**
-   * Whether this replica could take over: it is a standby only while it has access to the Lease.
-   */
-  ProbeResult readiness() {
-    return readiness;
   }
 
   /**
@@ -108,7 +97,7 @@ final class LeaderElector implements AutoCloseable {
       }
       Thread.sleep(Comparators.max(times.retryPeriod, retryAfter).toMillis());
     }
-    log.info("Lease " + name + " is held by " + identity);
+    log.info("Lease " + name + " is held by " + identity + ", which is this replica");
     threads.execute(this::keepRenewing);
   }
 
@@ -119,18 +108,11 @@ final class LeaderElector implements AutoCloseable {
       if (!isHeldByAnother(lease) || hasExpired(lease)) {
         hold(lease);
       }
-      readiness = new ProbeResult(true, "ok: standing by");
-      sinceGoodAttempt.reset().start();
+      candidate.reachedLease();
       return Duration.ZERO;
     } catch (IOException | RuntimeException e) {
       ApiException error = ApiException.of(e);
-      boolean isShortOutage =
-          error.isRetryable()
-              && sinceGoodAttempt.isRunning()
-              && sinceGoodAttempt.elapsed().compareTo(OUTAGE_GRACE) < 0;
-      if (!isShortOutage) {
-        readiness = ProbeResult.failing(problem(error));
-      }
+      candidate.failed(error, problem(error));
       warn(error);
       return error.retryAfter();
     }
@@ -179,6 +161,7 @@ final class LeaderElector implements AutoCloseable {
       } else if (isHeld() && deadline.get() == before) {
         hold(lease);
       }
+      candidate.reachedLease();
     } catch (IOException | RuntimeException e) {
       warn(e);
     } catch (InterruptedException e) {

@@ -31,6 +31,7 @@ final class Lifecycle {
   private final ClaimHealthController.Builder options;
   private final MetricStore metrics;
   private final Log log;
+  private final PermissionCheck permissions;
 
   /** Null unless this replica leads. */
   private volatile @Nullable Term term;
@@ -46,6 +47,7 @@ final class Lifecycle {
     this.settings = settings;
     this.metrics = metrics;
     log = settings.log();
+    permissions = new PermissionCheck(settings.api());
     options =
         ClaimHealthController.builder(settings.driver())
             .annotations(settings.annotations())
@@ -66,7 +68,6 @@ final class Lifecycle {
 
   /** Works until its thread is interrupted. */
   void run() throws MonitorException, InterruptedException {
-    var permissions = new PermissionCheck(settings.api());
     if (settings.election().isPresent()) {
       // A standby lists nothing, and would find out only when it has to take over.
       retry(() -> permissions.requireWatches(settings.claimSelector()));
@@ -81,11 +82,15 @@ final class Lifecycle {
             options.eventHistory(false);
           }
         });
+    if (settings.election().isPresent()) {
+      LeaderElection election = settings.election().get();
+      retry(() -> permissions.requireLease(election.namespace, leaseName(election)));
+    }
     if (settings.heartbeatNamespace().isPresent()) {
-      addHeartbeat(permissions, settings.heartbeatNamespace().get());
+      addHeartbeat(settings.heartbeatNamespace().get());
     }
     if (settings.election().isPresent()) {
-      compete(permissions, settings.election().get());
+      compete(settings.election().get());
     } else {
       runTerm(() -> true);
     }
@@ -97,15 +102,19 @@ final class Lifecycle {
 
   /** Retries with backoff while the API server is unreachable or overloaded. */
   private void retry(Check check) throws MonitorException, InterruptedException {
+    var retries = new StartupRetries();
     for (Duration pause = FIRST_PAUSE;
         ;
         pause = Comparators.min(pause.multipliedBy(2), LONGEST_PAUSE)) {
       try {
+        if (retries.hasSeenOutage()) {
+          permissions.requireWatches(settings.claimSelector());
+        }
         check.run();
         return;
       } catch (ApiException e) {
         MonitorException failure = MonitorException.of(settings.api(), e);
-        if (!e.isRetryable()) {
+        if (!retries.shouldRetry(e)) {
           throw failure;
         }
         String message = "waiting for the API server: " + failure.getMessage();
@@ -116,8 +125,7 @@ final class Lifecycle {
     }
   }
 
-  private void addHeartbeat(PermissionCheck permissions, String namespace)
-      throws InterruptedException {
+  private void addHeartbeat(String namespace) throws InterruptedException {
     String name = Heartbeat.leaseName(settings.driver(), settings.claimSelector());
     try {
       retry(() -> permissions.requireLease(namespace, name));
@@ -130,10 +138,14 @@ final class Lifecycle {
     }
   }
 
-  private void compete(PermissionCheck permissions, LeaderElection election)
-      throws MonitorException, InterruptedException {
-    String name = election.leaseName(settings.driver(), settings.claimSelector());
-    retry(() -> permissions.requireLease(election.namespace, name));
+  private String leaseName(LeaderElection election) {
+    return election.leaseName(settings.driver(), settings.claimSelector());
+  }
+
+  private void compete(LeaderElection election) throws MonitorException, InterruptedException {
+    String name = leaseName(election);
+    var candidate = new Candidate();
+    waiting = candidate::readiness;
     while (true) {
       var leader = new AtomicReference<@Nullable Thread>();
       Runnable lost =
@@ -143,8 +155,7 @@ final class Lifecycle {
                 "Lease %s/%s was lost; rejoining the election".formatted(election.namespace, name));
             Optional.ofNullable(leader.get()).ifPresent(Thread::interrupt);
           };
-      try (var elector = new LeaderElector(settings.api(), election, name, log, lost)) {
-        waiting = elector::readiness;
+      try (var elector = new LeaderElector(settings.api(), election, name, candidate, log, lost)) {
         elector.await(() -> checkDriver(election));
         lead(elector, election, leader::set);
         if (elector.isHeld()) {

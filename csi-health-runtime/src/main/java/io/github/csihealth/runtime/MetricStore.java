@@ -89,8 +89,10 @@ final class MetricStore {
         Metric.EVENTS.sample((double) now.eventsTotal(), driver),
         Metric.CONFLICTS.sample((double) now.conflictsTotal(), driver),
         Metric.DROPPED_WRITES.sample((double) now.droppedWritesTotal()),
-        Metric.UNKNOWN_CONDITIONS.sample((double) now.unknownReportsTotal()),
-        Metric.POLLS.sample(polls.doubleValue(), driver));
+        Metric.UNKNOWN_CONDITIONS.sample((double) now.unknownReportsTotal()));
+    if (polls.sum() > 0) { // Until it appears, the alerts keep what an earlier monitor has found.
+      samples.add(Metric.POLLS.sample(polls.doubleValue(), driver));
+    }
     // Both series exist from the first call on, since no rate shows how a series begins.
     probesByMethod.forEach(
         (method, probes) -> {

@@ -51,6 +51,7 @@ class HealthMetricsTest {
     try (var monitor = builder().start()) {
       new HealthMetrics(monitor).bindTo(registry);
       awaitSeries(DATA);
+      awaitSeries("csi_health_monitor_polls_total{");
       awaitSeries("csi_health_monitor_volume_missing{");
       awaitSeries("csi_health_monitor_writes_total{driver_name=\"" + driver.name() + "\"} 1.0");
       List<String> ofSidecar =
@@ -83,6 +84,7 @@ class HealthMetricsTest {
       awaitSeries("method=\"poll\",result=\"success\"} 0.0");
       awaitSeries("csi_volume_health_probe_duration_seconds_count{");
       assertThat(registry.scrape()).containsPattern("method=\"poll\",result=\"error\"} [1-9]");
+      assertThat(registry.scrape()).doesNotContain("polls_total");
     }
   }
 

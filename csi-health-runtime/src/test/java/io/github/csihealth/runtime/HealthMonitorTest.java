@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A monitor with a lambda, from its start to its end. */
 @Timeout(120)
@@ -87,9 +88,11 @@ class HealthMonitorTest {
   }
 
   private Freshness freshness() {
+    var claim = server.claim("shop", "data");
     return Freshness.of(
-        server.claim("shop", "data"),
-        PersistentVolume.parse(server.list("persistentvolumes").get(0)),
+        claim,
+        PersistentVolume.parse(
+            server.get("persistentvolumes", "", claim.volumeName()).orElseThrow()),
         Heartbeat.parseList("{\"items\": " + server.list("leases") + "}"),
         Set.of("storage"),
         Instant.now());
@@ -199,7 +202,8 @@ class HealthMonitorTest {
         start(builder().leaderElection(quick).onLeadershipLost(losses::incrementAndGet));
     eventually("it is stored", () -> !isHealthy());
     server.failNext(Integer.MAX_VALUE, ELECTION, Fault.status(503, "Unavailable"));
-    eventually("it says why", () -> monitor.readiness().message().contains("cannot be used (503"));
+    eventually("it says so", () -> log.has("was lost") && log.has("leaving 1 unhealthy PVCs"));
+    assertThat(monitor.readiness().isOk()).as("in a short outage").isTrue();
     vendor = () -> HEALTHY;
     assertThat(monitor.isLeader()).isFalse();
     assertThat(monitor.liveness().isOk()).isTrue();
@@ -209,6 +213,9 @@ class HealthMonitorTest {
 
     server.clearFaults();
     eventually("it writes again", () -> isHealthy() && monitor.isLeader());
+    assertThat(server.list("leases"))
+        .as("it need not wait for its own Lease to expire")
+        .anyMatch(lease -> lease.contains("\"leaseTransitions\":0"));
   }
 
   @Test
@@ -279,6 +286,15 @@ class HealthMonitorTest {
         () -> monitor.readiness().message().startsWith("waiting for the API server: "));
     assertThat(monitor.liveness().isOk()).isTrue();
     server.clearFaults();
+    eventually("it is stored", () -> !isHealthy() && monitor.readiness().isOk());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anApiServerThatIsStillLoadingItsRbacIsWaitedFor(boolean elects) {
+    server.failNext(1, request -> true, Fault.cut());
+    server.failNext(3, request -> true, Fault.status(403, "Forbidden"));
+    HealthMonitor monitor = start(elects ? builder().leaderElection(PATIENT) : builder());
     eventually("it is stored", () -> !isHealthy() && monitor.readiness().isOk());
   }
 

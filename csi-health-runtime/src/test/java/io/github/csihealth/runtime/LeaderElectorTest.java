@@ -39,7 +39,7 @@ class LeaderElectorTest {
   }
 
   private LeaderElector compete(LeaderElection times) {
-    return new LeaderElector(api, times, "lease", log, lost::countDown);
+    return new LeaderElector(api, times, "lease", new Candidate(), log, lost::countDown);
   }
 
   private String lease() {
@@ -104,7 +104,7 @@ class LeaderElectorTest {
         for (Fault fault :
             List.of(Fault.status(500, "InternalError"), Fault.hang(), Fault.answerLost())) {
           String name = "lease-" + leaders.size();
-          var leader = new LeaderElector(api, times, name, log, lost::countDown);
+          var leader = new LeaderElector(api, times, name, new Candidate(), log, lost::countDown);
           leaders.add(leader);
           leader.await(() -> true);
           server.failNext(

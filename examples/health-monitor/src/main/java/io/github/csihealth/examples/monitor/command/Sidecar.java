@@ -47,10 +47,10 @@ final class Sidecar {
   /** Works until its thread is interrupted. */
   @SuppressWarnings("try") // The pages are of use by being there.
   void run() throws Exception {
-    var metrics = new Metrics();
+    Metrics metrics = flags.httpEndpoint.isEmpty() ? null : new Metrics();
     try (KubernetesClient client = Cluster.client(flags.kubeconfig);
         var pages =
-            flags.httpEndpoint.isEmpty()
+            metrics == null
                 ? null
                 : new HttpPages(
                     flags.httpEndpoint,
@@ -66,7 +66,9 @@ final class Sidecar {
           flags.monitor(Cluster.api(client), driver, socket.channel()).onFailure(failure::complete);
       addLeases(options, leaseNamespace(client), driver);
       try (HealthMonitor running = options.start()) {
-        metrics.bindTo(running);
+        if (metrics != null) {
+          metrics.bindTo(running);
+        }
         monitor = running;
         throw exit(failure.get(), client);
       }

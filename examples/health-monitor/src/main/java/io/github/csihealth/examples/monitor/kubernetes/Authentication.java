@@ -2,6 +2,7 @@ package io.github.csihealth.examples.monitor.kubernetes;
 
 import com.google.common.base.CharMatcher;
 import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.Interceptor;
@@ -29,12 +30,12 @@ import org.jspecify.annotations.Nullable;
 final class Authentication implements okhttp3.Interceptor, RequestTags {
 
   private final Map<String, Interceptor> interceptors;
-  private final URI server;
+  private final HttpRequest toServer;
   private final ConnectionPool pool;
 
   Authentication(Config config, ConnectionPool pool) {
     this.pool = pool;
-    server = URI.create(config.getMasterUrl());
+    toServer = new StandardHttpRequest.Builder().uri(config.getMasterUrl()).build();
     interceptors = interceptors(config);
     if (config.getOauthTokenProvider() instanceof Credentials credentials) {
       interceptors.put(TokenRefreshInterceptor.NAME, credentials);
@@ -54,24 +55,26 @@ final class Authentication implements okhttp3.Interceptor, RequestTags {
   /** Retries once after a 401, if the credentials may have changed. */
   @Override
   public Response intercept(Chain chain) throws IOException {
-    var headers = new StandardHttpRequest.Builder().uri(server);
-    HttpRequest empty = headers.build();
-    interceptors.values().forEach(interceptor -> interceptor.before(headers, empty, this));
-    HttpRequest sent = headers.build();
-    Response response = chain.proceed(withHeaders(chain.request(), sent));
+    var headers = new HeaderBuilder(chain.request().headers().newBuilder());
+    for (Interceptor interceptor : interceptors.values()) {
+      interceptor.before(headers, toServer, this);
+    }
+    Response response = chain.proceed(headers.applyTo(chain.request()));
     if (response.code() != 401) {
       return response;
     }
     Response rejection = buffered(response);
+    var sent = new StandardHttpRequest.Builder().uri(toServer.uri());
+    headers.all.build().forEach(header -> sent.header(header.getFirst(), header.getSecond()));
     // The only public response class of fabric8.
-    var status = new WebSocketUpgradeResponse(sent, response.code());
+    var status = new WebSocketUpgradeResponse(sent.build(), response.code());
     if (!Objects.requireNonNull(interceptors.get(TokenRefreshInterceptor.NAME))
         .afterFailure(headers, status, this)
         .join()) {
       return rejection;
     }
     pool.evictAll(); // Idle connections may have the old client certificate.
-    return chain.proceed(withHeaders(chain.request(), headers.build()));
+    return chain.proceed(headers.applyTo(chain.request()));
   }
 
   /** A network interceptor. A connection keeps the client certificate that it began with. */
@@ -91,18 +94,32 @@ final class Authentication implements okhttp3.Interceptor, RequestTags {
     }
   }
 
-  private static Request withHeaders(Request request, HttpRequest source) {
-    Headers.Builder headers = request.headers().newBuilder();
-    source.headers().forEach((name, values) -> values.forEach(value -> add(headers, name, value)));
-    return request.newBuilder().headers(headers.build()).build();
-  }
-
-  /** As with kubectl, the name of a user or group can be any text without control characters. */
-  private static void add(Headers.Builder headers, String name, String value) {
-    if (CharMatcher.javaIsoControl().matchesAnyOf(value)) {
-      throw new IllegalArgumentException("the " + name + " header has a control character");
+  /** fabric8's own builder would draw a secure random ID for each request. */
+  private record HeaderBuilder(Headers.Builder all) implements BasicBuilder {
+    /** As with kubectl, the name of a user or group can be any text without control characters. */
+    @Override
+    public BasicBuilder header(String name, String value) {
+      if (CharMatcher.javaIsoControl().matchesAnyOf(value)) {
+        throw new IllegalArgumentException("the " + name + " header has a control character");
+      }
+      all.addUnsafeNonAscii(name, value);
+      return this;
     }
-    headers.addUnsafeNonAscii(name, value);
+
+    @Override
+    public BasicBuilder setHeader(String name, String value) {
+      all.removeAll(name);
+      return header(name, value);
+    }
+
+    @Override
+    public BasicBuilder uri(URI uri) {
+      throw new UnsupportedOperationException("these interceptors only set headers");
+    }
+
+    Request applyTo(Request request) {
+      return request.newBuilder().headers(all.build()).build();
+    }
   }
 
   @Override

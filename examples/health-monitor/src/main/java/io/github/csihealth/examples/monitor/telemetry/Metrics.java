@@ -52,7 +52,7 @@ public final class Metrics {
     var idle = new ArrayList<Sample>();
     idle.add(new Sample(Metric.BUILD_INFO, List.of(Version.current()), 1));
     for (Metric metric : Metric.values()) {
-      if (List.of("driver_name").containsAll(metric.labels())) {
+      if (metric != Metric.POLLS && List.of("driver_name").containsAll(metric.labels())) {
         idle.add(new Sample(metric, Collections.nCopies(metric.labels().size(), ""), 0));
       }
     }

@@ -1,0 +1,42 @@
+package io.github.csihealth.runtime;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.common.base.Stopwatch;
+import java.time.Duration;
+import java.util.UUID;
+
+/** One replica in a leader election, over all its terms. Thread-safe. */
+final class Candidate {
+  /** How long a standby stays ready while the API server is unreachable. */
+  private static final Duration OUTAGE_GRACE = Duration.ofMinutes(1);
+
+  /** It stays the same, so that a former leader need not wait for its own Lease to expire. */
+  final String identity =
+      requireNonNullElse(System.getenv("HOSTNAME"), "") + "_" + UUID.randomUUID();
+
+  /** Stopped until the first success. */
+  private final Stopwatch sinceSuccess = Stopwatch.createUnstarted();
+
+  private ProbeResult readiness = ProbeResult.failing("waiting for the Lease");
+
+  /** Whether it could take over: it is a standby only while it has access to the Lease. */
+  synchronized ProbeResult readiness() {
+    return readiness;
+  }
+
+  synchronized void reachedLease() {
+    readiness = new ProbeResult(true, "ok: standing by");
+    sinceSuccess.reset().start();
+  }
+
+  synchronized void failed(ApiException error, String problem) {
+    boolean isShortOutage =
+        error.isRetryable()
+            && sinceSuccess.isRunning()
+            && sinceSuccess.elapsed().compareTo(OUTAGE_GRACE) < 0;
+    if (!isShortOutage) {
+      readiness = ProbeResult.failing(problem);
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package io.github.csihealth.runtime;
+
+import com.google.common.base.Stopwatch;
+import java.time.Duration;
+
+/**
+ * Tells which errors at startup are worth waiting out. An API server that has just started responds
+ * with 403 until it has loaded its RBAC rules.
+ */
+final class StartupRetries {
+  private static final Duration RBAC_LOADING = Duration.ofSeconds(10);
+
+  private final Stopwatch sinceFirstRejection = Stopwatch.createUnstarted();
+  private boolean hasSeenOutage;
+
+  boolean shouldRetry(ApiException error) {
+    if (error.isRetryable()) {
+      hasSeenOutage |= error.status() != 429;
+      sinceFirstRejection.reset();
+      return true;
+    }
+    if (!sinceFirstRejection.isRunning()) {
+      sinceFirstRejection.start();
+    }
+    return hasSeenOutage
+        && error.status() == 403
+        && sinceFirstRejection.elapsed().compareTo(RBAC_LOADING) < 0;
+  }
+
+  /** Whether the API server was down, so that its answers about permissions may be premature. */
+  boolean hasSeenOutage() {
+    return hasSeenOutage;
+  }
+}
