@@ -8,6 +8,7 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -96,6 +97,10 @@ public final class ActionGuard {
     checkArgument(
         !statuses.contains(VolumeHealthStatusType.UNKNOWN),
         "UNKNOWN is no evidence of a failure; remove it from the statuses");
+  }
+
+  synchronized Optional<Instant> failedSince(Claim claim, Set<VolumeHealthStatusType> statuses) {
+    return failures.since(claim, statuses);
   }
 
   synchronized void relisted(Instant now) {

@@ -32,6 +32,7 @@ import java.util.Set;
  */
 public final class ClusterView {
   private final Set<String> trustedNamespaces;
+  private final Duration settleTime;
   private final ActionGuard guard;
   private final ObservedClaims claims = new ObservedClaims();
   private final ObservedPods pods;
@@ -49,6 +50,7 @@ public final class ClusterView {
    */
   public ClusterView(Set<String> trustedNamespaces, Duration settleTime) {
     this.trustedNamespaces = Set.copyOf(trustedNamespaces);
+    this.settleTime = settleTime;
     guard = new ActionGuard(settleTime);
     pods = new ObservedPods(claims, this.trustedNamespaces);
   }
@@ -72,8 +74,7 @@ public final class ClusterView {
     JsonNode metadata = object.path("metadata");
     String name = metadata.path("name").asText();
     switch (resource) {
-      case CLAIMS ->
-          observe(Claim.fromTree(object), metadata.hasNonNull("deletionTimestamp"), isListed, now);
+      case CLAIMS -> observe(Claim.fromTree(object), object, isListed, now);
       case VOLUMES -> {
         var volume = PersistentVolume.fromTree(object);
         claims.put(volume);
@@ -100,13 +101,13 @@ public final class ClusterView {
     }
   }
 
-  private void observe(Claim claim, boolean isTerminating, boolean isListed, Instant now) {
+  private void observe(Claim claim, JsonNode json, boolean isListed, Instant now) {
     String key = ObservedClaims.key(claim);
     if (!claims.get(key).map(Claim::health).equals(Optional.of(claim.health()))) {
       earlierRenewals.remove(key);
     }
-    claims.put(claim, isTerminating);
-    if (isTerminating) {
+    claims.put(claim, json);
+    if (claims.isTerminating(claim)) {
       guard.forget(claim, now);
     } else {
       if (isListed) {
@@ -197,9 +198,11 @@ public final class ClusterView {
             claim,
             policy,
             guard.checkLoneFailure(claim, policy.statuses, policy.minAge, now),
+            guard.failedSince(claim, policy.statuses).orElse(now),
             claims,
             snapshot,
             trustedNamespaces,
+            settleTime,
             Optional.ofNullable(earlierRenewals.get(key)),
             now);
     Decision decision = rule.decide();

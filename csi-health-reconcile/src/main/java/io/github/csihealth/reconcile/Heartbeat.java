@@ -89,6 +89,11 @@ public final class Heartbeat {
     return Duration.between(renewTime(), now).abs().compareTo(HeartbeatLease.DURATION) >= 0;
   }
 
+  /** When the monitor last found a working volume after it had found none for minutes. */
+  Instant contactRestored() {
+    return lease.contact().gapEnd();
+  }
+
   boolean vouchesFor(Claim claim, Instant now) {
     return !isExpired(now) && lease.covers(claim);
   }

@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
@@ -7,9 +9,11 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.PodStorageHealth;
 import io.github.csihealth.reconcile.internal.queue.ResourceVersions;
+import io.github.csihealth.reconcile.internal.safety.Owner;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,8 +22,27 @@ import org.jspecify.annotations.Nullable;
 
 /** The watched PVCs and PersistentVolumes of a {@link ClusterView}. */
 final class ObservedClaims {
+  /** What a {@link Claim} omits. An unreadable creation time is {@link Instant#MAX}. */
+  private record Metadata(Instant created, boolean isTerminating, Owner owner) {
+    static Metadata read(JsonNode claim) {
+      JsonNode json = claim.path("metadata");
+      return new Metadata(
+          time(json.path("creationTimestamp")),
+          json.hasNonNull("deletionTimestamp"),
+          Owner.of(claim));
+    }
+
+    private static Instant time(JsonNode text) {
+      try {
+        return Instant.parse(text.asText());
+      } catch (DateTimeException e) {
+        return Instant.MAX;
+      }
+    }
+  }
+
   private final Map<String, Claim> claimsByKey = new HashMap<>();
-  private final Set<String> terminatingKeys = new HashSet<>();
+  private final Map<String, Metadata> metadataByKey = new HashMap<>();
   private final Map<String, PersistentVolume> volumesByName = new HashMap<>();
 
   static String key(String namespace, String name) {
@@ -30,16 +53,13 @@ final class ObservedClaims {
     return key(claim.namespace(), claim.name());
   }
 
-  void put(Claim claim, boolean isTerminating) {
-    remove(key(claim));
+  void put(Claim claim, JsonNode json) {
     claimsByKey.put(key(claim), claim);
-    if (isTerminating) {
-      terminatingKeys.add(key(claim));
-    }
+    metadataByKey.put(key(claim), Metadata.read(json));
   }
 
   Optional<Claim> remove(String key) {
-    terminatingKeys.remove(key);
+    metadataByKey.remove(key);
     return Optional.ofNullable(claimsByKey.remove(key));
   }
 
@@ -60,7 +80,15 @@ final class ObservedClaims {
   }
 
   boolean isTerminating(Claim claim) {
-    return terminatingKeys.contains(key(claim));
+    return requireNonNull(metadataByKey.get(key(claim))).isTerminating;
+  }
+
+  Owner owner(Claim claim) {
+    return requireNonNull(metadataByKey.get(key(claim))).owner;
+  }
+
+  Instant created(Claim claim) {
+    return requireNonNull(metadataByKey.get(key(claim))).created;
   }
 
   /** The PV that this PVC is bound to, if both say so. */
@@ -72,6 +100,14 @@ final class ObservedClaims {
   /** Those of the pod's PVCs that exist. */
   List<Claim> of(Pod pod) {
     return pod.volumes().stream()
+        .flatMap(volume -> get(key(pod.namespace(), volume.claimName())).stream())
+        .toList();
+  }
+
+  /** The same for the pod's volumes with these names. */
+  List<Claim> of(Pod pod, Set<String> volumes) {
+    return pod.volumes().stream()
+        .filter(volume -> volumes.contains(volume.name()))
         .flatMap(volume -> get(key(pod.namespace(), volume.claimName())).stream())
         .toList();
   }

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.Sets;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -27,13 +28,13 @@ public final class ReplacementPolicy {
 
   final Duration minAge;
   final Set<VolumeHealthStatusType> statuses;
-  final Predicate<String> replicaOwners;
+  final Optional<Predicate<String>> replicaOwners;
   private final Set<Waiver> waivers;
 
   private ReplacementPolicy(
       Duration minAge,
       Set<VolumeHealthStatusType> statuses,
-      Predicate<String> replicaOwners,
+      Optional<Predicate<String>> replicaOwners,
       Set<Waiver> waivers) {
     this.minAge = minAge;
     this.statuses = Set.copyOf(statuses);
@@ -52,7 +53,7 @@ public final class ReplacementPolicy {
   public static ReplacementPolicy after(Duration minAge, Set<VolumeHealthStatusType> statuses) {
     ActionGuard.checkCriteria(statuses, minAge);
     checkArgument(!statuses.isEmpty(), "pass at least one status, such as INACCESSIBLE");
-    return new ReplacementPolicy(minAge, statuses, kind -> false, Set.of());
+    return new ReplacementPolicy(minAge, statuses, Optional.empty(), Set.of());
   }
 
   /**
@@ -78,12 +79,13 @@ public final class ReplacementPolicy {
 
   /**
    * Declares that the pods of one controller of such a kind are replicas of each other, if they
-   * have a volume of the same name. Use it if your own resource controls its pods directly.
+   * have a volume of the same name. Use it if your own resource controls its pods directly. A pod
+   * of a Job, or one without an owner, then counts as a stray.
    *
    * @param kinds takes the kind of an owner reference, such as {@code "Database"::equals}
    */
   public ReplacementPolicy withReplicaOwners(Predicate<String> kinds) {
-    return new ReplacementPolicy(minAge, statuses, kinds, waivers);
+    return new ReplacementPolicy(minAge, statuses, Optional.of(kinds), waivers);
   }
 
   private ReplacementPolicy waiving(Waiver waiver) {

@@ -8,6 +8,7 @@ import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.STATEFUL_SETS;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Comparators;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.PersistentVolume;
@@ -20,7 +21,9 @@ import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.DisruptionBudgets;
 import io.github.csihealth.reconcile.internal.safety.Workload;
 import io.github.csihealth.reconcile.internal.safety.WorkloadPod;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,9 +45,11 @@ record ReplacementRule(
     Claim claim,
     ReplacementPolicy policy,
     Decision loneFailure,
+    Instant failedSince,
     ObservedClaims claims,
     ClusterSnapshot snapshot,
     Set<String> trustedNamespaces,
+    Duration settleTime,
     Optional<Set<Instant>> earlierRenewals,
     Instant now) {
 
@@ -157,16 +162,36 @@ record ReplacementRule(
             .filter(other -> !other.uid().equals(claim.uid()) && driver(other).equals(driver))
             .filter(other -> other.isBound() && !claims.isTerminating(other))
             .toList();
+    if (others.isEmpty()) {
+      return Optional.empty();
+    }
     return unless(
-        others.isEmpty() || others.stream().anyMatch(isVouchedFor()),
-        Decisions.soon(
-            Reason.STALE,
-            "The health of all other volumes of the driver is stale, so this may be a backend outage"));
+            others.stream().anyMatch(isVouchedFor()),
+            Decisions.soon(
+                Reason.STALE,
+                "The health of all other volumes of the driver is stale, so this may be a backend outage"))
+        .or(
+            () ->
+                Decisions.settling(
+                    "An outage may have ended while the monitor found no working volume",
+                    contactRestored(driver).plus(settleTime),
+                    now));
+  }
+
+  private Instant contactRestored(String driver) {
+    return heartbeats().stream()
+        .filter(each -> each.driver().equals(driver))
+        .filter(each -> trustedNamespaces.isEmpty() || trustedNamespaces.contains(each.namespace()))
+        .map(each -> Comparators.min(each.contactRestored(), each.renewTime()))
+        .max(Comparator.naturalOrder())
+        .orElse(Instant.EPOCH);
   }
 
   private Optional<Decision> workload() {
     List<WorkloadPod> pods = WorkloadPod.allOf(list(PODS));
-    var workload = Workload.of(claim.name(), pods, list(STATEFUL_SETS), policy.replicaOwners);
+    var workload =
+        Workload.of(
+            claim.name(), claims.owner(claim), pods, list(STATEFUL_SETS), policy.replicaOwners);
     var budgets = new DisruptionBudgets(claim.name(), pods, list(DISRUPTION_BUDGETS));
     List<WorkloadPod> others = workload.otherReplicas();
     return workload
@@ -184,27 +209,65 @@ record ReplacementRule(
                     .outdated()
                     .map(name -> "PodDisruptionBudget " + name + " has no current status")
                     .map(message -> Decisions.soon(Reason.DISRUPTION_BUDGET, message)))
-        .or(() -> objection(new Disruption(replicas(others), budgets.all()).check()));
+        .or(() -> objection(new Disruption(replicas(others), budgets.all()).check()))
+        .or(() -> others.isEmpty() ? Optional.empty() : noOtherCopy(others, workload.volumes()));
   }
 
-  /** A replica gets its PVCs only if they are known to work. */
   private List<Disruption.Replica> replicas(List<WorkloadPod> pods) {
-    Predicate<Claim> isTrusted = isVouchedFor().and(any -> !claims.isTerminating(any));
     return pods.stream()
         .map(
-            replica -> {
-              Pod pod = replica.pod();
-              List<Claim> own = claims.of(pod);
-              boolean works =
-                  own.stream().allMatch(isTrusted)
-                      && claims.storageOf(pod, csiNode(pod)).findings().stream()
-                          .allMatch(
-                              finding ->
-                                  finding.severity() == VolumeHealthStatusType.DEGRADED
-                                      && !policy.statuses.contains(finding.severity()));
-              return new Disruption.Replica(pod.name(), replica.isReady(), works ? own : List.of());
-            })
+            each ->
+                new Disruption.Replica(each.pod().name(), each.isReady(), claims.of(each.pod())))
         .toList();
+  }
+
+  /** The volumes are those of each replica that have its copy of the data. */
+  private Optional<Decision> noOtherCopy(List<WorkloadPod> replicas, Set<String> volumes) {
+    List<Pod> working =
+        replicas.stream()
+            .map(WorkloadPod::pod)
+            .filter(pod -> fault(pod, volumes).isEmpty())
+            .toList();
+    if (working.isEmpty()) {
+      Pod first = replicas.get(0).pod();
+      return Optional.of(
+          Decisions.of(
+              Reason.REPLICA_UNAVAILABLE,
+              "No other replica has a working volume; in pod %s, %s"
+                  .formatted(first.name(), fault(first, volumes).orElseThrow())));
+    }
+    return unless(
+        policy.waives(Waiver.OTHER_COPY)
+            || working.stream()
+                .anyMatch(
+                    pod ->
+                        claims.of(pod, volumes).stream()
+                            .noneMatch(copy -> claims.created(copy).isAfter(failedSince))),
+        Decisions.of(
+            Reason.ONLY_COPY,
+            "The working replicas got their PVCs after this one had failed, so they may lack its data"));
+  }
+
+  /** Why the storage of a replica is not known to work. Its other volumes need no monitor. */
+  private Optional<String> fault(Pod pod, Set<String> volumes) {
+    List<Claim> copies = claims.of(pod, volumes);
+    for (Claim each : claims.of(pod)) {
+      Freshness freshness = freshness(each, heartbeats(), trustedNamespaces);
+      if (claims.isTerminating(each)) {
+        return Optional.of("PVC " + each.name() + " is Terminating");
+      } else if (copies.contains(each)
+          ? !isVouchedFor().test(each)
+          : freshness == Freshness.STALE) {
+        return Optional.of("no heartbeat vouches for PVC " + each.name());
+      }
+    }
+    return claims.storageOf(pod, csiNode(pod)).findings().stream()
+        .filter(
+            finding ->
+                finding.severity() != VolumeHealthStatusType.DEGRADED
+                    || policy.statuses.contains(finding.severity()))
+        .findFirst()
+        .map(finding -> "volume %s is %s".formatted(finding.volume(), finding.severity().value()));
   }
 
   private @Nullable CsiNode csiNode(Pod pod) {

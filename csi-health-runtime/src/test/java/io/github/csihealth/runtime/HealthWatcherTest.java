@@ -13,6 +13,7 @@ import io.github.csihealth.model.StatusCondition;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.WorkloadHealth;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
@@ -29,11 +30,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -195,6 +198,82 @@ class HealthWatcherTest {
     Claim claim = server.claim("shop", "data-db-0");
     assertThat(List.of(safe.claimUid(), safe.claimVersion()))
         .containsExactly(claim.uid(), claim.resourceVersion());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOutageThatTheMonitorCouldNotReportMustSettleToo(boolean wasMonitorDead) {
+    monitor.report("shop", "data-db-0", INACCESSIBLE, "DiskFailure");
+    awaitReason(Reason.TOO_EARLY);
+    List<String> peers = List.of("data-db-1", "data-db-2");
+    if (wasMonitorDead) {
+      monitor.kill();
+    }
+    peers.forEach(peer -> monitor.failCalls("shop", peer));
+    clock.advance(Duration.ofMinutes(5));
+    peers.forEach(peer -> monitor.report("shop", peer, VolumeHealthReport.HEALTHY));
+    monitor.restart();
+    assertThat(decide().message())
+        .contains("found no working volume", "until 2026-03-01T10:15:00Z");
+    clock.advance(Duration.ofMinutes(10));
+    awaitReason(Reason.SAFE);
+  }
+
+  @Test
+  void aReplicaMayHaveASecondVolumeThatNobodyMonitors() {
+    server.create(
+        """
+        {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "backups"}, "spec": {"volumeName": "nfs"}}
+        """);
+    server.patchStatus(
+        "persistentvolumeclaims", "shop", "backups", "{\"status\": {\"phase\": \"Bound\"}}");
+    server.create(
+        """
+        {"kind": "PersistentVolume", "metadata": {"name": "nfs"},
+         "spec": {"nfs": {"server": "nas", "path": "/"}, "claimRef": {"namespace": "shop", "name": "backups", "uid": "%s"}}}
+        """
+            .formatted(server.claim("shop", "backups").uid()));
+    server.patchStatus("persistentvolumes", "", "nfs", "{\"status\": {\"phase\": \"Bound\"}}");
+    server.create(
+        """
+        {"kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "log"},
+         "spec": {"replicas": 2, "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": {}}],
+           "template": {"spec": {"volumes": [{"name": "backups", "persistentVolumeClaim": {"claimName": "backups"}}]}}}}
+        """);
+    cluster.sync();
+    monitor.report("shop", "data-log-0", INACCESSIBLE, "DiskFailure");
+    Supplier<Decision> decide = () -> watcher.mayReplace("shop", "data-log-0", POLICY);
+    eventually("it is seen", () -> decide.get().reason() == Reason.TOO_EARLY);
+    clock.advance(Duration.ofMinutes(5));
+    eventually("it is safe", () -> decide.get().isSafe());
+    monitor.failCalls("shop", "data-log-1");
+    assertThat(decide.get().message())
+        .endsWith("in pod log-1, no heartbeat vouches for PVC data-log-1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, false, SAFE",
+    "true, false, UNKNOWN_WORKLOAD",
+    "false, true, UNKNOWN_WORKLOAD"
+  })
+  void aPodWithoutAnOwnerMayBeAStray(boolean isClaimOwned, boolean namesOwners, Reason expected) {
+    String owner =
+        "{\"apiVersion\": \"example.com/v1\", \"kind\": \"Database\", \"name\": \"db\", \"uid\": \"u\"}";
+    server.create(
+        """
+        {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "solo", "ownerReferences": [%s]}, "spec": {}}
+        """
+            .formatted(isClaimOwned ? owner : ""));
+    cluster.sync();
+    server.runPod("shop", "solo", "node-1", "solo");
+    monitor.report("shop", "solo", INACCESSIBLE, "DiskFailure");
+    var policy =
+        (namesOwners ? POLICY.withReplicaOwners("Database"::equals) : POLICY).allowingOnlyCopy();
+    Supplier<Reason> reason = () -> watcher.mayReplace("shop", "solo", policy).reason();
+    eventually("it is seen", () -> reason.get() == Reason.TOO_EARLY);
+    clock.advance(Duration.ofMinutes(5));
+    eventually("it is " + expected, () -> reason.get() == expected);
   }
 
   @ParameterizedTest

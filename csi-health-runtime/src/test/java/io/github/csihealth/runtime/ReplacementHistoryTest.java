@@ -102,11 +102,13 @@ class ReplacementHistoryTest {
 
   private void startOutage(Replica suspect) {
     boolean isHidden = random.nextBoolean();
+    boolean sparesTenant = !isHidden && cluster.replicas.size() > 1;
     step(
         isHidden ? "an outage in which all calls but one fail" : "an outage",
         () ->
             cluster
                 .allVolumes()
+                .filter(volume -> !(sparesTenant && volume == cluster.tenant))
                 .forEach(
                     volume -> {
                       volume.isInOutage = true;
@@ -117,8 +119,10 @@ class ReplacementHistoryTest {
   /** The last volume is back within the settle time. The watcher may miss that the others are. */
   private void endOutageFor(Replica last) throws Exception {
     cluster.allVolumes().forEach(volume -> volume.hasFailingCalls = false);
-    step("all calls work", () -> {});
-    pass(1);
+    if (random.nextBoolean()) {
+      step("all calls work", () -> {});
+      pass(1);
+    }
     int gap = random.nextInt(3);
     api.setStalled(gap > 0);
     step(
@@ -156,7 +160,7 @@ class ReplacementHistoryTest {
     int any = random.nextInt(cluster.replicas.size());
     List<Replica> peers = new ArrayList<>(cluster.replicas);
     peers.remove(index);
-    switch (random.nextInt(11)) {
+    switch (random.nextInt(12)) {
       case 0 ->
           step(
               "peers fail on their nodes",
@@ -196,10 +200,20 @@ class ReplacementHistoryTest {
             "a budget for all pods, computed " + cluster.isBudgetComputed,
             () -> cluster.minAvailable = cluster.replicas.size());
       }
-      case 9 ->
+      case 9 -> {
+        // Nothing could tell an outage of the one remaining volume from its failure.
+        cluster.tenant.isInOutage |= cluster.replicas.get(index).isInOutage;
+        step(
+            "the peers' PVCs are deleted",
+            () -> peers.forEach(peer -> peer.isClaimTerminating = true));
+      }
+      case 10 ->
           step(
-              "the peers' PVCs are deleted",
-              () -> peers.forEach(peer -> peer.isClaimTerminating = true));
+              "the peers get new, empty volumes",
+              () ->
+                  IntStream.range(0, cluster.replicas.size())
+                      .filter(i -> i != index)
+                      .forEach(cluster::recreateEmpty));
       default -> restart();
     }
   }

@@ -60,6 +60,10 @@ final class SimulatedCluster implements AutoCloseable {
     boolean isFailedOnItsNode;
     boolean isCutOffFromItsNode;
     boolean isClaimTerminating;
+
+    /** Whether it was created after the data had become unreadable, so that it has none. */
+    boolean isEmpty;
+
     PodState pod = PodState.READY;
 
     boolean isInaccessible() {
@@ -67,7 +71,7 @@ final class SimulatedCluster implements AutoCloseable {
     }
 
     /** A replica that is not Ready is still resyncing. */
-    boolean hasGoodCopy() {
+    boolean works() {
       return !isInaccessible()
           && !hasDataLoss
           && !isFailedOnItsNode
@@ -132,7 +136,11 @@ final class SimulatedCluster implements AutoCloseable {
     if (kind == Kind.Database) { // Nobody can know how many pods it should have.
       others.removeIf(other -> other.pod == PodState.ABSENT);
     }
-    boolean hasOtherCopy = isReplicated() && others.stream().anyMatch(Replica::hasGoodCopy);
+    // With a backup, a replica that works but is empty is as good as none.
+    boolean hasOtherCopy =
+        isReplicated()
+            && others.stream()
+                .anyMatch(other -> other.works() && (!other.isEmpty || mayLoseOnlyCopy));
     boolean isSingle = kind == Kind.ReplicaSet || (isReplicated() && others.isEmpty());
     var harm = new LinkedHashMap<String, Boolean>();
     harm.put("its disk works, or will again", replica.failedSince == null);
@@ -159,6 +167,16 @@ final class SimulatedCluster implements AutoCloseable {
   void repairAll() {
     replicas.replaceAll(old -> new Replica());
     tenant = new Replica();
+  }
+
+  void recreateEmpty(int index) {
+    setFinalizers("persistentvolumeclaims/" + claim(index), "null");
+    server.delete(CLAIMS, "shop", claim(index));
+    server.boundClaim("shop", claim(index), FakeCluster.DRIVER, UUID.randomUUID().toString());
+    var empty = new Replica();
+    empty.isEmpty = true;
+    empty.isInOutage = replicas.get(index).isInOutage;
+    replicas.set(index, empty);
   }
 
   void sync() {

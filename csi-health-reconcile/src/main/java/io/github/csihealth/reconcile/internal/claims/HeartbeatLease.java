@@ -26,7 +26,12 @@ import java.util.stream.IntStream;
  * @param exceptions a Bloom filter, which nobody may change
  */
 public record HeartbeatLease(
-    String namespace, String driver, Instant renewTime, String upToVersion, BitSet exceptions) {
+    String namespace,
+    String driver,
+    Instant renewTime,
+    String upToVersion,
+    BitSet exceptions,
+    BackendContact contact) {
   public static final Duration DURATION = Duration.ofMinutes(1);
   public static final String DRIVER = "csihealth.github.io/driver";
 
@@ -41,15 +46,17 @@ public record HeartbeatLease(
     JsonNode annotations = lease.at("/metadata/annotations");
     String namespace = lease.at("/metadata/namespace").asText();
     String driver = annotations.path(DRIVER).asText();
+    var contact = BackendContact.read(lease, Instant.EPOCH);
     try {
       return new HeartbeatLease(
           namespace,
           driver,
           Instant.parse(lease.at("/spec/renewTime").asText()),
           annotations.path(UP_TO).asText(),
-          BitSet.valueOf(Base64.getDecoder().decode(annotations.required(EXCEPT).asText())));
+          BitSet.valueOf(Base64.getDecoder().decode(annotations.required(EXCEPT).asText())),
+          contact);
     } catch (DateTimeException | IllegalArgumentException e) {
-      return new HeartbeatLease(namespace, driver, Instant.EPOCH, "", new BitSet());
+      return new HeartbeatLease(namespace, driver, Instant.EPOCH, "", new BitSet(), contact);
     }
   }
 
@@ -86,6 +93,7 @@ public record HeartbeatLease(
         .put(DRIVER, driver)
         .put(UP_TO, upToVersion)
         .put(EXCEPT, Base64.getEncoder().encodeToString(exceptions.toByteArray()));
+    contact.writeTo(metadata.withObjectProperty("annotations"));
     lease
         .putObject("spec")
         .put("renewTime", MICRO_TIME.format(renewTime))

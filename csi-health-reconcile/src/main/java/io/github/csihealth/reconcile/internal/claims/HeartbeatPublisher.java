@@ -50,6 +50,12 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   /** Of the Lease: null if it has to be read, empty if there is none. */
   private @Nullable String resourceVersion;
 
+  /** As the Lease has it. */
+  private BackendContact contact = new BackendContact(Instant.EPOCH, Instant.EPOCH);
+
+  /** By the wall clock; null until a poll has found a working volume. */
+  private @Nullable Instant lastContact;
+
   private Instant sentAt = Instant.MIN;
   private Duration interval = RENEWAL;
 
@@ -73,6 +79,10 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     upToVersion = ""; // Versions go back when a cluster is restored from a backup.
     claims.forEach(this::raiseVersion);
     changed.forEach(this::update);
+    if (claims.stream().anyMatch(TrackedClaim::works)
+        || claims.stream().noneMatch(TrackedClaim::isMonitored)) {
+      lastContact = time.wall();
+    }
   }
 
   public Optional<RequestQueue.InFlight> withdrawal() {
@@ -141,13 +151,17 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     }
     sentAt = time.now();
     interval = RENEWAL;
+    if (lastContact != null) {
+      contact = contact.then(lastContact, maxPollAge);
+    }
     String lease =
         new HeartbeatLease(
                 namespace,
                 driver,
                 time.wall(),
                 time.hasReached(pollExpires) ? "" : upToVersion,
-                exceptions)
+                exceptions,
+                contact)
             .toJson(name, resourceVersion);
     return Optional.of(
         resourceVersion.isEmpty()
@@ -161,7 +175,9 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
         response.isSuccess() ? response.json().at("/metadata/resourceVersion").asText() : "";
     if (!version.isEmpty() || (wasRead && response.status() == 404)) {
       resourceVersion = version;
-      if (!wasRead) {
+      if (wasRead) {
+        contact = BackendContact.read(response.json(), time.wall());
+      } else {
         retry.reset();
       }
       sendWithin(RENEWAL);

@@ -232,6 +232,14 @@ final class TrackedClaim {
         && AdverseHealth.isSame(observed().health(), health);
   }
 
+  /** Whether the last poll found the volume accessible and intact. */
+  boolean works() {
+    return isConfirmed
+        && !isUnknown()
+        && health.conditions().stream()
+            .allMatch(condition -> condition.status() == VolumeHealthStatusType.DEGRADED);
+  }
+
   VolumeHealthStatus visible() {
     return ClaimStorage.visible(newest());
   }

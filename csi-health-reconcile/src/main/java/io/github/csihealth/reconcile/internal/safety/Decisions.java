@@ -2,6 +2,8 @@ package io.github.csihealth.reconcile.internal.safety;
 
 import io.github.csihealth.reconcile.Decision;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** Builds decisions. */
@@ -15,6 +17,14 @@ public final class Decisions {
   /** For a cause that usually ends within seconds. */
   public static Decision soon(Decision.Reason reason, String message) {
     return waitFor(Duration.ofSeconds(5), reason, message);
+  }
+
+  /** The reason to wait, unless the end has come. */
+  public static Optional<Decision> settling(String cause, Instant end, Instant now) {
+    String message = cause + "; waiting until " + end.truncatedTo(ChronoUnit.SECONDS);
+    return now.isBefore(end)
+        ? Optional.of(waitFor(Duration.between(now, end), Decision.Reason.SETTLING, message))
+        : Optional.empty();
   }
 
   public static Decision waitFor(Duration delay, Decision.Reason reason, String message) {

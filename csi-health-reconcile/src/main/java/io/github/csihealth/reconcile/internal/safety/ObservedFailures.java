@@ -120,6 +120,11 @@ public final class ObservedFailures {
     return outages.objection(history(claim), peers(claim), statuses, lastDeletion, lastRelist, now);
   }
 
+  /** Since when an observed PVC has had one of the statuses. */
+  public Optional<Instant> since(Claim claim, Set<VolumeHealthStatusType> statuses) {
+    return history(claim).latest(statuses).map(FailureHistory.Period::start);
+  }
+
   private String driver(Claim claim) {
     return driverByUid.getOrDefault(claim.uid(), "");
   }

@@ -7,7 +7,6 @@ import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.internal.safety.FailureHistory.Period;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -82,13 +81,6 @@ record OutageRule(Duration settleTime) {
   }
 
   private Optional<Decision> settling(String cause, Instant from, Instant now) {
-    Instant end = from.plus(settleTime);
-    return now.isBefore(end)
-        ? Optional.of(
-            Decisions.waitFor(
-                Duration.between(now, end),
-                Reason.SETTLING,
-                cause + "; waiting until " + end.truncatedTo(ChronoUnit.SECONDS)))
-        : Optional.empty();
+    return Decisions.settling(cause, from.plus(settleTime), now);
   }
 }

@@ -13,23 +13,30 @@ import java.util.function.Predicate;
  *
  * @param objection why it is not understood, or not running
  * @param otherReplicas the pods that have their own PVC for the same purpose
+ * @param volumes the names under which the pods mount those PVCs
  */
-public record Workload(Optional<Decision> objection, List<WorkloadPod> otherReplicas) {
+public record Workload(
+    Optional<Decision> objection, List<WorkloadPod> otherReplicas, Set<String> volumes) {
 
   /** No owner, and those whose pods do not replicate each other's data. */
   private static final Set<String> WITHOUT_REPLICAS =
       Set.of("", "ReplicaSet", "ReplicationController", "DaemonSet", "Job");
 
+  /** The owners of pods that an administrator starts to rescue or copy data. */
+  private static final Set<String> ONE_OFF = Set.of("", "Job");
+
   /**
    * Finds it among the objects of the PVC's namespace.
    *
-   * @param replicaOwners the kinds, besides StatefulSet, whose pods are replicas of each other
+   * @param replicaOwners the kinds, besides StatefulSet, whose pods are replicas of each other;
+   *     empty if the caller has named none
    */
   public static Workload of(
       String claim,
+      Owner claimOwner,
       List<WorkloadPod> pods,
       List<JsonNode> statefulSets,
-      Predicate<String> replicaOwners) {
+      Optional<Predicate<String>> replicaOwners) {
     List<WorkloadPod> users = pods.stream().filter(pod -> pod.uses(claim)).toList();
     if (users.isEmpty()) {
       return blocked(
@@ -57,9 +64,17 @@ public record Workload(Optional<Decision> objection, List<WorkloadPod> otherRepl
     if (kind.equals("StatefulSet") || users.stream().allMatch(WorkloadPod::isTerminating)) {
       return blocked(Reason.WORKLOAD_STOPPED, "The pods that use the PVC are being deleted");
     }
-    if (!kind.isEmpty() && replicaOwners.test(kind)) {
+    if (!kind.isEmpty() && replicaOwners.filter(kinds -> kinds.test(kind)).isPresent()) {
       return running(
           user, pods.stream().filter(pod -> pod.owner().equals(user.owner())).toList(), claim);
+    }
+    boolean mayHaveOtherWorkload =
+        replicaOwners.isPresent()
+            || !List.of("", user.pod().uid(), user.owner().uid()).contains(claimOwner.uid());
+    if (mayHaveOtherWorkload && ONE_OFF.contains(kind)) {
+      return blocked(
+          Reason.UNKNOWN_WORKLOAD,
+          "Pod %s uses the PVC, but may not be part of its workload".formatted(user.pod().name()));
     }
     return WITHOUT_REPLICAS.contains(kind)
         ? running(user, List.of(), claim)
@@ -86,10 +101,11 @@ public record Workload(Optional<Decision> objection, List<WorkloadPod> otherRepl
     Set<String> volumes = user.volumesOf(claim);
     return new Workload(
         Optional.empty(),
-        siblings.stream().filter(pod -> !pod.uses(claim) && pod.hasClaimIn(volumes)).toList());
+        siblings.stream().filter(pod -> !pod.uses(claim) && pod.hasClaimIn(volumes)).toList(),
+        volumes);
   }
 
   private static Workload blocked(Reason reason, String message) {
-    return new Workload(Optional.of(Decisions.of(reason, message)), List.of());
+    return new Workload(Optional.of(Decisions.of(reason, message)), List.of(), Set.of());
   }
 }

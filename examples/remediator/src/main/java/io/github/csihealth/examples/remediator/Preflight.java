@@ -77,7 +77,7 @@ record Preflight(
             claim.getNamespace(), claim.getName(), policy.withReplicaOwners(kind -> true));
     // An unknown owner may have replicas that are only stopped, so its last pod is no single
     // replica.
-    return decision.reason() == Reason.ONLY_COPY
+    return decision.reason() == Reason.ONLY_COPY || decision.reason() == Reason.UNKNOWN_WORKLOAD
         ? health.mayReplace(claim.getNamespace(), claim.getName(), policy.allowingOnlyCopy())
         : decision;
   }

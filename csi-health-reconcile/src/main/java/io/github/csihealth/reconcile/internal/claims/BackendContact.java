@@ -1,0 +1,46 @@
+package io.github.csihealth.reconcile.internal.claims;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * When the monitors of a driver have found a working volume. An outage in which their calls fail
+ * leaves no other trace. Each leader continues this from the heartbeat Lease.
+ *
+ * @param last when that last happened
+ * @param gapEnd when it happened again after a gap; the epoch if no gap is known
+ */
+public record BackendContact(Instant last, Instant gapEnd) {
+  private static final String LAST = "csihealth.github.io/last-contact";
+  private static final String GAP_END = "csihealth.github.io/contact-restored";
+
+  /** That of a Lease, or one that begins at this time if it has none. */
+  static BackendContact read(JsonNode lease, Instant otherwise) {
+    return new BackendContact(time(lease, LAST, otherwise), time(lease, GAP_END, Instant.EPOCH));
+  }
+
+  private static Instant time(JsonNode lease, String annotation, Instant otherwise) {
+    try {
+      return Instant.parse(lease.at("/metadata/annotations").path(annotation).asText());
+    } catch (DateTimeException e) {
+      return otherwise;
+    }
+  }
+
+  /** A clock that was set back counts as a gap too. */
+  BackendContact then(Instant next, Duration maxPause) {
+    boolean isAfterGap = Duration.between(last, next).abs().compareTo(maxPause) > 0;
+    return new BackendContact(next, isAfterGap ? next : gapEnd);
+  }
+
+  void writeTo(ObjectNode annotations) {
+    annotations.put(LAST, last.truncatedTo(ChronoUnit.SECONDS).toString());
+    if (!gapEnd.equals(Instant.EPOCH)) {
+      annotations.put(GAP_END, gapEnd.truncatedTo(ChronoUnit.SECONDS).toString());
+    }
+  }
+}
