@@ -59,9 +59,8 @@ class ReplacementHistoryTest {
     Kind kind = random.nextBoolean() ? Kind.StatefulSet : Kind.values()[random.nextInt(4)];
     cluster = new SimulatedCluster(kind, 1 + random.nextInt(3));
     mayLoseOnlyCopy = random.nextBoolean();
-    policy =
-        ReplacementPolicy.after(MIN_AGE, Set.of(INACCESSIBLE))
-            .withReplicaOwners("Database"::equals);
+    policy = ReplacementPolicy.after(MIN_AGE, Set.of(INACCESSIBLE));
+    policy = kind == Kind.StatefulSet ? policy : policy.withReplicaOwners("Database"::equals);
     policy = mayLoseOnlyCopy ? policy.allowingOnlyCopy() : policy;
     story.add("%d pods of a %s, only copy %s".formatted(cluster.wanted, kind, mayLoseOnlyCopy));
     api = new StallingApi(Clients.plain(cluster.server.url()));
@@ -190,8 +189,7 @@ class ReplacementHistoryTest {
             "a rescue pod, while its own is " + state,
             () -> {
               cluster.rescued = index;
-              cluster.replicas.get(index).pod =
-                  cluster.kind == Kind.StatefulSet ? state : PodState.READY;
+              cluster.replicas.get(index).pod = state;
             });
       }
       case 8 -> {
