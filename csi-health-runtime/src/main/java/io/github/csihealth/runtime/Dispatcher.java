@@ -49,6 +49,9 @@ public final class Dispatcher implements AutoCloseable {
   /** How long a round waits for its responses. Later ones are left to a later round. */
   private static final Duration ROUND = Duration.ofMillis(100);
 
+  /** A poll that changes nothing would otherwise cause a round for each of its reports. */
+  private static final Duration AFTER_EMPTY_ROUND = Duration.ofMillis(5);
+
   private final HealthController controller;
   private final KubernetesApi api;
   private final BooleanSupplier mayWrite;
@@ -106,6 +109,9 @@ public final class Dispatcher implements AutoCloseable {
               .takeWhile(Optional::isPresent)
               .map(Optional::get)
               .toList();
+      if (due.isEmpty()) {
+        Thread.sleep(AFTER_EMPTY_ROUND.toMillis());
+      }
       var sent = new CountDownLatch(due.size());
       for (ControllerRequest request : due) {
         senders.execute(

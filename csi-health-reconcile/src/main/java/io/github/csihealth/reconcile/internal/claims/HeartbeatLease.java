@@ -63,18 +63,25 @@ public record HeartbeatLease(
   public boolean covers(Claim claim) {
     return !claim.resourceVersion().isEmpty()
         && !ResourceVersions.isOlder(upToVersion, claim.resourceVersion())
-        && !filterBits(claim.uid(), claim.health().isHealthy()).allMatch(exceptions::get);
+        && !IntStream.of(filterBits(hash(claim.uid()), claim.health().isHealthy()))
+            .allMatch(exceptions::get);
+  }
+
+  static long hash(String uid) {
+    return Hashing.murmur3_128().hashString(uid, UTF_8).asLong();
   }
 
   /**
    * Healthy and unhealthy PVCs have half of the filter each, so that many exceptions among the
    * former do not make the latter stale.
    */
-  static IntStream filterBits(String uid, boolean isHealthy) {
-    long hash = Hashing.murmur3_128().hashString(uid, UTF_8).asLong();
+  static int[] filterBits(long hash, boolean isHealthy) {
     int half = FILTER_BITS / 2;
-    return IntStream.of(0, 16, 32)
-        .map(shift -> Math.floorMod(hash >>> shift, half) + (isHealthy ? half : 0));
+    int[] bits = new int[3];
+    for (int i = 0; i < bits.length; i++) {
+      bits[i] = Math.floorMod(hash >>> (16 * i), half) + (isHealthy ? half : 0);
+    }
+    return bits;
   }
 
   String toJson(String name, String resourceVersion) {

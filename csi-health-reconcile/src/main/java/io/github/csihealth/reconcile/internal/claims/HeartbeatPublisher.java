@@ -109,19 +109,22 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     List<Boolean> before = halvesByUid.getOrDefault(claim.uid(), List.of());
     if (!halves.equals(before)) {
       halvesByUid.compute(claim.uid(), (uid, old) -> halves.isEmpty() ? null : halves);
-      halves.forEach(
-          isHealthy ->
-              HeartbeatLease.filterBits(claim.uid(), isHealthy).forEach(bit -> count(bit, 1)));
-      before.forEach(
-          isHealthy ->
-              HeartbeatLease.filterBits(claim.uid(), isHealthy).forEach(bit -> count(bit, -1)));
+      long hash = HeartbeatLease.hash(claim.uid());
+      count(hash, halves, 1);
+      count(hash, before, -1);
     }
   }
 
-  private void count(int bit, int change) {
-    claimsPerBit[bit] += change;
-    if (exceptions.get(bit) != (claimsPerBit[bit] > 0)) {
-      exceptions.flip(bit);
+  private void count(long hash, List<Boolean> halves, int change) {
+    boolean hasFlipped = false;
+    for (boolean isHealthy : halves) {
+      for (int bit : HeartbeatLease.filterBits(hash, isHealthy)) {
+        claimsPerBit[bit] += change;
+        hasFlipped |= exceptions.get(bit) != (claimsPerBit[bit] > 0);
+        exceptions.set(bit, claimsPerBit[bit] > 0);
+      }
+    }
+    if (hasFlipped) {
       sendWithin(change > 0 ? WITHDRAWAL : EXTENSION);
     }
   }

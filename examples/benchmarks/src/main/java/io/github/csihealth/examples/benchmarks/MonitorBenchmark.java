@@ -24,25 +24,34 @@ public final class MonitorBenchmark {
    */
   public static void main(String[] args) throws Exception {
     int claims = args.length == 0 ? 3000 : Integer.parseInt(args[0]);
-    Cost ours = measure(MonitorProcess.monitor(), claims);
+    List<String> monitor = MonitorProcess.monitor();
+    warmUp(monitor, claims);
+    Cost ours = measure(monitor, claims, QUIET);
     if (args.length > 1) {
       System.out.println(args[1] + ":");
-      Cost theirs = measure(List.of(args[1], "--events"), claims);
+      Cost theirs = measure(List.of(args[1], "--events"), claims, QUIET);
       print("CPU ratio", "%.2f", ours.cpuSeconds / theirs.cpuSeconds);
       print("memory ratio", "%.2f", ours.mebibytes / theirs.mebibytes);
     }
     System.exit(0); // Threads of the clients would go on for a while.
   }
 
-  private static Cost measure(List<String> command, int claims) throws Exception {
+  /** Otherwise this JVM would compile its own driver and watches beside the first sidecar only. */
+  private static void warmUp(List<String> command, int claims) throws Exception {
+    System.out.println("warm-up:");
+    var unused = measure(command, claims, Duration.ofSeconds(1));
+    System.out.println("health monitor:");
+  }
+
+  private static Cost measure(List<String> command, int claims, Duration quiet) throws Exception {
     try (var cluster = new SickCluster()) {
       cluster.addClaims(claims);
-      return measure(command, cluster, claims);
+      return measure(command, cluster, claims, quiet);
     }
   }
 
   @SuppressWarnings("try") // The watches are of use by being there.
-  private static Cost measure(List<String> command, SickCluster cluster, int claims)
+  private static Cost measure(List<String> command, SickCluster cluster, int claims, Duration quiet)
       throws Exception {
     Set<String> written = ConcurrentHashMap.newKeySet();
     Set<String> announced = ConcurrentHashMap.newKeySet();
@@ -78,11 +87,11 @@ public final class MonitorBenchmark {
       print("CPU until then", "%.1f s", busyCpu);
       Thread.sleep(5000); // The informers see the last writes.
       double cpu = monitor.cpuSeconds();
-      Thread.sleep(QUIET.toMillis());
+      Thread.sleep(quiet.toMillis());
       print(
           "CPU with nothing to write",
           "%.0f ms/s",
-          (monitor.cpuSeconds() - cpu) * 1000 / QUIET.toSeconds());
+          (monitor.cpuSeconds() - cpu) * 1000 / quiet.toSeconds());
       var cost = new Cost(busyCpu, monitor.residentMebibytes());
       print("resident memory", "%.0f MiB", cost.mebibytes);
       ApiWrites writes = ApiWrites.of(cluster.client).since(before);
