@@ -84,14 +84,12 @@ class SidecarTest {
   @ParameterizedTest
   @ValueSource(ints = {429, 500, 503})
   void aBusyServerIsWaitedFor(int status) throws Exception {
-    server.failNext(
-        Integer.MAX_VALUE,
-        request -> true,
-        Fault.status(status, "Busy").withMessage("too many requests"));
+    Fault busy = Fault.status(status, "Busy").withMessage("too many requests");
+    server.failNext(Integer.MAX_VALUE, request -> true, busy);
     start(server.url());
     eventually("it tells", () -> readiness().contains(status + " too many requests"));
     server.clearFaults();
-    server.failNext(2, ApiRequest.matching("list", CLAIMS, ""), Fault.status(status, "Busy"));
+    server.failNext(2, ApiRequest.matching("list", CLAIMS, ""), busy);
     eventually("it is ready", () -> readiness().startsWith("ok"));
     Program program = monitor.stop();
     assertThat(program.code()).isZero();
