@@ -23,7 +23,7 @@ public record ApiAnswer(int status, Map<String, List<String>> headers, String bo
   }
 
   /** How long the Retry-After header says to wait, at most an hour; zero if there is none. */
-  public Duration retryAfter() {
+  public Duration retryDelay() {
     return headers.entrySet().stream()
         .filter(header -> "Retry-After".equalsIgnoreCase(header.getKey()))
         .flatMap(header -> header.getValue().stream())

@@ -34,7 +34,7 @@ public final class ApiException extends IOException {
 
   /** The error that a response reports. */
   public static ApiException of(ApiAnswer response) {
-    Duration retryAfter = response.retryAfter();
+    Duration retryAfter = response.retryDelay();
     String message;
     try {
       JsonNode status = ApiCaller.JSON.readTree(response.body());

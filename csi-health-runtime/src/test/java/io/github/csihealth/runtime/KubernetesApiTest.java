@@ -96,7 +96,7 @@ class KubernetesApiTest {
     for (int i = 0; i < responses.size(); i++) {
       ApiAnswer response = responses.get(i).get();
       assertThat(response.status()).isEqualTo(429);
-      assertThat(response.retryAfter()).hasSeconds(7);
+      assertThat(response.retryDelay()).hasSeconds(7);
       assertThat(response.body())
           .isEqualTo("PATCH /prefix/x?i=%2F" + i + " [Bearer secret-token] a/b Größe 大");
     }

@@ -94,7 +94,7 @@ public record Response(int status, Map<String, List<String>> headers, String bod
   }
 
   public Duration retryAfter() {
-    return new ApiAnswer(status, headers, body).retryAfter();
+    return new ApiAnswer(status, headers, body).retryDelay();
   }
 
   public JsonNode json() {
