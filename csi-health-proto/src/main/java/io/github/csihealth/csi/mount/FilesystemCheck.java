@@ -1,69 +1,131 @@
 package io.github.csihealth.csi.mount;
 
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.github.csihealth.csi.mount.Finding.Content;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Set;
+import java.nio.file.attribute.UserDefinedFileAttributeView;
+import java.util.Map;
+import java.util.Objects;
 
 /** The checks of a mounted file system that write nothing. They block if it hangs. */
-final class FilesystemCheck {
+record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Options options) {
+
+  static final int SYMBOLIC_LINK = 0xA000;
+  static final int BLOCK_DEVICE = 0x6000;
+  static final int DIRECTORY = 0x4000;
+  private static final int FILE_TYPE = 0xF000;
 
   /** XFS and btrfs reject writes while they still report a little free space. */
   private static final long FULL_BELOW_BYTES = 2 << 20;
 
-  /** For other types, the device number in the mount table is not that of a disk. */
-  private static final Set<String> ON_ONE_DISK = Set.of("ext3", "ext4", "xfs");
+  static int typeOf(Path path) throws IOException {
+    return (int) Files.getAttribute(path, "unix:mode", NOFOLLOW_LINKS) & FILE_TYPE;
+  }
 
-  private FilesystemCheck() {}
-
-  static VolumeHealthReport check(
-      Path directory, Mount mount, boolean isWritable, boolean isPrivileged, Path sysfs) {
-    // An idle file system does not notice that its disk is gone.
-    VolumeHealthReport disk =
-        ON_ONE_DISK.contains(mount.type())
-            ? BlockDeviceCheck.state(mount.device(), sysfs)
-            : HEALTHY;
-    // Files.getFileStore() would parse the mount table on every call. These return 0 on errors.
-    File file = directory.toFile();
-    long usable = file.getUsableSpace();
-    long capacity = file.getTotalSpace();
-    // With root squash, an NFS server denies root too. Its capacity proves that it responds.
-    boolean mayBeDenied = capacity > 0 && (!isPrivileged || mount.isNfs());
-    VolumeHealthReport report = open(directory, mayBeDenied).plus(disk).plus(errors(mount, sysfs));
-    if (isWritable && (mount.flags().contains("ro") || mount.flags().contains("emergency_ro"))) {
-      return report.plus(
-          MountFault.READ_ONLY.report(
-              "the mount is read-write, but "
-                  + mount.type()
-                  + " is read-only; see the kernel log"));
+  /**
+   * Stops at the first call that fails, since each may take a timeout of the file system to do so.
+   */
+  Finding run() {
+    if (mount.flags().contains("shutdown")) {
+      return Finding.of(shutDown());
     }
-    return isWritable && usable < Math.min(FULL_BELOW_BYTES, capacity / 100)
-        ? report.plus(MountFault.FULL.report("no space left; delete data or expand the volume"))
-        : report;
+    Finding found = stat();
+    if (found.content() == Content.NOT_SEEN || found.content() == Content.BLOCK_DEVICE) {
+      return found;
+    }
+    // NFS also unlinks entries that still exist. It reports a deleted one as stale.
+    if (mount.isSourceUnlinked() && !mount.isNfs()) {
+      return found.plus(
+          MountFault.SOURCE_DELETED.report("the source of the bind mount was deleted"));
+    }
+    if (found.content() == Content.FILE) {
+      return found;
+    }
+    found = found.plus(open());
+    if (mount.isExt()) {
+      found = found.plus(ext4());
+    }
+    if (found.isUnreadable()) {
+      return found;
+    }
+    try {
+      boolean isFull = isFull();
+      history.hasAllowedStatfs = true;
+      return isFull ? Finding.of(found.report(), Content.FULL_DIRECTORY) : found;
+    } catch (IOException e) {
+      return found.plus(statfsFailed(e));
+    }
+  }
+
+  Finding stat() {
+    try {
+      // Owners matter only for what a server denies, and take longer to read.
+      Map<String, Object> attributes =
+          Files.readAttributes(
+              path, mount.isServed() ? "unix:mode,uid,gid" : "unix:mode", NOFOLLOW_LINKS);
+      history.permissions = attributes;
+      history.hasAllowedStat = true;
+      return Finding.of(
+          HEALTHY,
+          switch ((int) Objects.requireNonNull(attributes.get("mode")) & FILE_TYPE) {
+            case DIRECTORY -> Content.DIRECTORY;
+            case BLOCK_DEVICE -> Content.BLOCK_DEVICE;
+            default -> Content.FILE;
+          });
+    } catch (IOException e) {
+      return Finding.of(statFailed(e));
+    }
+  }
+
+  /** Stat needs no descriptor and no permission of its own, so most errors come from the volume. */
+  private VolumeHealthReport statFailed(IOException error) {
+    Path parent = path.getParent();
+    if (parent != null && !Files.isExecutable(parent)) {
+      return SystemError.report("stat", error);
+    }
+    if (error instanceof NoSuchFileException && (mount.isSourceUnlinked() || mount.isServed())) {
+      return MountFault.SOURCE_DELETED.report("the mounted directory or share no longer exists");
+    }
+    boolean hasWorked = mount.isServed() && history.hasAllowedStat;
+    // This includes errors in another language.
+    return !hasWorked && SystemError.of(error) == SystemError.OTHER
+        ? MountFault.ERRORS.report("stat failed: " + SystemError.text(error))
+        : SystemError.report("stat", error, hasWorked);
   }
 
   /** Unlike stat, opening bypasses attribute caches. Listing would update the access time. */
   @SuppressWarnings("try")
-  private static VolumeHealthReport open(Path directory, boolean mayBeDenied) {
-    try (var unused = Files.newDirectoryStream(directory)) {
+  private VolumeHealthReport open() {
+    try (var unused = Files.newDirectoryStream(path)) {
+      history.openedWith = history.permissions;
       return HEALTHY;
     } catch (IOException e) {
-      return mayBeDenied && SystemError.of(e) == SystemError.DENIED
+      boolean isDenied = SystemError.of(e) == SystemError.DENIED;
+      // A denial may follow a chmod, or root squash. A lost NFS export also fails statfs.
+      boolean hasWorked =
+          mount.isServed()
+              && history.permissions.equals(history.openedWith)
+              && !(isDenied && mount.isNfs());
+      return isDenied && !hasWorked && (mount.isServed() || !options.isPrivileged())
           ? HEALTHY
-          : SystemError.report("opening the directory", e);
+          : SystemError.report("opening the directory", e, hasWorked);
     }
   }
 
-  private static VolumeHealthReport errors(Mount mount, Path sysfs) {
-    if (!mount.type().equals("ext4") && !mount.type().equals("ext3")) {
-      return HEALTHY;
+  private VolumeHealthReport ext4() {
+    if (hasShutDown()) {
+      return shutDown();
     }
     try {
       // The mount's source can be an alias, such as /dev/mapper/NAME for dm-3.
+      Path sysfs = options.sysfs();
       Path name =
           Files.readSymbolicLink(sysfs.resolve("dev/block/" + mount.device())).getFileName();
       return Files.readString(sysfs.resolve("fs/ext4/" + name + "/errors_count"))
@@ -76,5 +138,67 @@ final class FilesystemCheck {
       return MountFault.CHECK_FAILED.report(
           "cannot read errors_count in /sys/fs/ext4: " + SystemError.text(e));
     }
+  }
+
+  /** Of the calls that write nothing, only this one fails after ext4 has shut down. */
+  private boolean hasShutDown() {
+    try {
+      var attributes = Files.getFileAttributeView(path, UserDefinedFileAttributeView.class);
+      if (attributes != null) {
+        attributes.size("csi-health");
+      }
+      return false;
+    } catch (IOException e) {
+      // Any other error is that of open(), or says that there is no such attribute.
+      return SystemError.text(e).matches("Input/output error|I/O error");
+    }
+  }
+
+  private VolumeHealthReport shutDown() {
+    return MountFault.SHUT_DOWN.report(mount.type() + " has shut down; see the kernel log");
+  }
+
+  /**
+   * One statfs for a volume with room. {@link File} returns 0 on errors, and {@link
+   * Files#getFileStore}, which reports them, parses the mount table, so it comes last and is kept.
+   */
+  private boolean isFull() throws IOException {
+    File file = path.toFile();
+    History.SlowStatfs slow = history.statfs;
+    long capacity = 0;
+    if (slow == null || !slow.path().equals(path)) {
+      if (!mount.isObjectStore() && file.getUsableSpace() >= FULL_BELOW_BYTES) {
+        return false;
+      }
+      capacity = file.getTotalSpace();
+      boolean mayHaveFailed = capacity == 0 && (mount.isServed() || mount.isOnDisk());
+      slow = mayHaveFailed ? new History.SlowStatfs(path, Files.getFileStore(path)) : null;
+      history.statfs = slow;
+    }
+    if (slow != null) {
+      capacity = slow.store().getTotalSpace();
+    }
+    if (capacity == 0) {
+      return false;
+    }
+    history.statfs = null;
+    // Read again, since the first 0 may have been an error.
+    return !mount.isObjectStore()
+        && file.getUsableSpace() < Math.min(FULL_BELOW_BYTES, capacity / 100);
+  }
+
+  /** With cached attributes, this is the only call that reaches an NFS or SMB server. */
+  private VolumeHealthReport statfsFailed(IOException error) {
+    SystemError kind = SystemError.of(error);
+    if (kind == SystemError.UNSUPPORTED) {
+      return HEALTHY;
+    }
+    boolean isLost = kind == SystemError.DISCONNECTED || kind == SystemError.STALE;
+    if (mount.isFuse() && !isLost && kind != SystemError.OF_THIS_PROCESS) {
+      // The daemon has just opened the directory, so the volume may well be readable.
+      return (history.hasAllowedStatfs ? MountFault.ERRORS : MountFault.CHECK_FAILED)
+          .report("statfs failed: " + SystemError.text(error));
+    }
+    return SystemError.report("statfs", error, mount.isServed() && history.hasAllowedStatfs);
   }
 }

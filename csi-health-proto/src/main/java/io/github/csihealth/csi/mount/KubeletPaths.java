@@ -1,5 +1,10 @@
 package io.github.csihealth.csi.mount;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -15,7 +20,46 @@ final class KubeletPaths {
   private static final Pattern BLOCK_STAGING =
       Pattern.compile("(.*/volumeDevices)/(?:([^/]+)/dev|staging/([^/]+))");
 
+  private static final Pattern STAGED =
+      Pattern.compile(".*/plugins/kubernetes\\.io/csi/([^/]+)/[^/]+/globalmount(/[^/]+)?");
+
+  private static final Pattern PUBLISHED =
+      Pattern.compile("(.*/pods/[^/]+/volumes/kubernetes\\.io~csi/[^/]+)/mount");
+
+  private static final Pattern PUBLISHED_DEVICE =
+      Pattern.compile("(.*/volumeDevices)/publish/([^/]+)/[^/]+");
+
   private KubeletPaths() {}
+
+  /** The name of the driver that has staged or published a mount; empty for other mounts. */
+  static String driverOf(Mount mount) throws IOException {
+    Matcher staged = STAGED.matcher(mount.point());
+    if (staged.matches()) {
+      return staged.group(1);
+    }
+    Matcher published = PUBLISHED.matcher(mount.point());
+    if (published.matches()) {
+      return driverIn(Path.of(published.group(1)));
+    }
+    Matcher device = PUBLISHED_DEVICE.matcher(mount.point());
+    return device.matches() ? driverIn(Path.of(device.group(1), device.group(2), "data")) : "";
+  }
+
+  /** Loads Jackson only for callers that need it. */
+  private static final class Json {
+    static final JsonMapper MAPPER = new JsonMapper();
+  }
+
+  private static String driverIn(Path directory) throws IOException {
+    try {
+      return Json.MAPPER
+          .readTree(Files.readAllBytes(directory.resolve("vol_data.json")))
+          .path("driverName")
+          .asText();
+    } catch (NoSuchFileException | JsonProcessingException e) {
+      return ""; // The kubelet is writing or removing it.
+    }
+  }
 
   /** Whether a mount publishes a volume to a pod, which chooses {@code ro} for itself alone. */
   static boolean isOfAPod(Mount mount) {

@@ -13,20 +13,61 @@ import java.util.stream.Collectors;
  * A line of {@code mountinfo}; see proc_pid_mountinfo(5).
  *
  * @param device the major and minor number, which identify the file system
+ * @param root the directory of the file system that is mounted
+ * @param source may hold credentials, so show only the {@link #share}
  * @param flags the options of the superblock that have no value. The others may hold credentials
  */
 record Mount(
     String id,
     String parent,
     String device,
-    boolean isSourceUnlinked,
+    String root,
     String point,
     boolean isReadOnly,
     boolean isPropagated,
     String type,
+    String source,
     Set<String> flags) {
 
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
+
+  /** The device number in the mount table is that of their disk, except for btrfs. */
+  private static final Set<String> ON_DISK =
+      Set.of(
+          "ext2", "ext3", "ext4", "xfs", "btrfs", "f2fs", "jfs", "vfat", "exfat", "ntfs3",
+          "fuseblk", "gfs2", "ocfs2");
+
+  private static final Set<String> OTHERWISE_LOCAL =
+      Set.of(
+          "tmpfs",
+          "ramfs",
+          "devtmpfs",
+          "hugetlbfs",
+          "rootfs",
+          "proc",
+          "sysfs",
+          "overlay",
+          "zfs",
+          "bcachefs",
+          "squashfs",
+          "erofs",
+          "iso9660",
+          "udf");
+
+  private static final Set<String> ON_NETWORK =
+      Set.of("nfs", "nfs4", "cifs", "smb3", "ceph", "lustre");
+
+  /** Each names itself in the subtype or in the source. */
+  private static final Pattern OBJECT_STORE_CLIENT =
+      Pattern.compile(
+          "(fuse\\.)?(mountpoint-s3|mount-s3|s3fs|goofys|geesefs|tigrisfs|gcsfuse|blobfuse2?|cloudfuse"
+              + "|rclone|ossfs2?|cosfs|obsfs|bosfs)");
+
+  /**
+   * A directory or device file, whichever mount shows it. The NFS mounts of one export differ only
+   * in their source.
+   */
+  record Place(String device, String type, String source, String path) {}
 
   static Mount parse(String line) throws IOException {
     List<String> fields = Splitter.on(' ').splitToList(line);
@@ -38,12 +79,13 @@ record Mount(
         fields.get(0),
         fields.get(1),
         fields.get(2),
-        fields.get(3).endsWith("//deleted"),
+        unescape(fields.get(3)),
         unescape(fields.get(4)),
         fields.get(5).startsWith("ro"),
         fields.subList(6, separator).stream()
             .anyMatch(tag -> tag.startsWith("shared:") || tag.startsWith("master:")),
         fields.get(separator + 1),
+        unescape(fields.get(separator + 2)),
         Splitter.on(',')
             .splitToStream(fields.get(separator + 3))
             .filter(option -> !option.contains("="))
@@ -63,6 +105,57 @@ record Mount(
 
   boolean isAt(Path path) {
     return point.equals(path.toString());
+  }
+
+  Place place() {
+    return new Place(device, type, source, root);
+  }
+
+  /** The place of a path in this mount. */
+  Place placeOf(Path path) {
+    return new Place(device, type, source, root + path.toString().substring(point.length()));
+  }
+
+  boolean isSourceUnlinked() {
+    return root.endsWith("//deleted");
+  }
+
+  /** Whether the file system is read-only, whatever this mount of it says. */
+  boolean isSuperblockReadOnly() {
+    return flags.contains("ro") || flags.contains("emergency_ro");
+  }
+
+  boolean isOnDisk() {
+    return ON_DISK.contains(type);
+  }
+
+  boolean isOnNetwork() {
+    return ON_NETWORK.contains(type);
+  }
+
+  /** Whether a server or a daemon decides what is allowed, and not only this kernel. */
+  boolean isServed() {
+    return !isOnDisk() && !OTHERWISE_LOCAL.contains(type);
+  }
+
+  boolean isFuse() {
+    return type.startsWith("fuse");
+  }
+
+  /** Each write is an upload, and the capacity is made up or that of a local cache. */
+  boolean isObjectStore() {
+    return isFuse()
+        && (OBJECT_STORE_CLIENT.matcher(type).matches()
+            || OBJECT_STORE_CLIENT.matcher(source).matches());
+  }
+
+  /** The server and share of a network file system, without a user name or password. */
+  String share() {
+    return source.replaceFirst("^(/*).*@", "$1");
+  }
+
+  boolean isExt() {
+    return type.equals("ext4") || type.equals("ext3");
   }
 
   boolean isNfs() {

@@ -19,17 +19,17 @@ public enum MountFault {
   STALE(INACCESSIBLE, "MountStale"),
   /** The FUSE daemon or the server is gone (ENOTCONN and similar errors). */
   DISCONNECTED(INACCESSIBLE, "MountDisconnected"),
-  /** A system call has not returned within the timeout. */
+  /** A system call has not returned within the timeout, or the device queues all I/O. */
   UNRESPONSIVE(DEGRADED, "MountUnresponsive"),
-  /** The same call has not returned a minute after the timeout. */
+  /** Reads are still unresponsive a minute later. */
   HUNG(INACCESSIBLE, "MountHung"),
-  /** The source of a bind mount or the target of a symbolic link was deleted. */
+  /** The source of a bind mount, the target of a symbolic link, or a share was deleted. */
   SOURCE_DELETED(INACCESSIBLE, "MountSourceDeleted"),
   /** The kernel has shut the file system down. */
   SHUT_DOWN(INACCESSIBLE, "FilesystemShutDown"),
   /** The root directory fails with an I/O error. */
   UNREADABLE(INACCESSIBLE, "FilesystemUnreadable"),
-  /** The mount is read-write, but the kernel has made the file system read-only. */
+  /** The volume is meant to be writable, but the kernel or the server has made it read-only. */
   READ_ONLY(DEGRADED, "FilesystemReadOnly"),
   /** The file system has recorded errors, or fails in a way that has no other reason. */
   ERRORS(DEGRADED, "FilesystemErrors"),
@@ -39,12 +39,20 @@ public enum MountFault {
   WRITE_FAILED(DEGRADED, "WriteProbeFailed"),
   /** The device behind a raw block volume or a file system is gone. */
   DEVICE_MISSING(INACCESSIBLE, "BlockDeviceMissing"),
-  /** The device is offline, or reading its first block fails. */
+  /** The device is offline, or reading it fails. */
   DEVICE_UNREADABLE(INACCESSIBLE, "BlockDeviceUnreadable"),
   /** The path does not exist. */
   PATH_NOT_FOUND(UNKNOWN, "PathNotFound"),
   /** A check could not run, for example without permission. */
-  CHECK_FAILED(UNKNOWN, "MountCheckFailed");
+  CHECK_FAILED(UNKNOWN, "MountCheckFailed"),
+  /** The server or FUSE daemon rejects what it allowed before, as for an evicted client. */
+  ACCESS_LOST(INACCESSIBLE, "MountAccessLost"),
+  /** A path of a multipath device is down, and another one works. */
+  PATH_DOWN(DEGRADED, "StoragePathDown"),
+  /** An MD, LVM or btrfs array has lost redundancy. */
+  RAID_DEGRADED(DEGRADED, "RaidDegraded"),
+  /** One of several devices that each hold a part of the volume, such as an LVM PV, is down. */
+  MEMBER_FAILED(DEGRADED, "MemberDeviceFailed");
 
   private final VolumeHealthStatusType status;
   private final String reason;

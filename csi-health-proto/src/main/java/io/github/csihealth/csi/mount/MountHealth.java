@@ -12,6 +12,7 @@ import com.google.common.collect.Maps;
 import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.csi.driver.HealthSource;
 import io.github.csihealth.csi.mount.PathCheck.Options;
+import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Status;
 import java.io.File;
@@ -27,18 +28,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects {@linkplain MountFault faults} of mounted file systems and raw block devices on Linux.
+ * Detects {@linkplain MountFault faults} of mounted file systems and raw block devices on Linux,
+ * down to the paths of their devices.
  *
  * <pre>{@code
- * HealthService.on(threads).nodeVolumes(MountHealth.defaults()).addTo(node);
+ * var mounts = MountHealth.defaults();
+ * HealthService.on(threads).nodeVolumes(mounts).storage(mounts.storageOf("csi.vendor.com")).addTo(node);
  * }</pre>
  *
  * <p>By default nothing is written, and no file stays open. Instances are thread-safe. Keep one for
- * all volumes: it knows which mounts hang, and starts no second thread for them.
+ * all volumes: it knows what each has allowed so far, and starts no second thread for one that
+ * hangs.
  */
 public final class MountHealth implements HealthSource<Optional<VolumeHealthReport>> {
 
@@ -54,9 +59,10 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   /** A check gets this long before the next one starts, so that quick checks share a thread. */
   private static final long HEAD_START_MILLIS = 10;
 
-  private static final int REMEMBERED_PATHS = 10_000;
+  static final int REMEMBERED_PATHS = 10_000;
 
   private final Options options;
+  private final Function<Path, VolumeAccess> access;
   private final PathCheck checks;
   private final Cache<Path, VolumeHealthReport> lastReports =
       CacheBuilder.newBuilder().maximumSize(REMEMBERED_PATHS).build();
@@ -64,7 +70,12 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   private long tableRead;
 
   MountHealth(Options options) {
+    this(options, path -> VolumeAccess.AS_MOUNTED);
+  }
+
+  private MountHealth(Options options, Function<Path, VolumeAccess> access) {
     this.options = options;
+    this.access = access;
     this.checks = new PathCheck(options);
   }
 
@@ -84,17 +95,31 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
         timeout.compareTo(Duration.ZERO) > 0, "the timeout must be positive, not %s", timeout);
     return new MountHealth(
         new Options(
-            options.root(), options.ticker(), timeout, options.writes(), options.isPrivileged()));
+            options.root(), options.ticker(), timeout, options.writes(), options.isPrivileged()),
+        access);
   }
 
   /**
    * Also writes, syncs and deletes a file of 64 KiB in each read-write file system that shows no
-   * other fault. Only this finds exhausted inodes, and an exhausted thin pool under XFS.
+   * other fault. Only this finds what fails writes alone, such as an exhausted thin pool or an
+   * export that turned read-only. It skips the FUSE clients of object stores, and stops in a volume
+   * that refuses to delete the file.
    */
   public MountHealth withWriteProbe() {
     return new MountHealth(
         new Options(
-            options.root(), options.ticker(), options.timeout(), true, options.isPrivileged()));
+            options.root(), options.ticker(), options.timeout(), true, options.isPrivileged()),
+        access);
+  }
+
+  /**
+   * Says which volumes are meant to be writable. Without this, a read-only mount counts as
+   * intended, and a read-write mount as writable even if its pod only reads.
+   *
+   * @param access is given each path that is checked, as the caller or the request names it
+   */
+  public MountHealth withAccess(Function<Path, VolumeAccess> access) {
+    return new MountHealth(options, requireNonNull(access, "access"));
   }
 
   /**
@@ -103,7 +128,8 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
    */
   public MountHealth unprivileged() {
     return new MountHealth(
-        new Options(options.root(), options.ticker(), options.timeout(), options.writes(), false));
+        new Options(options.root(), options.ticker(), options.timeout(), options.writes(), false),
+        access);
   }
 
   /**
@@ -136,6 +162,28 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   }
 
   /**
+   * A source for {@code NodeGetStorageHealth}, from the iSCSI sessions, Fibre Channel and NVMe
+   * paths and file servers of a driver's volumes on this node. The storage is degraded while some
+   * are down, and unreachable once all are down and no volume on them is accessible. Without
+   * volumes it has no conditions.
+   *
+   * @param driverName as in {@code GetPluginInfo}, by which the kubelet files the volumes
+   */
+  public HealthSource<StorageHealthReport> storageOf(String driverName) {
+    checkArgument(!driverName.isBlank(), "the driver name is empty");
+    return request -> {
+      var paths = new ArrayList<Path>();
+      for (Mount mount : table(TABLE_AGE).all().toList()) {
+        if (KubeletPaths.driverOf(mount).equals(driverName)) {
+          paths.add(Path.of(mount.point()));
+        }
+      }
+      return StoragePaths.judge(
+          confirmed(paths, TABLE_AGE, path -> VolumeAccess.READ_ONLY).values());
+    };
+  }
+
+  /**
    * Whether mounts that other namespaces make in a directory propagate to this process. If they do
    * not, those volumes look missing here.
    *
@@ -160,9 +208,14 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
    * @return a report for each path, in the given order
    */
   public Map<Path, VolumeHealthReport> checkAll(Collection<Path> paths) {
-    Map<Path, VolumeHealthReport> reports = confirmed(paths, Duration.ZERO);
-    lastReports.putAll(reports);
-    return ImmutableMap.copyOf(reports);
+    return ImmutableMap.copyOf(
+        Maps.transformValues(remembered(paths, Duration.ZERO), Finding::report));
+  }
+
+  /** Like {@link #checkAll}, and also tells what each path sits on and which layer has failed. */
+  public Map<Path, MountInspection> inspectAll(Collection<Path> paths) {
+    return ImmutableMap.copyOf(
+        Maps.transformValues(remembered(paths, Duration.ZERO), Finding::toInspection));
   }
 
   /**
@@ -194,7 +247,8 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
       return Optional.empty();
     }
     Path path = Path.of(publishPath);
-    VolumeHealthReport report = requireNonNull(confirmed(List.of(path), TABLE_AGE).get(path));
+    VolumeHealthReport report =
+        requireNonNull(confirmed(List.of(path), TABLE_AGE, access).get(path)).report();
     if (MountFault.PATH_NOT_FOUND.isIn(report)) {
       lastReports.invalidate(path);
       return Optional.empty();
@@ -209,8 +263,8 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   private VolumeHealthReport staged(Path stagingPath) {
     try {
       List<Path> paths = inUse(stagingPath);
-      Map<Path, VolumeHealthReport> reports = confirmed(paths, TABLE_AGE);
-      lastReports.putAll(reports);
+      Map<Path, VolumeHealthReport> reports =
+          Maps.transformValues(remembered(paths, TABLE_AGE), Finding::report);
       reports.keySet().retainAll(inUse(stagingPath)); // Unstaging in the meantime is no fault.
       return reports.isEmpty()
           ? VolumeHealthReport.HEALTHY
@@ -238,45 +292,58 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
         && Instant.ofEpochMilli(file.lastModified()).plus(PUBLISH_TIME).isAfter(Instant.now());
   }
 
-  /** A new fault is checked twice, because the mount may have changed after the table was read. */
-  private Map<Path, VolumeHealthReport> confirmed(Collection<Path> paths, Duration tableAge) {
-    Map<Path, VolumeHealthReport> reports = checkOnce(paths, tableAge);
-    var suspects = new ArrayList<Path>();
-    reports.forEach(
-        (path, report) -> {
-          if (!report.conditions().isEmpty()
-              && !MountFault.UNRESPONSIVE.isIn(report) // The caller has waited long enough.
-              && !report.equals(lastReports.getIfPresent(path))) {
-            suspects.add(path);
-          }
-        });
-    if (!suspects.isEmpty()) {
-      reports.putAll(checkOnce(suspects, Duration.ZERO));
-    }
-    return reports;
+  private Map<Path, Finding> remembered(Collection<Path> paths, Duration tableAge) {
+    Map<Path, Finding> findings = confirmed(paths, tableAge, access);
+    findings.forEach((path, found) -> lastReports.put(path, found.report()));
+    return findings;
   }
 
-  private Map<Path, VolumeHealthReport> checkOnce(Collection<Path> paths, Duration tableAge) {
+  /** A change is checked again if its mount may have come or gone after the table was read. */
+  private Map<Path, Finding> confirmed(
+      Collection<Path> paths, Duration tableAge, Function<Path, VolumeAccess> access) {
     try {
-      MountTable mounts = table(tableAge);
-      var started = new LinkedHashMap<Path, CompletableFuture<VolumeHealthReport>>();
-      for (Path path : paths) {
-        started
-            .computeIfAbsent(path, unused -> checks.start(path, mounts))
-            .copy()
-            .completeOnTimeout(VolumeHealthReport.UNKNOWN, HEAD_START_MILLIS, MILLISECONDS)
-            .join();
+      Map<Path, Finding> findings = checkOnce(paths, table(tableAge), access);
+      Map<Path, Finding> changed =
+          new LinkedHashMap<>(Maps.filterEntries(findings, this::isChange));
+      if (!changed.isEmpty()) {
+        MountTable now = table(Duration.ZERO);
+        changed.values().removeIf(found -> now.isUnchanged(found.mount()));
+        findings.putAll(checkOnce(changed.keySet(), now, access));
       }
-      return new LinkedHashMap<>(Maps.transformValues(started, CompletableFuture::join));
+      return findings;
     } catch (IOException e) {
-      return new LinkedHashMap<>(Maps.toMap(paths, path -> noTable(e)));
+      return new LinkedHashMap<>(Maps.toMap(paths, path -> Finding.of(noTable(e))));
     }
+  }
+
+  private boolean isChange(Map.Entry<Path, Finding> found) {
+    VolumeHealthReport report = found.getValue().report();
+    VolumeHealthReport last = lastReports.getIfPresent(found.getKey());
+    return !MountFault.UNRESPONSIVE.isIn(report) // The caller has waited long enough.
+        && !report.conditions().equals(last == null ? List.of() : last.conditions());
+  }
+
+  private Map<Path, Finding> checkOnce(
+      Collection<Path> paths, MountTable mounts, Function<Path, VolumeAccess> access) {
+    var round = new Round(mounts, new DeviceStack(options.sysfs()));
+    var started = new LinkedHashMap<Path, CompletableFuture<Finding>>();
+    for (Path path : paths) {
+      VolumeAccess meant =
+          requireNonNull(access.apply(path), "the function of withAccess returned null");
+      started
+          .computeIfAbsent(path, new PathResolver(checks, round, meant)::start)
+          .copy()
+          .completeOnTimeout(Finding.NOTHING, HEAD_START_MILLIS, MILLISECONDS)
+          .join();
+    }
+    return new LinkedHashMap<>(Maps.transformValues(started, CompletableFuture::join));
   }
 
   private synchronized MountTable table(Duration maxAge) throws IOException {
     if (table == null || options.ticker().read() - tableRead >= maxAge.toNanos()) {
       table = MountTable.read(options.root().resolve("proc/self/mountinfo"));
       tableRead = options.ticker().read();
+      checks.histories.retain(table);
     }
     return table;
   }

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The mounts of this process at one time. Queries never access a mounted file system. */
 final class MountTable {
@@ -28,10 +29,12 @@ final class MountTable {
   private final Map<Place, Mount> byPlace = new HashMap<>();
   private final Map<String, Mount> originalByDevice = new HashMap<>();
 
-  private MountTable(List<Mount> mounts) {
-    Set<String> ids = mounts.stream().map(Mount::id).collect(Collectors.toSet());
-    for (Mount mount : mounts) {
-      boolean hasParent = ids.contains(mount.parent()) && !mount.parent().equals(mount.id());
+  private final Map<String, Mount> byId;
+
+  private MountTable(Map<String, Mount> byId) {
+    this.byId = byId;
+    for (Mount mount : byId.values()) {
+      boolean hasParent = byId.containsKey(mount.parent()) && !mount.parent().equals(mount.id());
       byPlace.put(new Place(hasParent ? mount.parent() : OUTSIDE, mount.point()), mount);
       // In a container, mounts are not listed in the order in which they were made.
       if (!KubeletPaths.isOfAPod(mount)) {
@@ -50,7 +53,26 @@ final class MountTable {
       Mount mount = Mount.parse(line);
       mounts.put(mount.id(), mount);
     }
-    return new MountTable(List.copyOf(mounts.values()));
+    return new MountTable(mounts);
+  }
+
+  Stream<Mount> all() {
+    return byId.values().stream();
+  }
+
+  /** Whether a mount of an earlier table is the same in this one, and nothing has covered it. */
+  boolean isUnchanged(@Nullable Mount earlier) {
+    return earlier != null
+        && earlier.equals(byId.get(earlier.id()))
+        && !byPlace.containsKey(new Place(earlier.id(), earlier.point()));
+  }
+
+  /** Whether a mount of an earlier table is still there, with whatever options. */
+  boolean stillHas(Mount earlier) {
+    Mount mount = byId.get(earlier.id());
+    return mount != null
+        && mount.point().equals(earlier.point())
+        && mount.place().equals(earlier.place());
   }
 
   /** The mount that a path without links leads to. Mounts that others cover are ignored. */

@@ -3,6 +3,7 @@ package io.github.csihealth.csi.mount;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.regex.Pattern;
@@ -13,17 +14,19 @@ enum SystemError {
   STALE("Stale file handle|Stale NFS file handle"),
   DISCONNECTED(
       ".*not connected|Host is (down|unreachable)|No route to host|.*[Cc]onnection (abort|reset|refused).*"
-          + "|.*timed out|Cannot send after .*shutdown"),
+          + "|.*timed out|Cannot send after .*shutdown|Network is (down|unreachable)|Link has been severed"),
   IO("Input/output error|.*I/O error|Structure needs cleaning|Bad message|No data available"),
   NO_DEVICE("No such device.*|No medium found"),
   NO_SPACE("No space left on device|.*[Qq]uota exceeded"),
   READ_ONLY("Read-only file system"),
   DENIED("Permission denied|Operation not permitted"),
+  UNSUPPORTED("Function not implemented|(Operation n|N)ot supported"),
   /** Says nothing about the volume. */
   OF_THIS_PROCESS(
-      ".*[Kk]ey .*|.*memory|Too many .*|Symbolic link loop"
-          + "|Not a directory|File ?name too long|No such file or directory|Interrupted system call"
-          + "|Resource temporarily unavailable"),
+      ".*memory|Too many .*|Symbolic link loop|Not a directory|File ?name too long"
+          + "|Interrupted system call|File exists"),
+  /** From a server or from this process: only what worked before can tell. */
+  AMBIGUOUS(".*[Kk]ey .*|No such file or directory|Resource temporarily unavailable"),
   /** Includes every translated text. */
   OTHER("(?s).*");
 
@@ -48,18 +51,30 @@ enum SystemError {
     if (error instanceof NoSuchFileException) {
       return "No such file or directory";
     }
+    if (error instanceof FileAlreadyExistsException) {
+      return "File exists";
+    }
     String text = error instanceof FileSystemException file ? file.getReason() : error.getMessage();
-    return text == null ? error.getClass().getSimpleName() : text;
+    // For extended attributes, Java puts a sentence before it.
+    return text == null
+        ? error.getClass().getSimpleName()
+        : text.replaceFirst("^Unable to get size of extended attribute .*: ", "");
   }
 
   /** What a failed read-only call says about a file system. */
   static VolumeHealthReport report(String call, IOException error) {
+    return report(call, error, false);
+  }
+
+  /** The same, for a call that the server or daemon may have allowed before. */
+  static VolumeHealthReport report(String call, IOException error, boolean hasWorked) {
     MountFault fault =
         switch (of(error)) {
           case STALE -> MountFault.STALE;
           case DISCONNECTED -> MountFault.DISCONNECTED;
           case IO, NO_DEVICE -> MountFault.UNREADABLE;
-          default -> MountFault.CHECK_FAILED;
+          case OF_THIS_PROCESS -> MountFault.CHECK_FAILED;
+          default -> hasWorked ? MountFault.ACCESS_LOST : MountFault.CHECK_FAILED;
         };
     return fault.report(call + " failed: " + text(error));
   }

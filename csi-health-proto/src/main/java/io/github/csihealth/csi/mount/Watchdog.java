@@ -1,103 +1,164 @@
 package io.github.csihealth.csi.mount;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Throwables;
 import com.google.common.base.Ticker;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs system calls that may never return and cannot be interrupted. Calls into one mount run one
- * at a time, so a hung mount holds one thread.
- *
- * @param <K> identifies a call
+ * Runs system calls that may never return and cannot be interrupted. Calls into one scope run one
+ * at a time, so whatever hangs holds one thread.
  */
-final class Watchdog<K> {
+final class Watchdog {
 
-  private static final Duration HUNG_AFTER = Duration.ofMinutes(1);
+  static final Duration HUNG_AFTER = Duration.ofMinutes(1);
+
+  private static final Duration LATE_RESULT_AGE = Duration.ofMinutes(10);
 
   /** Idle threads exit, and hung ones do not keep the JVM alive, so there is nothing to close. */
   private static final Executor THREADS =
       Executors.newCachedThreadPool(
           new ThreadFactoryBuilder().setDaemon(true).setNameFormat("mount-check-%d").build());
 
-  /** A call starts the rest of its check, but does not wait for it. */
-  private record Rest(CompletableFuture<VolumeHealthReport> report) {}
+  /** Writes can hang while reads work, as in a frozen file system. */
+  enum Kind {
+    READ,
+    WRITE,
+    SYSFS,
+    DEVICE
+  }
 
-  private record Call(long started, CompletableFuture<Rest> result) {}
+  /**
+   * @param scope what may hang: a mounted directory or a device
+   * @param subject equal for calls that have the same result
+   * @param path through which the call enters a mount, if it does
+   */
+  record Step(Kind kind, Object scope, Object subject, @Nullable Path path) {
+
+    private Key queue() {
+      return new Key(kind, scope);
+    }
+
+    private Key question() {
+      return new Key(kind, subject);
+    }
+
+    /** A step that had an older table may be stuck in a mount that it did not know of. */
+    private Optional<Mount.Place> placeIn(MountTable table) {
+      return Optional.ofNullable(path).flatMap(table::containing).map(Mount::place);
+    }
+  }
+
+  private record Key(Kind kind, Object value) {}
+
+  /** A call starts the rest of its check, but does not wait for it. */
+  private record Rest(CompletableFuture<Finding> finding) {}
+
+  private record Call(Step step, long started, CompletableFuture<Rest> result) {}
 
   private final Duration timeout;
   private final Ticker ticker;
-  private final Map<K, Call> running = new ConcurrentHashMap<>();
+  private final ListMultimap<Key, Call> running = ArrayListMultimap.create();
+
+  /** A call that always fails just after the timeout would otherwise only ever look slow. */
+  private final Cache<Key, Finding> lateResults;
 
   Watchdog(Duration timeout, Ticker ticker) {
     this.timeout = timeout;
     this.ticker = ticker;
+    lateResults =
+        CacheBuilder.newBuilder().ticker(ticker).expireAfterWrite(LATE_RESULT_AGE).build();
   }
 
   /**
-   * Shares a running call with this key. Otherwise it waits for those that block it, and shares
-   * their timeout. The result completes normally.
+   * Shares a running call with this subject. Otherwise it waits for another one in the scope, and
+   * shares its timeout. The result completes normally.
    */
-  synchronized CompletableFuture<VolumeHealthReport> run(
-      K key, Predicate<K> blocks, Supplier<CompletableFuture<VolumeHealthReport>> work) {
-    for (Map.Entry<K, Call> other : running.entrySet()) {
-      Call call = other.getValue();
-      if (other.getKey().equals(key)) {
-        return resultOf(call);
-      }
-      if (blocks.test(other.getKey())) {
-        return call.result
-            .handle((rest, error) -> error instanceof TimeoutException)
-            .thenCompose(hangs -> hangs ? resultOf(call) : run(key, blocks, work));
+  synchronized CompletableFuture<Finding> run(
+      Step step, MountTable table, Supplier<CompletableFuture<Finding>> work) {
+    for (Call call : running.get(step.queue())) {
+      if (call.step.placeIn(table).equals(step.placeIn(table))) {
+        return call.step.subject.equals(step.subject)
+            ? resultOf(call, step)
+            : call.result
+                .handle((rest, error) -> error instanceof TimeoutException)
+                .thenCompose(hangs -> hangs ? resultOf(call, step) : run(step, table, work));
       }
     }
-    var call = new Call(ticker.read(), new CompletableFuture<>());
-    running.put(key, call);
-    start(
-        key,
-        () -> new Rest(work.get()),
-        call.result.orTimeout(NANOSECONDS.convert(timeout), NANOSECONDS));
-    return resultOf(call);
+    var result = new CompletableFuture<Rest>().orTimeout(NANOSECONDS.convert(timeout), NANOSECONDS);
+    var call = new Call(step, ticker.read(), result);
+    running.put(step.queue(), call);
+    start(call, () -> new Rest(work.get()));
+    return resultOf(call, step);
   }
 
-  private CompletableFuture<VolumeHealthReport> resultOf(Call call) {
+  private CompletableFuture<Finding> resultOf(Call call, Step asked) {
     return call.result
-        .exceptionally(error -> new Rest(CompletableFuture.completedFuture(report(call, error))))
-        .thenCompose(Rest::report);
+        .exceptionally(error -> new Rest(completedFuture(failed(call, asked, error))))
+        .thenCompose(Rest::finding);
   }
 
-  private void start(K key, Supplier<Rest> work, CompletableFuture<Rest> result) {
+  private void start(Call call, Supplier<Rest> work) {
     var unused =
-        CompletableFuture.completedFuture(work)
+        completedFuture(work)
             .thenApplyAsync(Supplier::get, THREADS) // Also catches a failure to start a thread.
             .whenComplete(
-                (value, error) -> {
-                  running.remove(key); // First, so that the next check is a new one.
+                (rest, error) -> {
+                  // First, so that the next check is a new one.
+                  end(call, error == null ? rest.finding.getNow(Finding.NOTHING) : Finding.NOTHING);
                   if (error == null) {
-                    result.complete(value);
+                    call.result.complete(rest);
                   } else {
-                    result.completeExceptionally(error);
+                    call.result.completeExceptionally(error);
                   }
                 });
   }
 
-  private VolumeHealthReport report(Call call, Throwable error) {
-    if (!(error instanceof TimeoutException)) {
-      return MountFault.CHECK_FAILED.report(Throwables.getRootCause(error).toString());
+  private synchronized void end(Call call, Finding finding) {
+    running.remove(call.step.queue(), call);
+    if (call.result.isDone()) {
+      lateResults.put(call.step.question(), finding);
+    } else {
+      lateResults.invalidate(call.step.question());
     }
-    return Duration.ofNanos(ticker.read() - call.started).minus(timeout).compareTo(HUNG_AFTER) < 0
-        ? MountFault.UNRESPONSIVE.report("no response within " + timeout.toMillis() + " ms")
-        : MountFault.HUNG.report("no response for more than a minute");
+  }
+
+  private Finding failed(Call call, Step asked, Throwable error) {
+    if (!(error instanceof TimeoutException)) {
+      return Finding.of(MountFault.CHECK_FAILED.report(Throwables.getRootCause(error).toString()));
+    }
+    Finding late =
+        Optional.ofNullable(lateResults.getIfPresent(asked.question())).orElse(Finding.NOTHING);
+    return (late.report().has(VolumeHealthStatusType.INACCESSIBLE)
+            ? late
+            : late.plus(timedOut(call)))
+        .stuckIf(true);
+  }
+
+  private VolumeHealthReport timedOut(Call call) {
+    boolean isWrite = call.step.kind == Kind.WRITE;
+    String what = isWrite ? "no response to a write" : "no response";
+    if (Duration.ofNanos(ticker.read() - call.started).minus(timeout).compareTo(HUNG_AFTER) < 0) {
+      return MountFault.UNRESPONSIVE.report(what + " within " + timeout.toMillis() + " ms");
+    }
+    return (isWrite ? MountFault.WRITE_FAILED : MountFault.HUNG)
+        .report(what + " for more than a minute");
   }
 }

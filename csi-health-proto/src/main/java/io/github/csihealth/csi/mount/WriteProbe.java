@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.mount;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -13,39 +14,66 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Writes and syncs a temporary file. */
-final class WriteProbe {
+/** Writes and syncs a temporary file. It never leaves more than one behind. */
+record WriteProbe(Path directory, Mount mount, History history, VolumeAccess access) {
 
   private static final int BYTES = 64 << 10;
 
-  private WriteProbe() {}
-
-  static VolumeHealthReport check(Path directory) {
-    try {
-      write(directory.resolve(name(directory)));
-      return VolumeHealthReport.HEALTHY;
-    } catch (IOException e) {
-      MountFault fault =
-          switch (SystemError.of(e)) {
-            // Where the mount table shows no fault, this is a read-only snapshot or export.
-            case READ_ONLY, DENIED, OF_THIS_PROCESS, OTHER -> MountFault.CHECK_FAILED;
-            default -> MountFault.WRITE_FAILED;
-          };
-      return fault.report("the write probe failed: " + SystemError.text(e));
+  VolumeHealthReport run() {
+    if (history.leftover == null) {
+      try {
+        write(directory.resolve(name(mount.placeOf(directory))));
+        history.writtenWith = history.permissions;
+      } catch (IOException e) {
+        if (history.leftover == null) {
+          return failed(e);
+        }
+      }
     }
+    String leftover = history.leftover;
+    return leftover == null
+        ? VolumeHealthReport.HEALTHY
+        : MountFault.CHECK_FAILED.report("the write probe has stopped: " + leftover);
   }
 
-  /** The same after a restart, but different for each pod and node that shares a file system. */
-  static String name(Path directory) throws IOException {
+  private VolumeHealthReport failed(IOException error) {
+    String message = "the write probe failed: " + SystemError.text(error);
+    boolean hasWorked = history.writtenWith != null;
+    return switch (SystemError.of(error)) {
+      // Otherwise it is a read-only snapshot or export.
+      case READ_ONLY ->
+          hasWorked || access == VolumeAccess.READ_WRITE
+              ? MountFault.READ_ONLY.report(message)
+              : VolumeHealthReport.HEALTHY;
+      case DENIED -> denied(message);
+      case OF_THIS_PROCESS -> MountFault.CHECK_FAILED.report(message);
+      case AMBIGUOUS, UNSUPPORTED, OTHER ->
+          (hasWorked ? MountFault.WRITE_FAILED : MountFault.CHECK_FAILED).report(message);
+      default -> MountFault.WRITE_FAILED.report(message);
+    };
+  }
+
+  /** This is how SMB shows a read-only share, but NFS only root squash. */
+  private VolumeHealthReport denied(String message) {
+    if (!mount.isServed()) {
+      return MountFault.CHECK_FAILED.report(message);
+    }
+    return !mount.isNfs() && history.permissions.equals(history.writtenWith)
+        ? MountFault.WRITE_FAILED.report(message)
+        : VolumeHealthReport.HEALTHY;
+  }
+
+  /** The same for all pods and after a restart, but different for each client of a server. */
+  static String name(Mount.Place place) throws IOException {
     String boot = Files.readAllLines(Path.of("/proc/sys/kernel/random/boot_id")).get(0);
-    return ".csi-health-probe-" + Hashing.murmur3_128().hashUnencodedChars(boot + directory);
+    return ".csi-health-probe-" + Hashing.murmur3_128().hashUnencodedChars(boot + place);
   }
 
-  private static void write(Path file) throws IOException {
+  private void write(Path file) throws IOException {
     ByteBuffer data = ByteBuffer.allocate(BYTES);
     ThreadLocalRandom.current().nextBytes(data.array()); // Thin pools allocate nothing for zeros.
     // The file is unlinked as soon as it is open. It remains only if a process exited in between.
-    Files.deleteIfExists(file);
+    delete(file);
     FileChannel channel = FileChannel.open(file, CREATE_NEW, WRITE, DELETE_ON_CLOSE);
     try (channel) {
       while (data.hasRemaining()) {
@@ -53,7 +81,21 @@ final class WriteProbe {
       }
       channel.force(true);
     } finally {
-      Files.deleteIfExists(file); // Some file systems cannot unlink an open file.
+      delete(file); // Some file systems cannot unlink an open file.
+    }
+  }
+
+  /** After an outage the next probe tries again. What refuses to delete is not probed again. */
+  private void delete(Path file) throws IOException {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      SystemError kind = SystemError.of(e);
+      if ((kind == SystemError.DENIED || kind == SystemError.UNSUPPORTED)
+          && Files.exists(file, NOFOLLOW_LINKS)) {
+        history.leftover = "cannot delete " + file.getFileName() + ": " + SystemError.text(e);
+      }
+      throw e;
     }
   }
 }

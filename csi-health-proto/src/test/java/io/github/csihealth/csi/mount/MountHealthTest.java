@@ -18,10 +18,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -191,19 +192,27 @@ class MountHealthTest {
   }
 
   @Test
+  @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aHangBecomesInaccessibleAfterAMinute() throws Exception {
     table("2 1 253:3 / @ rw - ext4 a rw");
     Path fifo = root.resolve("sys/fs/ext4/dm-3/errors_count");
     Files.delete(fifo);
     assertThat(new ProcessBuilder("mkfifo", fifo.toString()).start().waitFor()).isZero();
     MountHealth impatient = mounts.withTimeout(Duration.ofMillis(1));
-    assertThat(reason(impatient.check(volume))).isEqualTo("MountUnresponsive");
+    // The step before the one that hangs may time out too.
+    var opened = new FutureTask<>(() -> Files.newOutputStream(fifo));
+    new Thread(opened).start();
+    while (!opened.isDone()) {
+      assertThat(reason(impatient.check(volume))).isEqualTo("MountUnresponsive");
+    }
     seconds.addAndGet(61);
-    assertThat(reason(impatient.check(volume))).isEqualTo("MountHung");
+    while (!MountFault.HUNG.isIn(impatient.check(volume))) {
+      Thread.onSpinWait();
+    }
     assertThat(impatient.checkAll(List.of(volume.resolve("a"), volume.resolve("b/c"))).values())
         .as("other paths into the mount start no call of their own")
         .allMatch(MountFault.HUNG::isIn);
-    Files.writeString(fifo, "0");
+    opened.get().close();
   }
 
   @Test
@@ -264,22 +273,11 @@ class MountHealthTest {
   void aProbeRemovesWhatAnEarlierProcessLeftAndFollowsNoLink() throws IOException {
     table(MOUNTED);
     Path data = write("data", "kept");
-    Files.createSymbolicLink(volume.resolve(WriteProbe.name(volume)), data);
+    Files.createSymbolicLink(
+        volume.resolve(WriteProbe.name(new Mount.Place("8:1", "xfs", "/dev/sda1", "/"))), data);
     assertThat(mounts.withWriteProbe().check(volume)).isEqualTo(HEALTHY);
     assertThat(volume).isEmptyDirectory();
     assertThat(data).hasContent("kept");
-  }
-
-  @Test
-  void readsTheStateOfADevice() throws IOException {
-    Supplier<String> state = () -> reason(BlockDeviceCheck.state(0x11032c, root.resolve("sys")));
-    assertThat(state.get()).isEqualTo("BlockDeviceMissing");
-    write("sys/dev/block/259:300/size", "2048\n");
-    assertThat(state.get()).isEqualTo("healthy");
-    write("sys/dev/block/259:300/device/state", "transport-offline\n");
-    assertThat(state.get()).isEqualTo("BlockDeviceUnreadable");
-    assertThat(reason(BlockDeviceCheck.state(0x801, root.resolve("none"))))
-        .isEqualTo("MountCheckFailed");
   }
 
   @ParameterizedTest

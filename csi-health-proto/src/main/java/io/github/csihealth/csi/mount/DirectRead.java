@@ -1,0 +1,83 @@
+package io.github.csihealth.csi.mount;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+
+/** Reads one block of a device past the page cache, which would hide a dead device. */
+final class DirectRead {
+
+  /** The largest page size, to which direct I/O must be aligned. */
+  private static final int BLOCK = 64 << 10;
+
+  /** Shared, because its content is never used. */
+  private static final ByteBuffer SINK =
+      ByteBuffer.allocateDirect(2 * BLOCK).alignedSlice(BLOCK).limit(BLOCK);
+
+  /**
+   * Where ext4 has a copy of its superblock, which is always provisioned and hardly ever written.
+   */
+  private static final long QUIET_OFFSET = 128 << 20;
+
+  private DirectRead() {}
+
+  /**
+   * A direct read first writes back what the device's page cache has changed there. XFS and btrfs
+   * have caches of their own, but others keep their superblock in it.
+   */
+  static long offsetFor(Mount mount) {
+    return mount.type().equals("xfs") || mount.type().equals("btrfs") ? 0 : QUIET_OFFSET;
+  }
+
+  /**
+   * @return the device, with what the read has shown
+   * @throws IOException if it fails for a reason that says nothing about the device
+   */
+  static Device of(Device device, Path file, long offset) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, direct())) {
+      long position = Math.max(0, Math.min(offset, (channel.size() / BLOCK - 1) * BLOCK));
+      try {
+        read(channel, position);
+        return device;
+      } catch (IOException e) {
+        if (position == 0 || SystemError.of(e) != SystemError.IO) {
+          throw e;
+        }
+        read(channel, 0);
+        return device.loss() == MountFault.MEMBER_FAILED
+            ? device
+            : device.losing(MountFault.MEMBER_FAILED, problem("part of " + device.name(), e));
+      }
+    } catch (IOException e) {
+      return switch (SystemError.of(e)) {
+        case NO_DEVICE -> device.in(Device.State.DETACHED, problem(device.name(), e));
+        case IO, DISCONNECTED -> device.in(Device.State.FAILED, problem(device.name(), e));
+        default -> throw e;
+      };
+    }
+  }
+
+  private static void read(FileChannel channel, long position) throws IOException {
+    try {
+      channel.read(SINK.duplicate(), position);
+    } catch (IOException e) {
+      channel.read(SINK.duplicate(), position); // The first error may be that of a write-back.
+    }
+  }
+
+  private static String problem(String what, IOException error) {
+    return "reading " + what + " failed: " + SystemError.text(error);
+  }
+
+  /** Not every runtime has it. */
+  private static OpenOption direct() throws IOException {
+    try {
+      return (OpenOption)
+          Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);
+    } catch (ReflectiveOperationException e) {
+      throw new IOException("add the module jdk.unsupported to this Java runtime", e);
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.github.csihealth.csi.mount;
+
+import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
+
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of some checks of a path.
+ *
+ * @param mount the one through which they ran, which may be that of another pod
+ * @param isStuck whether one of their calls has not returned
+ */
+record Finding(
+    VolumeHealthReport ofMount,
+    Content content,
+    @Nullable Mount mount,
+    VolumeHealthReport ofDevice,
+    @Nullable Device device,
+    boolean isStuck) {
+
+  /** What is at the path. Whether a full directory is a fault depends on who uses it. */
+  enum Content {
+    NOT_SEEN,
+    DIRECTORY,
+    FULL_DIRECTORY,
+    BLOCK_DEVICE,
+    READ_ONLY_BLOCK_DEVICE,
+    FILE
+  }
+
+  static final Finding NOTHING = of(HEALTHY);
+
+  static Finding of(VolumeHealthReport report) {
+    return of(report, Content.NOT_SEEN);
+  }
+
+  static Finding of(VolumeHealthReport report, Content content) {
+    return new Finding(report, content, null, HEALTHY, null, false);
+  }
+
+  Finding through(Mount used) {
+    return new Finding(ofMount, content, used, ofDevice, device, isStuck);
+  }
+
+  Finding on(@Nullable Device below, VolumeHealthReport report) {
+    return new Finding(ofMount, content, mount, report, below, isStuck);
+  }
+
+  Finding plus(VolumeHealthReport more) {
+    return new Finding(sum(ofMount, more), content, mount, ofDevice, device, isStuck);
+  }
+
+  Finding stuckIf(boolean hasTimedOut) {
+    return new Finding(ofMount, content, mount, ofDevice, device, isStuck || hasTimedOut);
+  }
+
+  VolumeHealthReport report() {
+    return sum(ofMount, ofDevice);
+  }
+
+  /** Whether the volume cannot be read now, so that more calls would only fail or hang too. */
+  boolean isUnreadable() {
+    VolumeHealthReport report = report();
+    return report.has(VolumeHealthStatusType.INACCESSIBLE) || MountFault.UNRESPONSIVE.isIn(report);
+  }
+
+  MountInspection toInspection() {
+    List<StorageLayer> devices = device == null ? List.of() : List.of(device.toLayer());
+    if (mount == null || !(mount.isOnDisk() || mount.isServed())) {
+      return new MountInspection(report(), devices, isStuck);
+    }
+    String name = mount.isOnNetwork() ? mount.share() : mount.point();
+    String fault =
+        ofMount.conditions().stream()
+            .map(VolumeHealthCondition::message)
+            .collect(Collectors.joining("; "));
+    return new MountInspection(
+        report(), List.of(new StorageLayer(name, mount.type(), fault, devices)), isStuck);
+  }
+
+  private static VolumeHealthReport sum(VolumeHealthReport one, VolumeHealthReport other) {
+    return other.isHealthy() ? one : one.isHealthy() ? other : one.plus(other);
+  }
+}

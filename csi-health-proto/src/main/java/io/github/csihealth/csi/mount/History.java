@@ -1,0 +1,68 @@
+package io.github.csihealth.csi.mount;
+
+import com.google.common.cache.CacheBuilder;
+import java.nio.file.FileStore;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a volume's directory has done so far. The same error is a fault in a call that worked
+ * before, and a missing permission in one that never did.
+ */
+final class History {
+
+  /**
+   * A history lasts as long as a mount that it was seen through, since device numbers are reused.
+   */
+  static final class Store {
+
+    private final Map<Mount.Place, History> byPlace =
+        CacheBuilder.newBuilder()
+            .maximumSize(MountHealth.REMEMBERED_PATHS)
+            .<Mount.Place, History>build()
+            .asMap();
+
+    History of(Mount mount, Path path) {
+      History history = byPlace.computeIfAbsent(mount.placeOf(path), unused -> new History());
+      history.mounts.put(mount.id(), mount);
+      return history;
+    }
+
+    void retain(MountTable table) {
+      byPlace.forEach(
+          (place, history) -> {
+            if (history.mounts.values().removeIf(mount -> !table.stillHas(mount))
+                && history.mounts.isEmpty()) {
+              byPlace.remove(place);
+            }
+          });
+    }
+  }
+
+  /** The slow way to call statfs, which reports errors. It is bound to a path. */
+  record SlowStatfs(Path path, FileStore store) {}
+
+  private final Map<String, Mount> mounts = new ConcurrentHashMap<>(2);
+
+  volatile boolean hasAllowedStat;
+  volatile boolean hasAllowedStatfs;
+  volatile boolean wasMountedWritable;
+
+  /** The owner and mode of the directory now, and when it last allowed each call. */
+  volatile Map<String, Object> permissions = Map.of();
+
+  volatile @Nullable Map<String, Object> openedWith;
+  volatile @Nullable Map<String, Object> writtenWith;
+
+  /** Why the write probe has stopped. */
+  volatile @Nullable String leftover;
+
+  volatile @Nullable SlowStatfs statfs;
+
+  /** By the ticker; null while its device does not queue I/O. */
+  volatile @Nullable Long queuingSince;
+
+  private History() {}
+}

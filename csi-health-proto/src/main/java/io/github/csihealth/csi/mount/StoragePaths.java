@@ -1,0 +1,82 @@
+package io.github.csihealth.csi.mount;
+
+import io.github.csihealth.csi.mount.Device.Link;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthReport;
+import io.github.csihealth.model.StorageHealthStatusType;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The health of a storage system, as the paths of its volumes on this node show it. */
+final class StoragePaths {
+
+  private static final String ALL_DOWN = "AllStoragePathsDown";
+
+  /** What a client gets from a file server that is unreachable, unlike from a deleted share. */
+  private static final List<MountFault> NO_SERVER =
+      List.of(
+          MountFault.DISCONNECTED, MountFault.UNRESPONSIVE, MountFault.HUNG, MountFault.UNREADABLE);
+
+  private StoragePaths() {}
+
+  static StorageHealthReport judge(Collection<Finding> volumes) {
+    Map<String, Device> paths = new TreeMap<>();
+    boolean isAnyUsable = false;
+    boolean isComplete = true;
+    for (Finding volume : volumes) {
+      List<Device> own = pathsOf(volume).toList();
+      own.forEach(
+          path -> paths.merge(path.name(), path, (one, other) -> isDown(one) ? one : other));
+      // Queued I/O is Inaccessible only after a minute, so a failover is not unreachable.
+      isAnyUsable |= !own.isEmpty() && !volume.report().has(VolumeHealthStatusType.INACCESSIBLE);
+      isComplete &= showsItsPaths(volume, own);
+    }
+    List<Device> down = paths.values().stream().filter(StoragePaths::isDown).toList();
+    StorageHealthReport report = StorageHealthReport.HEALTHY;
+    if (!down.isEmpty()) {
+      boolean isUnreachable = down.size() == paths.size() && !isAnyUsable;
+      report =
+          StorageHealthReport.of(
+              new StorageHealthCondition(
+                  isUnreachable
+                      ? StorageHealthStatusType.STORAGE_UNREACHABLE
+                      : StorageHealthStatusType.STORAGE_DEGRADED,
+                  isUnreachable ? ALL_DOWN : MountFault.PATH_DOWN.reason(),
+                  Device.count(down.size(), paths.size(), "path", down)));
+    }
+    return isComplete
+        ? report
+        : StorageHealthReport.combine(List.of(report, StorageHealthReport.UNKNOWN));
+  }
+
+  private static Stream<Device> pathsOf(Finding volume) {
+    Mount mount = volume.mount();
+    if (mount != null && mount.isOnNetwork()) {
+      boolean isUp = NO_SERVER.stream().noneMatch(fault -> fault.isIn(volume.report()));
+      return Stream.of(Device.of(mount.share(), mount.type()).asLink(isUp));
+    }
+    return Optional.ofNullable(volume.device()).stream()
+        .flatMap(Device::all)
+        .filter(part -> part.link() != Link.NONE);
+  }
+
+  /**
+   * The kernel removes a device whose connection stays lost, which must not pass for a recovery.
+   */
+  private static boolean showsItsPaths(Finding volume, List<Device> paths) {
+    VolumeHealthReport report = volume.report();
+    return paths.isEmpty()
+        ? !volume.isUnreadable() && !MountFault.CHECK_FAILED.isIn(report)
+        : volume.device() != null || !report.isUnknown();
+  }
+
+  private static boolean isDown(Device path) {
+    return path.link() == Link.DOWN;
+  }
+}

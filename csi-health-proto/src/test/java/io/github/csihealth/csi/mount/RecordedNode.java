@@ -1,0 +1,109 @@
+package io.github.csihealth.csi.mount;
+
+import com.google.common.base.Ticker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/**
+ * A node whose sysfs was recorded by {@code examples/end-to-end/kernel/run --record}. The first
+ * line of a recording describes the mount; the others are {@code DIRECTORY/}, {@code FILE = TEXT}
+ * or {@code LINK -> TARGET}.
+ */
+final class RecordedNode {
+
+  private final Path root;
+  private final AtomicLong seconds = new AtomicLong();
+  private final List<String> mounts = new ArrayList<>(List.of("1 1 0:1 / / rw - rootfs none rw"));
+
+  RecordedNode(Path folder) throws IOException {
+    root = folder.toRealPath();
+    Files.createDirectories(root.resolve("sys/dev/block"));
+    write("proc/self/mountinfo", mounts.get(0));
+  }
+
+  MountHealth checks(Duration timeout) {
+    var ticker =
+        new Ticker() {
+          @Override
+          public long read() {
+            return Duration.ofSeconds(seconds.get()).toNanos();
+          }
+        };
+    return new MountHealth(new PathCheck.Options(root, ticker, timeout, false, true));
+  }
+
+  /**
+   * Stages the recorded volume for a driver. It is XFS unless it is btrfs, to need no more files.
+   */
+  Path stage(String driver, String recording) throws IOException {
+    List<String> lines =
+        Files.readAllLines(Path.of("src/test/resources/sysfs", recording + ".txt"));
+    for (String line : lines.subList(1, lines.size())) {
+      if (line.contains(" -> ")) {
+        Path link = root.resolve("sys/" + line.replaceAll(" -> .*", ""));
+        Files.createDirectories(link.getParent());
+        Files.deleteIfExists(link);
+        Files.createSymbolicLink(link, Path.of(line.replaceAll(".* -> ", "")));
+      } else if (line.endsWith("/")) {
+        Files.createDirectories(root.resolve("sys/" + line));
+      } else {
+        write("sys/" + line.replaceAll(" =.*", ""), line.replaceAll(".* = ?", "") + "\n");
+      }
+    }
+    List<String> mount = List.of(lines.get(0).replaceAll(".*: ", "").split(" ", -1));
+    return mount(
+        "plugins/kubernetes.io/csi/" + driver + "/" + recording + "/globalmount",
+        mount.get(0)
+            + " / @ rw - "
+            + mount.get(1).replace("ext4", "xfs")
+            + " "
+            + mount.get(2)
+            + " rw");
+  }
+
+  /** The line of the mount table starts at the device number, and has "@" for the directory. */
+  Path mount(String directory, String line) throws IOException {
+    Path point = Files.createDirectories(root.resolve(directory));
+    mounts.removeIf(mount -> mount.contains(" " + point + " "));
+    mounts.add(
+        (Math.abs(point.hashCode() / 2) + 2) + " 1 " + line.replace(" @ ", " " + point + " "));
+    write("proc/self/mountinfo", String.join("\n", mounts));
+    return point;
+  }
+
+  void unmount(Path point) throws IOException {
+    mounts.removeIf(mount -> mount.contains(" " + point + " "));
+    write("proc/self/mountinfo", String.join("\n", mounts));
+  }
+
+  /** Takes changes such as {@code md/degraded=0; md/level=raid0}, for all files that end so. */
+  void change(String changes) throws IOException {
+    for (String change : changes.split("; ", -1)) {
+      String pattern = ".*/" + change.replaceAll("=.*", "");
+      try (Stream<Path> all = Files.walk(root.resolve("sys"))) {
+        List<Path> files = all.filter(file -> file.toString().matches(pattern)).toList();
+        if (files.isEmpty()) {
+          throw new IllegalArgumentException("no file matches " + change);
+        }
+        for (Path file : files) {
+          Files.writeString(file, change.replaceAll(".*=", "") + "\n");
+        }
+      }
+    }
+  }
+
+  void advance(int by) {
+    seconds.addAndGet(by);
+  }
+
+  Path write(String name, String text) throws IOException {
+    Files.createDirectories(root.resolve(name).getParent());
+    return Files.writeString(root.resolve(name), text);
+  }
+}

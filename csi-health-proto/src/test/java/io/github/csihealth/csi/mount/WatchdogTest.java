@@ -1,0 +1,98 @@
+package io.github.csihealth.csi.mount;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Ticker;
+import io.github.csihealth.csi.mount.Watchdog.Kind;
+import io.github.csihealth.model.VolumeHealthReport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each call returns only when the test lets it, and so after its timeout. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class WatchdogTest {
+
+  private final AtomicLong nanos = new AtomicLong();
+  private final AtomicInteger calls = new AtomicInteger();
+  private final Semaphore returns = new Semaphore(0);
+  private final Watchdog watchdog =
+      new Watchdog(
+          Duration.ofMillis(1),
+          new Ticker() {
+            @Override
+            public long read() {
+              return nanos.get();
+            }
+          });
+  private MountTable table;
+
+  @BeforeEach
+  void readTable(@TempDir Path folder) throws IOException {
+    table = MountTable.read(Files.createFile(folder.resolve("mountinfo")));
+  }
+
+  @AfterEach
+  void endCalls() {
+    returns.release(100);
+  }
+
+  @Test
+  void aLateFailureCountsWhileTheNextCallTimesOut() {
+    VolumeHealthReport failure = MountFault.DISCONNECTED.report("Host is down");
+    assertThat(run(Kind.READ, failure).report()).matches(MountFault.UNRESPONSIVE::isIn);
+    Finding next = afterLateReturn(failure);
+    assertThat(next.report()).isEqualTo(failure);
+    assertThat(next.isStuck()).isTrue();
+  }
+
+  @Test
+  void aMountThatAnswersLateIsSlowButNotHung() {
+    VolumeHealthReport errors = MountFault.ERRORS.report("");
+    run(Kind.READ, errors);
+    nanos.addAndGet(Duration.ofMinutes(2).toNanos());
+    assertThat(afterLateReturn(errors).report().conditions())
+        .extracting("reason")
+        .containsExactly("FilesystemErrors", "MountUnresponsive");
+  }
+
+  @Test
+  void aHungWriteIsNeverInaccessible() {
+    assertThat(run(Kind.WRITE, VolumeHealthReport.HEALTHY).report())
+        .matches(MountFault.UNRESPONSIVE::isIn);
+    nanos.addAndGet(Duration.ofHours(1).toNanos());
+    assertThat(run(Kind.WRITE, VolumeHealthReport.HEALTHY).report())
+        .isEqualTo(MountFault.WRITE_FAILED.report("no response to a write for more than a minute"));
+  }
+
+  private Finding afterLateReturn(VolumeHealthReport result) {
+    returns.release();
+    while (calls.get() < 2) {
+      run(Kind.READ, result);
+    }
+    return run(Kind.READ, result);
+  }
+
+  private Finding run(Kind kind, VolumeHealthReport result) {
+    return watchdog
+        .run(
+            new Watchdog.Step(kind, "mount", "directory", null),
+            table,
+            () -> {
+              calls.incrementAndGet();
+              returns.acquireUninterruptibly();
+              return completedFuture(Finding.of(result));
+            })
+        .join();
+  }
+}
