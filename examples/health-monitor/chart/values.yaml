@@ -13,7 +13,7 @@ checkInterval: 30s
 annotatePods: false
 # Also writes a temporary file to each writable volume. Adds the DAC_OVERRIDE capability.
 writeProbe: false
-# Runs a privileged container, which also reads raw block devices.
+# Runs a privileged container, which also reads a block of each device.
 privileged: false
 # Where SELinux is enforcing: {type: spc_t}.
 seLinuxOptions: {}

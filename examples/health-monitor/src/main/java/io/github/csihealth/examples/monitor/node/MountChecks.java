@@ -4,6 +4,8 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.csi.mount.MountHealth;
+import io.github.csihealth.csi.mount.MountInspection;
+import io.github.csihealth.csi.mount.VolumeAccess;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -12,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -20,10 +23,11 @@ final class MountChecks {
 
   private final MountHealth mounts;
   private final Duration settleTime;
+  private Map<Path, VolumeAccess> access = Map.of();
   private Map<Path, VolumeHealthReport> last = Map.of();
 
   MountChecks(MountHealth mounts, Duration settleTime) {
-    this.mounts = mounts;
+    this.mounts = mounts.withAccess(path -> access.getOrDefault(path, VolumeAccess.READ_ONLY));
     this.settleTime = settleTime;
   }
 
@@ -31,8 +35,11 @@ final class MountChecks {
    * Checks a new fault again after the settle time, because the kubelet unmounts the volumes of a
    * completed pod before the API server shows that it has completed.
    */
-  Map<Path, VolumeHealthReport> check(Set<Path> paths) throws ExitException, InterruptedException {
+  Map<Path, VolumeHealthReport> check(Map<Path, VolumeAccess> volumes)
+      throws ExitException, InterruptedException {
+    Set<Path> paths = volumes.keySet();
     releaseHungMounts(paths);
+    access = volumes;
     var reports = new HashMap<>(checkNow(paths));
     Set<Path> changed =
         Set.copyOf(
@@ -52,8 +59,10 @@ final class MountChecks {
 
   /** A thread in a hung call keeps the mount busy, on the host too. Only exiting ends the call. */
   private void releaseHungMounts(Set<Path> inUse) throws ExitException {
-    for (Path path : Sets.difference(Maps.filterValues(last, MountChecks::hangs).keySet(), inUse)) {
-      if (hangs(mounts.check(path))) {
+    Set<Path> unhealthy =
+        Maps.filterValues(last, report -> !report.conditions().isEmpty()).keySet();
+    for (Path path : Sets.difference(unhealthy, inUse)) {
+      if (mounts.inspectAll(List.of(path)).values().stream().anyMatch(MountInspection::isStuck)) {
         throw new ExitException(
             Code.MOUNT_HELD,
             "a check is stuck in "
@@ -62,10 +71,6 @@ final class MountChecks {
                 + " a DaemonSet does");
       }
     }
-  }
-
-  private static boolean hangs(VolumeHealthReport report) {
-    return MountFault.UNRESPONSIVE.isIn(report) || MountFault.HUNG.isIn(report);
   }
 
   private Map<Path, VolumeHealthReport> checkNow(Set<Path> paths) {

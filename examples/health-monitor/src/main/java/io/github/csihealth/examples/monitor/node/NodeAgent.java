@@ -86,13 +86,24 @@ public final class NodeAgent implements AutoCloseable {
     controller = (settings.annotates ? options.annotations() : options).build();
     KubernetesApi api = Cluster.api(client);
     dispatcher = new Dispatcher(controller, api);
+    var readOnly = new ReadOnlyVolumes();
     pods =
         Informer.builder(api, "/api/v1/pods")
             .fieldSelector("spec.nodeName=" + settings.node)
-            .onChange(dispatcher.waking(controller::observePod))
-            .onDelete(dispatcher.waking(id -> controller.forgetPod(id.uid())))
+            .onChange(
+                dispatcher.waking(
+                    pod -> {
+                      readOnly.observe(pod);
+                      controller.observePod(pod);
+                    }))
+            .onDelete(
+                dispatcher.waking(
+                    id -> {
+                      controller.forgetPod(id.uid());
+                      readOnly.forget(id.uid());
+                    }))
             .build();
-    checks = new VolumeChecks(controller, api, settings);
+    checks = new VolumeChecks(controller, api, readOnly, settings);
     metrics =
         new NodeMetrics(settings.node, controller, checks::drivers, () -> readiness().equals(OK));
   }

@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.github.csihealth.csi.mount.MountFault;
+import io.github.csihealth.csi.mount.VolumeAccess;
 import io.github.csihealth.examples.monitor.telemetry.Errors;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.NodeMetrics;
@@ -44,12 +45,18 @@ final class VolumeChecks implements AutoCloseable {
   private final KubeletDirectory kubelet;
   private final Exclusions exclusions;
   private final ClaimCache claims;
+  private final ReadOnlyVolumes readOnly;
   private final MountChecks mounts;
   private final Map<String, NodePlugin> plugins;
   private final Duration wait;
   private final Reminder reminder = new Reminder(Duration.ofMinutes(10));
 
-  VolumeChecks(NodeHealthController controller, KubernetesApi api, NodeAgent.Settings settings) {
+  VolumeChecks(
+      NodeHealthController controller,
+      KubernetesApi api,
+      ReadOnlyVolumes readOnly,
+      NodeAgent.Settings settings) {
+    this.readOnly = readOnly;
     this.controller = controller;
     kubelet = new KubeletDirectory(settings.kubeletDirectory());
     exclusions = settings.exclusions();
@@ -75,7 +82,13 @@ final class VolumeChecks implements AutoCloseable {
             .thenApply(done -> true)
             .completeOnTimeout(false, wait.toNanos(), TimeUnit.NANOSECONDS);
     Map<Path, VolumeHealthReport> reports =
-        mounts.check(volumes.stream().map(NodeVolume::path).collect(Collectors.toSet()));
+        mounts.check(
+            volumes.stream()
+                .collect(
+                    Collectors.toMap(
+                        NodeVolume::path,
+                        readOnly::accessOf,
+                        (one, other) -> one == other ? one : VolumeAccess.AS_MOUNTED)));
     polls.get(); // A slower poll counts in the next round.
     Instant now = Instant.now();
     plugins.forEach((name, plugin) -> controller.reportStorage(name, plugin.storage(), now));

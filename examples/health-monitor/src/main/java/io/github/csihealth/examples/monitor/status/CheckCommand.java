@@ -1,6 +1,10 @@
 package io.github.csihealth.examples.monitor.status;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.github.csihealth.csi.mount.MountInspection;
+import io.github.csihealth.csi.mount.StorageLayer;
+import io.github.csihealth.csi.mount.VolumeAccess;
 import io.github.csihealth.examples.monitor.telemetry.Errors;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
@@ -28,7 +32,7 @@ import picocli.CommandLine.Spec;
     versionProvider = Version.class,
     sortOptions = false,
     description = {
-      "Checks mounts and raw block devices on this machine. Requires no cluster.",
+      "Checks mounts and raw block devices on this machine, and shows what each sits on. Requires no cluster.",
       "Exits with 0 if all are healthy, 13 if one is unhealthy, or 14 if none is"
           + " unhealthy but a check could not run."
     })
@@ -41,13 +45,21 @@ public final class CheckCommand implements Callable<Integer> {
     json
   }
 
-  record Item(String path, String health, List<VolumeHealthCondition> conditions) {
+  record Item(
+      String path,
+      String health,
+      List<VolumeHealthCondition> conditions,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<StorageLayer> layers) {
 
-    static Item of(Path path, VolumeHealthReport report) {
+    static Item of(Path path, MountInspection found) {
+      VolumeHealthReport report = found.report();
       return report.isUnknown()
-          ? new Item(path.toString(), "Unknown", report.unknownConditions())
+          ? new Item(path.toString(), "Unknown", report.unknownConditions(), found.layers())
           : new Item(
-              path.toString(), report.isHealthy() ? "Healthy" : "Unhealthy", report.conditions());
+              path.toString(),
+              report.isHealthy() ? "Healthy" : "Unhealthy",
+              report.conditions(),
+              found.layers());
     }
 
     Stream<List<String>> rows() {
@@ -68,6 +80,12 @@ public final class CheckCommand implements Callable<Integer> {
   @Mixin private MountFlags mounts;
 
   @Option(
+      names = "--writable",
+      description =
+          "The paths are meant to be writable, so report a read-only one. Default: false.")
+  private boolean isWritable;
+
+  @Option(
       names = {"--output", "-o"},
       defaultValue = "table",
       description = "Output format: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
@@ -82,10 +100,12 @@ public final class CheckCommand implements Callable<Integer> {
       throw new ExitException(Code.USAGE, "a PATH is empty; name a mount point or a block device");
     }
 
-    Map<Path, VolumeHealthReport> reports = mounts.checks().checkAll(paths);
-    print(
-        reports.entrySet().stream().map(each -> Item.of(each.getKey(), each.getValue())).toList());
-    return switch (VolumeHealthReport.combine(List.copyOf(reports.values())).state()) {
+    VolumeAccess access = isWritable ? VolumeAccess.READ_WRITE : VolumeAccess.AS_MOUNTED;
+    Map<Path, MountInspection> found = mounts.checks().withAccess(path -> access).inspectAll(paths);
+    print(found.entrySet().stream().map(each -> Item.of(each.getKey(), each.getValue())).toList());
+    return switch (VolumeHealthReport.combine(
+            found.values().stream().map(MountInspection::report).toList())
+        .state()) {
       case REPORTED_HEALTHY -> 0;
       case UNHEALTHY -> Code.UNHEALTHY.number;
       default -> Code.HEALTH_UNKNOWN.number;
@@ -100,6 +120,9 @@ public final class CheckCommand implements Callable<Integer> {
       Stream<List<String>> header = Stream.of(List.of("PATH", "STATUS", "REASON", "MESSAGE"));
       Table.of(Stream.concat(header, items.stream().flatMap(Item::rows)).toList())
           .forEach(out::println);
+      var layers = new LayerTable();
+      items.forEach(item -> layers.add(item.path, item.layers));
+      layers.lines().forEach(out::println);
     }
     out.flush();
   }

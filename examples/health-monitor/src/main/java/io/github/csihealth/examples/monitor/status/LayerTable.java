@@ -1,0 +1,42 @@
+package io.github.csihealth.examples.monitor.status;
+
+import io.github.csihealth.csi.mount.StorageLayer;
+import io.github.csihealth.examples.monitor.telemetry.Errors;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What paths sit on, as a tree in the style of lsblk. */
+final class LayerTable {
+
+  private final List<List<String>> rows = new ArrayList<>();
+
+  void add(String path, List<StorageLayer> layers) {
+    layers.forEach(layer -> add(Errors.oneLine(path), "", "", layer));
+  }
+
+  /** None if no path has layers. Otherwise the first line is empty. */
+  Stream<String> lines() {
+    Stream<List<String>> header = Stream.of(List.of("PATH", "LAYER", "TYPE", "FAULT"));
+    return rows.isEmpty()
+        ? Stream.of()
+        : Stream.concat(Stream.of(""), Table.of(Stream.concat(header, rows.stream()).toList()));
+  }
+
+  private void add(String path, String branch, String indent, StorageLayer layer) {
+    rows.add(
+        List.of(
+            path,
+            branch + Errors.oneLine(layer.name()),
+            Errors.oneLine(layer.type()),
+            Errors.oneLine(layer.fault())));
+    for (int i = 0; i < layer.layers().size(); i++) {
+      boolean isLast = i == layer.layers().size() - 1;
+      add(
+          "",
+          indent + (isLast ? "`-" : "|-"),
+          indent + (isLast ? "  " : "| "),
+          layer.layers().get(i));
+    }
+  }
+}
