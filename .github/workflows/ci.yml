@@ -19,7 +19,7 @@ jobs:
       fail-fast: false
       matrix:
         # Together, the parts of the nightly run could exceed the 6 hours that a job may take.
-        script: ${{ fromJSON(github.event_name == 'schedule' && '["nightly checks", "nightly properties", "nightly histories"]' || '["run"]') }}
+        script: ${{ fromJSON(github.event_name == 'schedule' && '["nightly checks", "nightly kernels", "nightly properties", "nightly histories"]' || '["run"]') }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -56,5 +56,10 @@ jobs:
             ~/.cache/csi-health/standalone
           key: maven-${{ hashFiles('**/pom.xml', 'examples/standalone/run') }}
           restore-keys: maven-
+      - name: Build the guest of the kernel tests, which needs Debian
+        if: matrix.script == 'run' || matrix.script == 'nightly kernels'
+        run: |
+          mkdir -p ~/.cache/csi-health
+          docker run --rm -v "$PWD/examples/end-to-end/kernel:/kernel:ro" -v ~/.cache:/root/.cache debian:12 /kernel/setup
       - name: Run the checks as root, which the kubelet needs
         run: sudo env "HOME=$HOME" "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JAVA_HOME_25=$JAVA_HOME_25_X64" PULL_BASE=true .ci/${{ matrix.script }}

@@ -45,13 +45,18 @@ fuse() { # With a long attribute cache, stat alone would miss a dead daemon.
   until mountpoint -q "$1"; do kill -0 $!; sleep 0.05; done
 }
 
-failing_fuse() { # <name> <errno>
+scripted_fuse() { # <name> <source> [type]
+  mkdir -p "$1"
+  script "$1"
   exec 3<>/dev/fuse
-  mount -ci -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 failing "$PWD/$1"
-  java -cp "$(dirname "$0")/../../../target/test-classes" io.github.csihealth.examples.endtoend.FailingFuse "$2" <&3 &>"$1.log" &
+  mount -ci -t "${3-fuse}" -o fd=3,rootmode=40000,user_id=0,group_id=0 "$2" "$PWD/$1"
+  java -cp "$(dirname "$0")/../../../target/test-classes" io.github.csihealth.examples.endtoend.ScriptedFuse "$1.rule" <&3 &>>"$1.log" &
   echo $! >"$1.pid"
-  ! stat "$1" # Waits for the daemon.
+  stat "$1" # Waits for the daemon.
 }
+
+script() { echo "${2-}" >"$1.new" && mv "$1.new" "$1.rule"; } # <name> [rule]
+failing_fuse() { scripted_fuse "$1" failing && script "$1" ".* $2"; } # <name> <errno>
 
 signal() { kill "-$1" "$(<"$2.pid")"; }
 

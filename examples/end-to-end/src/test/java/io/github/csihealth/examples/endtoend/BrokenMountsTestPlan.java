@@ -4,6 +4,7 @@ import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.mount.MountHealth;
+import io.github.csihealth.csi.mount.VolumeAccess;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
@@ -133,7 +134,21 @@ class BrokenMountsTestPlan {
   void theWriteProbeDoesNotFlagAReadOnlySnapshot() {
     disks.run("disk a btrfs; btrfs subvolume snapshot -r a a/snapshot; bind a/snapshot v");
     assertThat(reasons(mounts)).isEmpty();
-    assertThat(probing.check(volume).conditions()).isEmpty();
+    assertThat(reasons(probing)).isEmpty();
+    assertThat(reasons(probing.withAccess(path -> VolumeAccess.READ_WRITE)))
+        .containsExactly("FilesystemReadOnly");
+  }
+
+  @Test
+  void aReadOnlyDeviceIsAFaultOnlyIfItIsMeantToBeWritable() {
+    disks.run("device v image; blockdev --setro v");
+    try {
+      assertThat(reasons(mounts)).isEmpty();
+      assertThat(reasons(mounts.withAccess(path -> VolumeAccess.READ_WRITE)))
+          .containsExactly("FilesystemReadOnly");
+    } finally {
+      disks.run("blockdev --setrw v"); // The flag outlives the loop device's file.
+    }
   }
 
   @Test
@@ -155,6 +170,7 @@ class BrokenMountsTestPlan {
 
   @Test
   void theCommandExitsWhileAMountHangsAndIsUnknownWithoutPermission() {
+    disks.run("disk data ext4; shut_down data"); // First, since xfs_io looks at every mount.
     disks.run(
         "cp \"$1\" monitor.jar; chmod a+r monitor.jar; memory ok mode=700; fuse v; signal STOP v",
         Path.of("../health-monitor/target/health-monitor.jar").toAbsolutePath());
@@ -162,6 +178,8 @@ class BrokenMountsTestPlan {
     assertThat(disks.run(check.formatted("--write-probe ok")))
         .contains("Healthy")
         .doesNotContain("exit");
+    assertThat(disks.run(check.formatted("data")))
+        .containsPattern("/data +ext4 +ext4 has shut down.*\\n +`-loop[0-9]+ +disk\\n");
     assertThat(disks.run(check.formatted("v ok")))
         .contains("MountUnresponsive", "Healthy", "exit 13");
     assertThat(disks.run("setpriv --reuid=65534 " + check.formatted("ok")))
