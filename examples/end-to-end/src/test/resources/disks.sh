@@ -11,6 +11,20 @@ disk() { # <name> <type> [options]: a sparse image, for which a tmpfs plays the 
   mount -o "${3-rw}" "$1.pool/image" "$1"
 }
 
+overlay() { # <base> <name>
+  mkdir -p "$1"/{lower,upper,work} "$2"
+  mount -t overlay -o "lowerdir=$1/lower,upperdir=$1/upper,workdir=$1/work" overlay "$2"
+}
+
+mirror() { # <name>: a btrfs RAID 1 on the images NAME.1 and NAME.2
+  for image in "$1".{1,2}; do
+    truncate --size=320M "$image"
+    losetup --find --show "$image" >"$image.loop"
+  done
+  mkfs.btrfs -q -d raid1 -m raid1 "$(<"$1.1.loop")" "$(<"$1.2.loop")"
+  mount --mkdir -o "device=$(<"$1.2.loop")" "$(<"$1.1.loop")" "$1"
+}
+
 fill() {
   for _ in 1 2 3; do # Delayed allocation returns some space after each sync.
     cat /dev/zero >>"$1/filler" || sync -f "$1"
@@ -38,9 +52,9 @@ repair() {
   mount "$1.pool/image" "$1"
 }
 
-fuse() { # With a long attribute cache, stat alone would miss a dead daemon.
+fuse() { # <name> [seconds]. With a long attribute cache, stat alone would miss a dead daemon.
   mkdir -p "$1" "$1.source"
-  bindfs -f -o attr_timeout=600 "$1.source" "$1" &>"$1.log" &
+  bindfs -f -o "attr_timeout=${2-600}" "$1.source" "$1" &>"$1.log" &
   echo $! >"$1.pid"
   until mountpoint -q "$1"; do kill -0 $!; sleep 0.05; done
 }

@@ -13,8 +13,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -49,7 +50,9 @@ final class DeviceCheck {
             watchdog.run(
                 new Step(Kind.SYSFS, number, number, null),
                 round.table,
-                () -> readIfAllowed(look(stack -> stack.under(mount), round), mount, round)));
+                () ->
+                    readIfAllowed(
+                        look(stack -> stack.under(mount, Map.of()), round), mount, round)));
   }
 
   /** Checks a raw block volume. It blocks if the device hangs. */
@@ -128,9 +131,7 @@ final class DeviceCheck {
         .run(
             new Step(Kind.DEVICE, mount.device(), mount.device(), null),
             round.table,
-            () ->
-                completedFuture(
-                    Finding.NOTHING.on(read(device, DirectRead.offsetFor(mount)), HEALTHY)))
+            () -> completedFuture(Finding.NOTHING.on(read(device, mount, round), HEALTHY)))
         .thenApply(
             read -> {
               // After a timeout, this is what an earlier read found late, which says more.
@@ -144,25 +145,19 @@ final class DeviceCheck {
             });
   }
 
-  private Device read(Device device, long offset) {
-    var results = new ArrayList<Device>();
-    for (Device target : readable(device)) {
-      try {
-        results.add(DirectRead.of(target, fileOf(target), offset));
-      } catch (IOException e) {
-        return device; // A container may see a device that it cannot open.
+  private Device read(Device device, Mount mount, Round round) {
+    try {
+      var tested = new HashMap<String, Device>();
+      for (Device target : readable(device)) {
+        tested.put(
+            target.node(), DirectRead.of(target, fileOf(target), DirectRead.offsetFor(mount)));
       }
+      return device.isPool()
+          ? round.devices.under(mount, tested).orElse(device)
+          : tested.getOrDefault(device.node(), device);
+    } catch (IOException e) {
+      return device; // A container may see a device that it cannot open.
     }
-    if (!device.isPool()) {
-      return results.isEmpty() ? device : results.get(0);
-    }
-    List<Device> failed = Device.down(results);
-    if (failed.isEmpty()) {
-      return device;
-    }
-    return failed.size() == results.size()
-        ? device.in(failed.get(0).state(), failed.get(0).problem())
-        : device.losing(MountFault.MEMBER_FAILED, failed.get(0).problem());
   }
 
   /** Never a path of a multipath device: reading a standby path can make an array fail over. */

@@ -50,8 +50,12 @@ final class DeviceStack {
     return device;
   }
 
-  /** Empty if a btrfs was mounted by a name that sysfs does not know. */
-  Optional<Device> under(Mount mount) throws IOException {
+  /**
+   * Empty if a btrfs was mounted by a name that sysfs does not know.
+   *
+   * @param tested the members of a btrfs about which more is known than sysfs shows, by name
+   */
+  Optional<Device> under(Mount mount, Map<String, Device> tested) throws IOException {
     if (!mount.type().equals("btrfs")) {
       Device device = numbered(mount.device());
       // Only the mount table still knows the name of a device that is gone.
@@ -63,7 +67,7 @@ final class DeviceStack {
           isNameless ? Device.detached(mount.source().substring("/dev/".length())) : device);
     }
     Path pool = btrfsByMember().get(mount.source());
-    return pool == null ? Optional.empty() : Optional.of(btrfs(pool));
+    return pool == null ? Optional.empty() : Optional.of(btrfs(pool, tested));
   }
 
   /** A link to a device stays while something holds the device, but dangles once that is gone. */
@@ -184,8 +188,11 @@ final class DeviceStack {
     return array.asArray(named, lost - named.size(), size, tolerance);
   }
 
-  private Device btrfs(Path pool) throws IOException {
-    List<Device> members = allAt(list(pool, "devices"));
+  private Device btrfs(Path pool, Map<String, Device> tested) throws IOException {
+    List<Device> members =
+        allAt(list(pool, "devices")).stream()
+            .map(member -> tested.getOrDefault(member.node(), member))
+            .toList();
     Device device = Device.of("", name(pool), "btrfs pool", members);
     List<Device> down = Device.down(members);
     int absent = 0;

@@ -3,6 +3,7 @@ package io.github.csihealth.csi.mount;
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import com.google.common.collect.Maps;
 import io.github.csihealth.csi.mount.Finding.Content;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.io.File;
@@ -51,6 +52,10 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
     found = found.plus(open());
     if (mount.isExt()) {
       found = found.plus(ext4());
+    } else if (mount.type().equals("overlay") && hasShutDown()) {
+      found =
+          found.plus(
+              MountFault.SHUT_DOWN.report("the file system under the overlay has shut down"));
     }
     if (found.isUnreadable()) {
       return found;
@@ -69,9 +74,16 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
       // Owners matter only for what a server denies, and take longer to read.
       Map<String, Object> attributes =
           Files.readAttributes(
-              path, mount.isServed() ? "unix:mode,uid,gid" : "unix:mode", NOFOLLOW_LINKS);
-      history.permissions = attributes;
+              path, mount.isServed() ? "unix:mode,uid,gid,nlink" : "unix:mode", NOFOLLOW_LINKS);
+      history.permissions = Maps.filterKeys(attributes, name -> !name.equals("nlink"));
       history.hasAllowedStat = true;
+      // A daemon that passes calls through keeps serving a deleted directory. Others never count
+      // links.
+      boolean hasLinks = !Objects.equals(attributes.get("nlink"), 0);
+      if (mount.isFuse() && history.hadLinks && !hasLinks) {
+        return Finding.of(deleted());
+      }
+      history.hadLinks = hasLinks;
       return Finding.of(
           HEALTHY,
           switch ((int) Objects.requireNonNull(attributes.get("mode")) & FILE_TYPE) {
@@ -91,7 +103,7 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
       return SystemError.report("stat", error);
     }
     if (error instanceof NoSuchFileException && (mount.isSourceUnlinked() || mount.isServed())) {
-      return MountFault.SOURCE_DELETED.report("the mounted directory or share no longer exists");
+      return deleted();
     }
     boolean hasWorked = mount.isServed() && history.hasAllowedStat;
     // This includes errors in another language.
@@ -152,6 +164,10 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
       // Any other error is that of open(), or says that there is no such attribute.
       return SystemError.text(e).matches("Input/output error|I/O error");
     }
+  }
+
+  private static VolumeHealthReport deleted() {
+    return MountFault.SOURCE_DELETED.report("the mounted directory or share no longer exists");
   }
 
   private VolumeHealthReport shutDown() {

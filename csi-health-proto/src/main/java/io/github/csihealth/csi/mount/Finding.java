@@ -5,6 +5,7 @@ import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -69,12 +70,12 @@ record Finding(
     return report.has(VolumeHealthStatusType.INACCESSIBLE) || MountFault.UNRESPONSIVE.isIn(report);
   }
 
-  MountInspection toInspection() {
+  MountInspection toInspection(Path path) {
     List<StorageLayer> devices = device == null ? List.of() : List.of(device.toLayer());
     if (mount == null || !(mount.isOnDisk() || mount.isServed())) {
       return new MountInspection(report(), devices, isStuck);
     }
-    String name = mount.isOnNetwork() ? mount.share() : mount.point();
+    String name = mount.isOnNetwork() ? mount.share() : path.toString();
     String fault =
         ofMount.conditions().stream()
             .map(VolumeHealthCondition::message)

@@ -48,6 +48,7 @@ final class History {
 
   volatile boolean hasAllowedStat;
   volatile boolean hasAllowedStatfs;
+  volatile boolean hadLinks;
   volatile boolean wasMountedWritable;
 
   /** The owner and mode of the directory now, and when it last allowed each call. */
@@ -55,9 +56,6 @@ final class History {
 
   volatile @Nullable Map<String, Object> openedWith;
   volatile @Nullable Map<String, Object> writtenWith;
-
-  /** Why the write probe has stopped. */
-  volatile @Nullable String leftover;
 
   volatile @Nullable SlowStatfs statfs;
 

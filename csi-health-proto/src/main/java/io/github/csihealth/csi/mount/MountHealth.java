@@ -116,7 +116,8 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
    * Says which volumes are meant to be writable. Without this, a read-only mount counts as
    * intended, and a read-write mount as writable even if its pod only reads.
    *
-   * @param access is given each path that is checked, as the caller or the request names it
+   * @param access is given each path that is checked, as the caller or the request names it. That
+   *     is the staging path if a request has no publish path
    */
   public MountHealth withAccess(Function<Path, VolumeAccess> access) {
     return new MountHealth(options, requireNonNull(access, "access"));
@@ -215,7 +216,8 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   /** Like {@link #checkAll}, and also tells what each path sits on and which layer has failed. */
   public Map<Path, MountInspection> inspectAll(Collection<Path> paths) {
     return ImmutableMap.copyOf(
-        Maps.transformValues(remembered(paths, Duration.ZERO), Finding::toInspection));
+        Maps.transformEntries(
+            remembered(paths, Duration.ZERO), (path, found) -> found.toInspection(path)));
   }
 
   /**

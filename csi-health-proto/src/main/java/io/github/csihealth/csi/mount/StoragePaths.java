@@ -4,8 +4,8 @@ import io.github.csihealth.csi.mount.Device.Link;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatusType;
-import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -28,31 +28,34 @@ final class StoragePaths {
   static StorageHealthReport judge(Collection<Finding> volumes) {
     Map<String, Device> paths = new TreeMap<>();
     boolean isAnyUsable = false;
-    boolean isComplete = true;
+    var checks = new ArrayList<>(List.of(StorageHealthReport.HEALTHY));
     for (Finding volume : volumes) {
       List<Device> own = pathsOf(volume).toList();
       own.forEach(
           path -> paths.merge(path.name(), path, (one, other) -> isDown(one) ? one : other));
       // Queued I/O is Inaccessible only after a minute, so a failover is not unreachable.
       isAnyUsable |= !own.isEmpty() && !volume.report().has(VolumeHealthStatusType.INACCESSIBLE);
-      isComplete &= showsItsPaths(volume, own);
+      if (hidesItsPaths(volume, own)) {
+        String why = "the paths of a volume are unknown: " + volume.report();
+        checks.add(
+            StorageHealthReport.of(
+                new StorageHealthCondition(
+                    StorageHealthStatusType.UNKNOWN, "StoragePathsUnknown", why)));
+      }
     }
     List<Device> down = paths.values().stream().filter(StoragePaths::isDown).toList();
-    StorageHealthReport report = StorageHealthReport.HEALTHY;
     if (!down.isEmpty()) {
       boolean isUnreachable = down.size() == paths.size() && !isAnyUsable;
-      report =
+      checks.add(
           StorageHealthReport.of(
               new StorageHealthCondition(
                   isUnreachable
                       ? StorageHealthStatusType.STORAGE_UNREACHABLE
                       : StorageHealthStatusType.STORAGE_DEGRADED,
                   isUnreachable ? ALL_DOWN : MountFault.PATH_DOWN.reason(),
-                  Device.count(down.size(), paths.size(), "path", down)));
+                  Device.count(down.size(), paths.size(), "path", down))));
     }
-    return isComplete
-        ? report
-        : StorageHealthReport.combine(List.of(report, StorageHealthReport.UNKNOWN));
+    return StorageHealthReport.combine(checks);
   }
 
   private static Stream<Device> pathsOf(Finding volume) {
@@ -69,11 +72,18 @@ final class StoragePaths {
   /**
    * The kernel removes a device whose connection stays lost, which must not pass for a recovery.
    */
-  private static boolean showsItsPaths(Finding volume, List<Device> paths) {
-    VolumeHealthReport report = volume.report();
-    return paths.isEmpty()
-        ? !volume.isUnreadable() && !MountFault.CHECK_FAILED.isIn(report)
-        : volume.device() != null || !report.isUnknown();
+  private static boolean hidesItsPaths(Finding volume, List<Device> paths) {
+    Device device = volume.device();
+    Mount mount = volume.mount();
+    if (device != null) {
+      return paths.isEmpty()
+          && !device.isUp()
+          && device.all().anyMatch(part -> part.state() == Device.State.DETACHED);
+    }
+    if (mount == null || mount.isOnDisk() || mount.isOnNetwork()) {
+      return volume.report().isUnknown();
+    }
+    return mount.type().equals("devtmpfs") && !volume.report().isHealthy(); // A raw block volume.
   }
 
   private static boolean isDown(Device path) {

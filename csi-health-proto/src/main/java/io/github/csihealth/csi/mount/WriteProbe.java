@@ -19,21 +19,25 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
 
   private static final int BYTES = 64 << 10;
 
-  VolumeHealthReport run() {
-    if (history.leftover == null) {
-      try {
-        write(directory.resolve(name(mount.placeOf(directory))));
-        history.writtenWith = history.permissions;
-      } catch (IOException e) {
-        if (history.leftover == null) {
-          return failed(e);
-        }
-      }
+  /** The file cannot be deleted, for a reason that is no fault of the volume. */
+  private static final class LeftoverException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    LeftoverException(Path file, IOException cause) {
+      super("cannot delete " + file.getFileName() + ": " + SystemError.text(cause), cause);
     }
-    String leftover = history.leftover;
-    return leftover == null
-        ? VolumeHealthReport.HEALTHY
-        : MountFault.CHECK_FAILED.report("the write probe has stopped: " + leftover);
+  }
+
+  VolumeHealthReport run() {
+    try {
+      write(directory.resolve(name(mount.placeOf(directory))));
+      history.writtenWith = history.permissions;
+      return VolumeHealthReport.HEALTHY;
+    } catch (LeftoverException e) {
+      return MountFault.CHECK_FAILED.report("the write probe has stopped: " + e.getMessage());
+    } catch (IOException e) {
+      return failed(e);
+    }
   }
 
   private VolumeHealthReport failed(IOException error) {
@@ -69,7 +73,7 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
     return ".csi-health-probe-" + Hashing.murmur3_128().hashUnencodedChars(boot + place);
   }
 
-  private void write(Path file) throws IOException {
+  private static void write(Path file) throws IOException {
     ByteBuffer data = ByteBuffer.allocate(BYTES);
     ThreadLocalRandom.current().nextBytes(data.array()); // Thin pools allocate nothing for zeros.
     // The file is unlinked as soon as it is open. It remains only if a process exited in between.
@@ -80,22 +84,21 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
         channel.write(data);
       }
       channel.force(true);
-    } finally {
-      delete(file); // Some file systems cannot unlink an open file.
+    } catch (IOException e) {
+      var unused = file.toFile().delete(); // The error of the write is the one that counts.
+      throw e;
     }
+    delete(file); // Some file systems cannot unlink an open file.
   }
 
-  /** After an outage the next probe tries again. What refuses to delete is not probed again. */
-  private void delete(Path file) throws IOException {
+  /** While this fails, each probe only tries it again. */
+  private static void delete(Path file) throws IOException {
     try {
       Files.deleteIfExists(file);
     } catch (IOException e) {
       SystemError kind = SystemError.of(e);
-      if ((kind == SystemError.DENIED || kind == SystemError.UNSUPPORTED)
-          && Files.exists(file, NOFOLLOW_LINKS)) {
-        history.leftover = "cannot delete " + file.getFileName() + ": " + SystemError.text(e);
-      }
-      throw e;
+      boolean isRefused = kind == SystemError.DENIED || kind == SystemError.UNSUPPORTED;
+      throw isRefused && Files.exists(file, NOFOLLOW_LINKS) ? new LeftoverException(file, e) : e;
     }
   }
 }

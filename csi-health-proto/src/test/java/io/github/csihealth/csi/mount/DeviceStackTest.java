@@ -153,12 +153,15 @@ class DeviceStackTest {
   @Test
   void aFaultOfOneVolumeIsNoneOfTheStorageAndAVanishedDeviceNoRecovery() throws Exception {
     node.stage("driver", "md-degraded");
+    node.stage("driver", "partition-offline");
+    node.mount(
+        "plugins/kubernetes.io/csi/driver/a/globalmount", "0:9 /a//deleted @ rw - fuse a rw");
     assertThat(storage("driver")).isEqualTo("Healthy");
     Path volume =
         node.mount("pods/a/volumes/kubernetes.io~csi/pv/mount", "8:96 / @ rw - xfs /dev/sdg rw");
     node.write(volume.resolveSibling("vol_data.json").toString(), "{\"driverName\": \"driver\"}");
     node.advance(1);
-    assertThat(storage("driver")).contains("Unknown");
+    assertThat(storage("driver")).contains("StoragePathsUnknown", "device sdg is detached");
   }
 
   private String storage(String driver) throws Exception {

@@ -58,6 +58,8 @@ class BrokenMountsTestPlan {
       disk v btrfs; bind v reader ro | exhaust_pool v | FilesystemReadOnly | umount reader; repair v
       disk a ext4; bind a v | shut_down a | FilesystemShutDown | umount v; repair a; bind a v
       fuse v | kill_daemon v | MountDisconnected | umount v; fuse v
+      disk a ext4; overlay a v | shut_down a | FilesystemShutDown | umount v; repair a; overlay a v
+      mirror v | truncate --size=0 v.2 | RaidDegraded | umount v; memory v
       fuse v | signal STOP v | MountUnresponsive | signal CONT v
       memory v | failing_fuse v 116 | MountStale | umount -cil v
       memory v | failing_fuse v 112 | MountDisconnected | umount -cil v
@@ -179,7 +181,7 @@ class BrokenMountsTestPlan {
         .contains("Healthy")
         .doesNotContain("exit");
     assertThat(disks.run(check.formatted("data")))
-        .containsPattern("/data +ext4 +ext4 has shut down.*\\n +`-loop[0-9]+ +disk\\n");
+        .containsPattern("data +data +ext4 +ext4 has shut down.*\\n +`-loop[0-9]+ +disk\\n");
     assertThat(disks.run(check.formatted("v ok")))
         .contains("MountUnresponsive", "Healthy", "exit 13");
     assertThat(disks.run("setpriv --reuid=65534 " + check.formatted("ok")))

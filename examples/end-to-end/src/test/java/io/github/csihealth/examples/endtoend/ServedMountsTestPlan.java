@@ -80,6 +80,14 @@ class ServedMountsTestPlan {
   }
 
   @Test
+  void aDaemonThatStillServesADeletedDirectoryHasLostItsSource() {
+    disks.run("fuse v 0");
+    assertThat(reasons(probing.check(volume))).isEmpty();
+    disks.run("rmdir v.source");
+    assertThat(reasons(probing.check(volume))).isEqualTo("MountSourceDeleted");
+  }
+
+  @Test
   void aCallThatAlwaysFailsAfterTheTimeoutIsMoreThanSlow() {
     MountHealth impatient = MountHealth.defaults().withTimeout(Duration.ofMillis(300));
     disks.run("scripted_fuse v share; script v 'getattr 112 1000'");
@@ -121,6 +129,8 @@ class ServedMountsTestPlan {
           .contains("the write probe has stopped: cannot delete .csi-health-probe-");
     }
     assertThat(requests()).containsOnlyOnce("create");
+    disks.run("script v");
+    assertThat(reasons(probing.check(volume))).isEmpty();
   }
 
   private List<String> requests() {
