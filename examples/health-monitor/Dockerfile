@@ -11,12 +11,13 @@ ADD target/health-monitor.tar.gz /
 WORKDIR /health-monitor
 COPY image.options ./
 ENV PATH="/health-monitor/bin:$PATH"
-# The demo loads what the monitor needs. With these classes at hand it starts faster.
+# The training run loads what the sidecar needs. With these classes at hand it starts faster.
 # Adapters are left out: Java 25 mixes some up, and warns of it at each start (JDK-8364929).
 # Method profiles are left out: only the second JIT compiler would use them.
 RUN cat image.options >>jvm.options \
-  && JAVA_OPTS="-XX:AOTCacheOutput=/health-monitor/health-monitor.aot -Xlog:aot=error \
-    -XX:-AOTAdapterCaching -XX:-AOTRecordTraining" health-monitor demo \
+  && java @jvm.options -XX:AOTCacheOutput=/health-monitor/health-monitor.aot -Xlog:aot=error \
+    -XX:-AOTAdapterCaching -XX:-AOTRecordTraining \
+    -cp /health-monitor/health-monitor.jar io.github.csihealth.examples.monitor.AotTraining \
   && echo "-XX:AOTCache=/health-monitor/health-monitor.aot" >>jvm.options
 # No user: the pod says which one may use the driver's socket.
 # "run" is here, so that the image takes the arguments of the upstream sidecar.

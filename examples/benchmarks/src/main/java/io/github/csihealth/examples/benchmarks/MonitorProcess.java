@@ -14,6 +14,7 @@ import java.util.function.LongSupplier;
 final class MonitorProcess implements AutoCloseable {
 
   private static final String MONITOR = "examples/health-monitor/";
+  private static final String JAR = MONITOR + "target/health-monitor.jar";
   private static final Duration STALLED = Duration.ofMinutes(2);
 
   private final long start = System.nanoTime();
@@ -52,30 +53,31 @@ final class MonitorProcess implements AutoCloseable {
     cache.toFile().deleteOnExit();
     List<String> training =
         java(
-            "demo",
             "-XX:AOTCacheOutput=" + cache,
             "-Xlog:aot=error",
             "-XX:-AOTAdapterCaching",
-            "-XX:-AOTRecordTraining");
+            "-XX:-AOTRecordTraining",
+            "-cp",
+            JAR,
+            "io.github.csihealth.examples.monitor.AotTraining");
     // By default, the JVM ignores a cache that it cannot use.
-    List<String> check = java("--version", "-XX:AOTCache=" + cache, "-XX:AOTMode=on");
+    List<String> check = java("-XX:AOTCache=" + cache, "-XX:AOTMode=on", "-jar", JAR, "--version");
     for (List<String> command : List.of(training, check)) {
       if (start(command).waitFor() != 0) {
         throw new IllegalStateException("failed: " + String.join(" ", command));
       }
     }
-    return java(subcommand, "-XX:AOTCache=" + cache);
+    return java("-XX:AOTCache=" + cache, "-jar", JAR, subcommand);
   }
 
-  private static List<String> java(String command, String... options) {
+  private static List<String> java(String... arguments) {
     String home = System.getenv("JAVA_HOME_25");
     if (home == null) {
       throw new IllegalStateException("set JAVA_HOME_25: the image runs on Java 25");
     }
     return ImmutableList.<String>builder()
         .add(home + "/bin/java", "@" + MONITOR + "jvm.options", "@" + MONITOR + "image.options")
-        .add(options)
-        .add("-jar", MONITOR + "target/health-monitor.jar", command)
+        .add(arguments)
         .build();
   }
 

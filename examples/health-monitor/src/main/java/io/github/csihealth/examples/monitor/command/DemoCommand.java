@@ -50,7 +50,7 @@ final class DemoCommand implements Callable<Integer> {
 
   private static final Duration BETWEEN_POLLS = Duration.ofMillis(50);
 
-  /** It only limits how long a failing demo takes. Images for other processors are built slowly. */
+  /** It only limits how long a failing demo takes. */
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
   @Option(

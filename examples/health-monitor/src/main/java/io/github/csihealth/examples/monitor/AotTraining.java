@@ -1,0 +1,67 @@
+package io.github.csihealth.examples.monitor;
+
+import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.examples.monitor.telemetry.Logs;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import javax.crypto.Cipher;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+
+/**
+ * The training run for the image's AOT cache. It runs the sidecar between a fake driver and a fake
+ * cluster, so that the cache has the classes that it loads. It exits with 0 once an Event arrives.
+ */
+final class AotTraining {
+
+  /** Images for other processors are built slowly. */
+  private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+  private AotTraining() {}
+
+  public static void main(String[] args)
+      throws GeneralSecurityException, IOException, InterruptedException {
+    Logs.silence();
+    loadTls();
+    var driver = FakeDriver.start();
+    var server = InMemoryApiServer.start();
+    server.boundClaim("shop", "orders", driver.name(), "vol");
+    driver.setHealth(
+        "vol", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "ReplicaDown", "1 of 3"));
+    Path kubeconfig =
+        Files.writeString(Files.createTempFile("training", ".yaml"), server.kubeconfig());
+    kubeconfig.toFile().deleteOnExit();
+    String[] sidecar = {
+      "run",
+      "--csi-address=" + driver.endpoint(),
+      "--kubeconfig=" + kubeconfig,
+      "--http-endpoint=127.0.0.1:0",
+      "--leader-election",
+      "--leader-election-namespace=default"
+    };
+    new Thread(() -> HealthMonitor.main(sidecar)).start();
+    Instant end = Instant.now().plus(PATIENCE);
+    while (server.list("events").isEmpty() && Instant.now().isBefore(end)) {
+      Thread.sleep(20);
+    }
+    int code = server.list("events").isEmpty() ? 1 : 0;
+    driver.close(); // It has a socket file to remove.
+    System.exit(code);
+  }
+
+  /** The fake cluster speaks no TLS, but writing a first message loads most of it. */
+  private static void loadTls() throws GeneralSecurityException, IOException {
+    SSLEngine client = SSLContext.getDefault().createSSLEngine();
+    client.setUseClientMode(true);
+    client.wrap(
+        ByteBuffer.allocate(0), ByteBuffer.allocate(client.getSession().getPacketBufferSize()));
+    Cipher.getInstance("ChaCha20-Poly1305");
+  }
+}
