@@ -124,14 +124,15 @@ final class DeviceCheck {
   /** A read of a device that is known to queue would only keep it busy. */
   private CompletableFuture<Finding> readIfAllowed(Finding seen, Mount mount, Round round) {
     Device device = seen.device();
-    if (device == null || !device.isUp() || readable(device).isEmpty()) {
+    List<Device> targets = device == null || !device.isUp() ? List.of() : readable(device, mount);
+    if (device == null || targets.isEmpty()) {
       return completedFuture(seen);
     }
     return watchdog
         .run(
             new Step(Kind.DEVICE, mount.device(), mount.device(), null),
             round.table,
-            () -> completedFuture(Finding.NOTHING.on(read(device, mount, round), HEALTHY)))
+            () -> completedFuture(Finding.NOTHING.on(read(device, targets, mount, round), HEALTHY)))
         .thenApply(
             read -> {
               // After a timeout, this is what an earlier read found late, which says more.
@@ -145,10 +146,10 @@ final class DeviceCheck {
             });
   }
 
-  private Device read(Device device, Mount mount, Round round) {
+  private Device read(Device device, List<Device> targets, Mount mount, Round round) {
     try {
       var tested = new HashMap<String, Device>();
-      for (Device target : readable(device)) {
+      for (Device target : targets) {
         tested.put(
             target.node(), DirectRead.of(target, fileOf(target), DirectRead.offsetFor(mount)));
       }
@@ -161,18 +162,27 @@ final class DeviceCheck {
   }
 
   /** Never a path of a multipath device: reading a standby path can make an array fail over. */
-  private List<Device> readable(Device device) {
+  private List<Device> readable(Device device, Mount mount) {
     return (device.isPool() ? device.parts() : List.of(device))
-        .stream().filter(each -> each.isUp() && isOwnFile(each)).toList();
+        .stream()
+            .filter(each -> each.isUp() && isOwnFile(each, device.isPool() ? "" : mount.device()))
+            .toList();
   }
 
-  /** In a container, {@code /dev} may have no such file, or give the name to another device. */
-  private boolean isOwnFile(Device device) {
+  /**
+   * In a container, {@code /dev} may have no such file, or give the name to another device.
+   *
+   * @param number empty if only sysfs knows it
+   */
+  private boolean isOwnFile(Device device, String number) {
     Path file = fileOf(device);
     try {
       return file.toFile().canRead()
           && numberOf(file)
-              .equals(Sysfs.text(options.sysfs(), "class/block/" + device.node() + "/dev"));
+              .equals(
+                  number.isEmpty()
+                      ? Sysfs.text(options.sysfs(), "class/block/" + device.node() + "/dev")
+                      : number);
     } catch (IOException e) {
       return false;
     }

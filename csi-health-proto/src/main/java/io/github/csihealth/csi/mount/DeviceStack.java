@@ -72,12 +72,7 @@ final class DeviceStack {
 
   /** A link to a device stays while something holds the device, but dangles once that is gone. */
   private Device at(Path link) throws IOException {
-    Path home;
-    try {
-      home = link.toRealPath();
-    } catch (NoSuchFileException e) {
-      return Device.detached(name(link));
-    }
+    Path home = Sysfs.target(link);
     Device device = known.get(home);
     if (device == null) {
       device = read(home);
@@ -100,7 +95,8 @@ final class DeviceStack {
       return Device.of(node, node, "partition", List.of(at(requireNonNull(home.getParent()))))
           .onAllParts();
     }
-    if (text(home, "size").matches("0?")) {
+    String size = text(home, "size");
+    if (size.isEmpty() || size.equals("0")) {
       return Device.detached(node);
     }
     if (node.startsWith("dm-")) {

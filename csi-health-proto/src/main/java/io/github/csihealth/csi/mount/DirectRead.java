@@ -12,6 +12,9 @@ final class DirectRead {
   /** The largest page size, to which direct I/O must be aligned. */
   private static final int BLOCK = 64 << 10;
 
+  /** Enough for almost every device and page size. */
+  private static final int SMALL_BLOCK = 4 << 10;
+
   /** Shared, because its content is never used. */
   private static final ByteBuffer SINK =
       ByteBuffer.allocateDirect(2 * BLOCK).alignedSlice(BLOCK).limit(BLOCK);
@@ -61,9 +64,10 @@ final class DirectRead {
 
   private static void read(FileChannel channel, long position) throws IOException {
     try {
-      channel.read(SINK.duplicate(), position);
+      channel.read(SINK.duplicate().limit(SMALL_BLOCK), position);
     } catch (IOException e) {
-      channel.read(SINK.duplicate(), position); // The first error may be that of a write-back.
+      // The block was too small, or the error was that of a write-back.
+      channel.read(SINK.duplicate(), position);
     }
   }
 

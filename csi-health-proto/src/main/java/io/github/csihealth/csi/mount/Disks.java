@@ -59,7 +59,7 @@ final class Disks {
 
   /** With native multipath, its parent is a subsystem. Otherwise it is the one controller. */
   private Device nvme(Path home, Matcher namespace) throws IOException {
-    Path parent = home.resolve("device").toRealPath();
+    Path parent = Sysfs.target(home.resolve("device"));
     if (CONTROLLER.matcher(name(parent)).matches()) {
       return Device.of(name(home), name(home), "NVMe", List.of(controller(parent))).onAllParts();
     }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /** The checks of a mounted file system that write nothing. They block if it hangs. */
 record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Options options) {
@@ -162,7 +163,7 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
       return false;
     } catch (IOException e) {
       // Any other error is that of open(), or says that there is no such attribute.
-      return SystemError.text(e).matches("Input/output error|I/O error");
+      return Set.of("Input/output error", "I/O error").contains(SystemError.text(e));
     }
   }
 

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +57,9 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   /** A driver creates the target before it mounts, and the kubelet waits this long for it. */
   private static final Duration PUBLISH_TIME = Duration.ofMinutes(2);
 
-  /** A check gets this long before the next one starts, so that quick checks share a thread. */
+  /** So many checks run at once, plus those that take longer than the head start. */
+  private static final int CONCURRENT_CHECKS = 8;
+
   private static final long HEAD_START_MILLIS = 10;
 
   static final int REMEMBERED_PATHS = 10_000;
@@ -329,14 +332,17 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
       Collection<Path> paths, MountTable mounts, Function<Path, VolumeAccess> access) {
     var round = new Round(mounts, new DeviceStack(options.sysfs()));
     var started = new LinkedHashMap<Path, CompletableFuture<Finding>>();
+    var places = new Semaphore(CONCURRENT_CHECKS);
     for (Path path : paths) {
       VolumeAccess meant =
           requireNonNull(access.apply(path), "the function of withAccess returned null");
-      started
-          .computeIfAbsent(path, new PathResolver(checks, round, meant)::start)
-          .copy()
-          .completeOnTimeout(Finding.NOTHING, HEAD_START_MILLIS, MILLISECONDS)
-          .join();
+      places.acquireUninterruptibly();
+      var unused =
+          started
+              .computeIfAbsent(path, new PathResolver(checks, round, meant)::start)
+              .copy()
+              .completeOnTimeout(Finding.NOTHING, HEAD_START_MILLIS, MILLISECONDS)
+              .whenComplete((finding, error) -> places.release());
     }
     return new LinkedHashMap<>(Maps.transformValues(started, CompletableFuture::join));
   }

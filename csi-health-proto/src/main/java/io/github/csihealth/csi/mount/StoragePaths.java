@@ -81,7 +81,7 @@ final class StoragePaths {
           && device.all().anyMatch(part -> part.state() == Device.State.DETACHED);
     }
     if (mount == null || mount.isOnDisk() || mount.isOnNetwork()) {
-      return volume.report().isUnknown();
+      return MountFault.CHECK_FAILED.isIn(volume.report()); // Not one that was just unpublished.
     }
     return mount.type().equals("devtmpfs") && !volume.report().isHealthy(); // A raw block volume.
   }

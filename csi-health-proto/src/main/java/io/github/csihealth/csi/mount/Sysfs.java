@@ -5,6 +5,8 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotLinkException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,6 +15,9 @@ import java.util.stream.Stream;
  * Reads {@code /sys}, where a missing file means that a device lacks a feature or has just left.
  */
 final class Sysfs {
+
+  /** More than the longest name or UUID. Sysfs returns it in one read. */
+  private static final int MAX_BYTES = 256;
 
   private Sysfs() {}
 
@@ -23,12 +28,22 @@ final class Sysfs {
       return "";
     }
     try (var in = new FileInputStream(file)) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
+      byte[] bytes = new byte[MAX_BYTES];
+      return new String(bytes, 0, Math.max(0, in.read(bytes)), StandardCharsets.UTF_8).strip();
     } catch (IOException e) {
       if (file.exists()) {
         throw e;
       }
       return "";
+    }
+  }
+
+  /** Where a link in a real directory leads, without a system call for each part of the path. */
+  static Path target(Path link) throws IOException {
+    try {
+      return link.resolveSibling(Files.readSymbolicLink(link)).normalize();
+    } catch (NoSuchFileException | NotLinkException e) {
+      return link;
     }
   }
 

@@ -55,10 +55,13 @@ enum SystemError {
       return "File exists";
     }
     String text = error instanceof FileSystemException file ? file.getReason() : error.getMessage();
+    if (text == null) {
+      return error.getClass().getSimpleName();
+    }
     // For extended attributes, Java puts a sentence before it.
-    return text == null
-        ? error.getClass().getSimpleName()
-        : text.replaceFirst("^Unable to get size of extended attribute .*: ", "");
+    return text.startsWith("Unable to get size")
+        ? text.substring(text.lastIndexOf(": ") + 2)
+        : text;
   }
 
   /** What a failed read-only call says about a file system. */
