@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +47,9 @@ final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
     this.health =
         new ClaimHealth(
             driver, patch -> api.send("PATCH", patch.path(), patch.contentType(), patch.body()));
-    this.reports = Suppliers.memoizeWithExpiration(() -> poll(vendor), interval);
+    this.reports =
+        Suppliers.memoizeWithExpiration(
+            () -> poll(vendor), interval.toNanos(), TimeUnit.NANOSECONDS);
     this.interval = interval;
   }
 
