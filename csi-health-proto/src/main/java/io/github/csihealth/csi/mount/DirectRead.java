@@ -9,11 +9,11 @@ import java.nio.file.Path;
 /** Reads one block of a device past the page cache, which would hide a dead device. */
 final class DirectRead {
 
-  /** The largest page size, to which direct I/O must be aligned. */
+  /**
+   * The largest page size, to which direct I/O must be aligned. Less would also miss a removed LUN
+   * 0, for which Linux targets serve 32 KiB of zeros.
+   */
   private static final int BLOCK = 64 << 10;
-
-  /** Enough for almost every device and page size. */
-  private static final int SMALL_BLOCK = 4 << 10;
 
   /** Shared, because its content is never used. */
   private static final ByteBuffer SINK =
@@ -64,9 +64,9 @@ final class DirectRead {
 
   private static void read(FileChannel channel, long position) throws IOException {
     try {
-      channel.read(SINK.duplicate().limit(SMALL_BLOCK), position);
+      channel.read(SINK.duplicate(), position);
     } catch (IOException e) {
-      // The block was too small, or the error was that of a write-back.
+      // The error may have been that of a write-back.
       channel.read(SINK.duplicate(), position);
     }
   }
