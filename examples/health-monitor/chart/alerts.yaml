@@ -9,7 +9,7 @@ groups:
         expr: >-
           max by (node, namespace, pod, volume, persistentvolumeclaim, driver_name, status) (
             label_replace(
-              label_replace(csi_health_node_volume_status, "namespace", "$1", "exported_namespace", "(.+)"),
+              label_replace(csi_health_node_volume_status{reason!="MountedInGuest"}, "namespace", "$1", "exported_namespace", "(.+)"),
               "pod", "$1", "exported_pod", "(.+)"
             )
           )

@@ -1,14 +1,25 @@
+# For a parent chart, with "condition: csi-health-node.enabled". The chart itself ignores it.
+enabled: true
+
 # Required: the image that you built from the health monitor's Dockerfile.
 image:
   repository: ""
   tag: latest
+  # For example sha256:0123…; replaces the tag.
+  digest: ""
   pullPolicy: IfNotPresent
 # For example [{name: registry-credentials}].
 imagePullSecrets: []
 
-# The kubelet's --root-dir, with symbolic links resolved.
+# The kubelet's --root-dir, with symbolic links resolved. k0s has /var/lib/k0s/kubelet, and MicroK8s
+# /var/snap/microk8s/common/var/lib/kubelet.
 kubeletDir: /var/lib/kubelet
 checkInterval: 30s
+# Lets the agent read the mount table of each container. Without it, a mount that is replaced while the agent
+# is down goes unnoticed.
+hostPID: true
+# Adds list on events, to announce a repair that happened while the agent was down.
+eventHistory: true
 # Stores health in a pod annotation. Adds patch on pods/status, and an admission policy to confine it.
 annotatePods: false
 # Also writes a temporary file to each writable volume. Adds the DAC_OVERRIDE capability.
@@ -42,7 +53,16 @@ nodeSelector:
   kubernetes.io/os: linux
 tolerations:
   - operator: Exists
+# Fargate and virtual nodes cannot run the agent. Your own nodeSelectorTerms replace these, and null removes them.
+affinity:
+  nodeAffinity:
+    requiredDuringSchedulingIgnoredDuringExecution:
+      nodeSelectorTerms:
+        - matchExpressions:
+            - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
+            - {key: type, operator: NotIn, values: [virtual-kubelet]}
 podAnnotations: {}
+podLabels: {}
 
 # Both need the Prometheus Operator. Set the labels that your Prometheus selects.
 podMonitor:

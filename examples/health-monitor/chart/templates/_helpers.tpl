@@ -1,6 +1,14 @@
-{{- define "csi-health-node.labels" -}}
+{{- define "csi-health-node.selectorLabels" -}}
 app.kubernetes.io/name: csi-health-node
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "csi-health-node.labels" -}}
+{{ include "csi-health-node.selectorLabels" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | replace "+" "_" | trunc 63 | quote }}
+app.kubernetes.io/component: node-agent
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+helm.sh/chart: {{ print .Chart.Name "-" .Chart.Version | replace "+" "_" | trunc 63 | quote }}
 {{- end }}
 
 {{/* Includes the chart's name, so that a parent chart does not share the service account. */}}
@@ -15,6 +23,6 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 
 {{/* Without int64, a long numeric tag in a values file would be printed with an exponent. */}}
 {{- define "csi-health-node.image" -}}
-{{ required "set image.repository to the image built from the health monitor's Dockerfile" .repository }}:
-{{- kindIs "string" .tag | ternary .tag (int64 .tag) }}
+{{ required "set image.repository to the image built from the health monitor's Dockerfile" .repository }}
+{{- if .digest }}@{{ .digest }}{{ else }}:{{ kindIs "string" .tag | ternary .tag (int64 .tag) }}{{ end }}
 {{- end }}

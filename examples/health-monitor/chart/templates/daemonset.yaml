@@ -9,7 +9,7 @@ metadata:
 spec:
   selector:
     matchLabels:
-      {{- include "csi-health-node.labels" . | nindent 6 }}
+      {{- include "csi-health-node.selectorLabels" . | nindent 6 }}
   updateStrategy:
     rollingUpdate:
       maxUnavailable: 10%
@@ -17,6 +17,12 @@ spec:
     metadata:
       labels:
         {{- include "csi-health-node.labels" . | nindent 8 }}
+        {{- range $key, $value := .Values.podLabels }}
+        {{- if hasKey (include "csi-health-node.labels" $ | fromYaml) $key }}
+        {{- fail (print "podLabels cannot set " $key ", which the chart sets") }}
+        {{- end }}
+        {{ quote $key }}: {{ quote $value }}
+        {{- end }}
       {{- with .Values.podAnnotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
@@ -25,7 +31,7 @@ spec:
       serviceAccountName: {{ include "csi-health-node.name" . }}
       # A Service named health-monitor would set HEALTH_MONITOR_* variables.
       enableServiceLinks: false
-      {{- range $field, $value := pick .Values "imagePullSecrets" "nodeSelector" "priorityClassName" "tolerations" }}
+      {{- range $field, $value := pick .Values "affinity" "hostPID" "imagePullSecrets" "nodeSelector" "priorityClassName" "tolerations" }}
       {{- if $value }}
       {{- dict $field $value | toYaml | nindent 6 }}
       {{- end }}
@@ -62,6 +68,13 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: spec.nodeName
+            # The agent's Lease is in its namespace, and is deleted with its pod.
+            {{- range $name, $field := dict "POD_NAME" "name" "POD_NAMESPACE" "namespace" "POD_UID" "uid" }}
+            - name: {{ $name }}
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.{{ $field }}
+            {{- end }}
           ports:
             - name: metrics
               containerPort: {{ .Values.port }}

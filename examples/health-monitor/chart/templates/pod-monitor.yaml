@@ -9,7 +9,7 @@ metadata:
 spec:
   selector:
     matchLabels:
-      {{- include "csi-health-node.labels" . | nindent 6 }}
+      {{- include "csi-health-node.selectorLabels" . | nindent 6 }}
   podMetricsEndpoints:
     - port: metrics
       # The labels "namespace" and "pod" name the workload, not the agent.

@@ -20,8 +20,16 @@ rules:
     resources: [persistentvolumeclaims]
     verbs: [get]
   - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [get]
+  - apiGroups: [""]
     resources: [events]
     verbs: [create, patch]
+  {{- if .Values.eventHistory }}
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [list]
+  {{- end }}
   {{- if .Values.annotatePods }}
   # Never grant this without the ValidatingAdmissionPolicy: it allows changing any pod's labels.
   - apiGroups: [""]

@@ -7,6 +7,39 @@ metadata:
     # For hostPath volumes.
     pod-security.kubernetes.io/enforce: privileged
 ---
+# Each agent publishes what it checks in a Lease. The policy keeps it from speaking for another node.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: lease.csi-health-node.csi-health-node
+  labels:
+    app.kubernetes.io/name: csi-health-node
+    app.kubernetes.io/instance: "csi-health-node"
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/component: node-agent
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    namespaceSelector:
+      matchLabels:
+        kubernetes.io/metadata.name: "csi-health-node"
+    resourceRules:
+      - apiGroups: [coordination.k8s.io]
+        apiVersions: [v1]
+        operations: [CREATE, UPDATE]
+        resources: [leases]
+  matchConditions:
+    - name: node-agent
+      expression: >-
+        request.userInfo.username ==
+        'system:serviceaccount:csi-health-node:csi-health-node'
+  validations:
+    - expression: >-
+        request.userInfo.?extra[?'authentication.kubernetes.io/node-name'].orValue([])
+        .exists(node, node != '' && object.metadata.name == 'csi-health-node.' + node)
+      reason: Forbidden
+      message: the node agent may write only the Lease of the node to which its token is bound
+---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -14,6 +47,8 @@ metadata:
   labels:
     app.kubernetes.io/name: csi-health-node
     app.kubernetes.io/instance: "csi-health-node"
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/component: node-agent
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -56,10 +91,25 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
+  name: lease.csi-health-node.csi-health-node
+  labels:
+    app.kubernetes.io/name: csi-health-node
+    app.kubernetes.io/instance: "csi-health-node"
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/component: node-agent
+spec:
+  policyName: lease.csi-health-node.csi-health-node
+  validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
   name: csi-health-node.csi-health-node
   labels:
     app.kubernetes.io/name: csi-health-node
     app.kubernetes.io/instance: "csi-health-node"
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/component: node-agent
 spec:
   policyName: csi-health-node.csi-health-node
   validationActions: [Deny]
@@ -72,6 +122,8 @@ metadata:
   labels:
     app.kubernetes.io/name: csi-health-node
     app.kubernetes.io/instance: "csi-health-node"
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/component: node-agent
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -80,6 +132,8 @@ metadata:
   labels:
     app.kubernetes.io/name: csi-health-node
     app.kubernetes.io/instance: "csi-health-node"
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/component: node-agent
 rules:
   - apiGroups: [""]
     resources: [pods]
@@ -88,8 +142,14 @@ rules:
     resources: [persistentvolumeclaims]
     verbs: [get]
   - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [get]
+  - apiGroups: [""]
     resources: [events]
     verbs: [create, patch]
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [list]
   # Never grant this without the ValidatingAdmissionPolicy: it allows changing any pod's labels.
   - apiGroups: [""]
     resources: [pods/status]
@@ -102,10 +162,46 @@ metadata:
   labels:
     app.kubernetes.io/name: csi-health-node
     app.kubernetes.io/instance: "csi-health-node"
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/component: node-agent
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: csi-health-node.csi-health-node
+subjects:
+  - kind: ServiceAccount
+    name: csi-health-node
+    namespace: "csi-health-node"
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: csi-health-node
+  namespace: "csi-health-node"
+  labels:
+    app.kubernetes.io/name: csi-health-node
+    app.kubernetes.io/instance: "csi-health-node"
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/component: node-agent
+rules:
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [create, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: csi-health-node
+  namespace: "csi-health-node"
+  labels:
+    app.kubernetes.io/name: csi-health-node
+    app.kubernetes.io/instance: "csi-health-node"
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/component: node-agent
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: csi-health-node
 subjects:
   - kind: ServiceAccount
     name: csi-health-node
@@ -119,6 +215,8 @@ metadata:
   labels:
     app.kubernetes.io/name: csi-health-node
     app.kubernetes.io/instance: "csi-health-node"
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/component: node-agent
 spec:
   selector:
     matchLabels:
@@ -132,10 +230,26 @@ spec:
       labels:
         app.kubernetes.io/name: csi-health-node
         app.kubernetes.io/instance: "csi-health-node"
+        app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+        app.kubernetes.io/component: node-agent
     spec:
       serviceAccountName: csi-health-node
       # A Service named health-monitor would set HEALTH_MONITOR_* variables.
       enableServiceLinks: false
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+            - matchExpressions:
+              - key: eks.amazonaws.com/compute-type
+                operator: NotIn
+                values:
+                - fargate
+              - key: type
+                operator: NotIn
+                values:
+                - virtual-kubelet
+      hostPID: true
       nodeSelector:
         kubernetes.io/os: linux
       tolerations:
@@ -155,6 +269,19 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: spec.nodeName
+            # The agent's Lease is in its namespace, and is deleted with its pod.
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            - name: POD_UID
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.uid
           ports:
             - name: metrics
               containerPort: 9830

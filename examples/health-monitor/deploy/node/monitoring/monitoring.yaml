@@ -6,8 +6,10 @@ metadata:
   name: csi-health-node
   namespace: "csi-health-node"
   labels:
+    app.kubernetes.io/component: node-agent
     app.kubernetes.io/instance: csi-health-node
     app.kubernetes.io/name: csi-health-node
+    app.kubernetes.io/version: 0.1.0-SNAPSHOT
 spec:
   selector:
     matchLabels:
@@ -28,8 +30,10 @@ metadata:
   name: csi-health-node
   namespace: "csi-health-node"
   labels:
+    app.kubernetes.io/component: node-agent
     app.kubernetes.io/instance: csi-health-node
     app.kubernetes.io/name: csi-health-node
+    app.kubernetes.io/version: 0.1.0-SNAPSHOT
 spec:
   # Prometheus rules for the node agent and the kubelet. The chart's PrometheusRule includes this file.
   # The recording rules drop the reason, so that a new one does not restart an alert, and
@@ -42,7 +46,7 @@ spec:
           expr: >-
             max by (node, namespace, pod, volume, persistentvolumeclaim, driver_name, status) (
               label_replace(
-                label_replace(csi_health_node_volume_status, "namespace", "$1", "exported_namespace", "(.+)"),
+                label_replace(csi_health_node_volume_status{reason!="MountedInGuest"}, "namespace", "$1", "exported_namespace", "(.+)"),
                 "pod", "$1", "exported_pod", "(.+)"
               )
             )

@@ -16,8 +16,8 @@ import java.util.Map;
  * @param volumes the volumes that can have health: those of PVCs, and inline CSI volumes
  * @param annotatedHealth the health in {@link PodHealthAnnotation}, by the name of the volume.
  *     Anyone who may edit the pod can set it. If it is unreadable, each volume is unknown
- * @param isRunning whether its volumes must be mounted: it is Running, not terminating, and not
- *     waiting for a new sandbox, as after a reboot
+ * @param isRunning whether it is Running, not terminating, and not waiting for a new sandbox, as
+ *     after a reboot. See also {@link #hasMountedVolumes}
  */
 public record Pod(
     String namespace,
@@ -150,12 +150,36 @@ public record Pod(
         volumes,
         annotated,
         metadata.object("labels").texts(),
-        status.text("phase").equals("Running")
-            && !metadata.has("deletionTimestamp")
-            && status.objects("conditions").stream()
-                .noneMatch(
-                    condition ->
-                        condition.text("type").equals("PodReadyToStartContainers")
-                            && condition.statusText().equals("False")));
+        status.text("phase").equals("Running") && hasMountedVolumes(pod));
+  }
+
+  /**
+   * Whether the kubelet has mounted a pod's volumes and must keep them mounted. Beyond {@link
+   * #isRunning}, that holds while a Pending pod pulls images or runs its init containers.
+   */
+  public static boolean hasMountedVolumes(JsonNode json) {
+    return hasMountedVolumes(OBJECTS.only(json));
+  }
+
+  /** The kubelet creates the sandbox once all volumes are mounted. */
+  private static boolean hasMountedVolumes(JsonPart pod) {
+    JsonPart status = pod.object("status");
+    String sandbox =
+        status.objects("conditions").stream()
+            .filter(condition -> condition.text("type").equals("PodReadyToStartContainers"))
+            .map(JsonPart::statusText)
+            .findFirst()
+            .orElse("");
+    if (pod.object("metadata").has("deletionTimestamp") || sandbox.equals("False")) {
+      return false;
+    }
+    return switch (status.text("phase")) {
+      case "Running" -> true;
+      case "Pending" ->
+          sandbox.equals("True")
+              || status.objects("initContainerStatuses").stream()
+                  .anyMatch(container -> !container.text("containerID").isEmpty());
+      default -> false;
+    };
   }
 }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * The health in a Kubernetes Event, which is its only record where the cluster stores none. Show it
  * to users, but do not act on it: Events expire, and tenants can create them.
  *
- * @param conditions the worst first; empty for a recovery. A long Event can lack the milder ones
+ * @param conditions the worst first; empty for a recovery. A long Event can lack the milder ones.
+ *     Those of a storage backend have the severity of their status
  * @param lastSeen when the Event was last renewed; null if it does not say
  * @param resourceVersion of the Event
  */
@@ -29,13 +30,14 @@ public record AnnouncedHealth(
     @Nullable Instant lastSeen,
     String resourceVersion) {
 
-  private static final Pattern FIELD_PATH = Pattern.compile("spec\\.volumes\\{(.+)}");
+  private static final Pattern FIELD_PATH = Pattern.compile("(?:spec\\.volumes|drivers)\\{(.+)}");
   private static final Pattern LEGACY_MESSAGE = Pattern.compile("Volume (\\S+):");
 
   /**
    * What a series of Events is about, and who emits it.
    *
-   * @param volume the name of the volume in a pod; empty for a PVC
+   * @param volume the name of the volume in a pod, or the driver of a Node's backend; empty for a
+   *     PVC
    * @param source the component that emitted the Event
    */
   public record Subject(
@@ -53,7 +55,10 @@ public record AnnouncedHealth(
    */
   public static Optional<AnnouncedHealth> fromEvent(JsonNode event) {
     String message = firstText(event, "/message", "/note");
-    return HealthEvent.parse(event.path("reason").asText(), message)
+    return HealthEvent.parse(
+            event.path("reason").asText(),
+            message,
+            event.at("/metadata/annotations").path(HealthEvent.CONDITIONS).asText())
         .map(
             conditions ->
                 new AnnouncedHealth(
@@ -88,7 +93,7 @@ public record AnnouncedHealth(
         Stream.of(
                 FIELD_PATH.matcher(firstText(object, "/fieldPath")),
                 LEGACY_MESSAGE.matcher(message))
-            .filter(matcher -> kind.equals("Pod") && matcher.lookingAt())
+            .filter(matcher -> (kind.equals("Pod") || kind.equals("Node")) && matcher.lookingAt())
             .map(matcher -> matcher.group(1))
             .findFirst()
             .orElse("");

@@ -19,6 +19,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -60,7 +61,7 @@ public final class ClaimHealthController extends HealthController {
     events = new EventRecorder(options.eventSource, ofEvents, own);
     events.history.inherit(options.openWarnings);
     if (options.eventHistory) {
-      events.history.load();
+      events.history.load(Set.of(""));
     }
     heartbeat =
         Optional.ofNullable(options.heartbeatNamespace)

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.PodHealthAnnotation;
@@ -12,6 +13,8 @@ import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.internal.events.EventRecorder;
+import io.github.csihealth.reconcile.internal.events.EventSubject;
+import io.github.csihealth.reconcile.internal.events.HealthEvent;
 import io.github.csihealth.reconcile.internal.node.NodeContext;
 import io.github.csihealth.reconcile.internal.node.NodeObject;
 import io.github.csihealth.reconcile.internal.node.TrackedPod;
@@ -26,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -60,6 +64,8 @@ public final class NodeHealthController extends HealthController {
   private final Map<String, TrackedPod> pods = new LinkedHashMap<>();
   private final Map<String, String> uidByName = new HashMap<>();
   private final TrackedStorage storage;
+  private final boolean hasStorageEvents;
+  private boolean needsHistory;
   private boolean hasHadPods;
 
   private NodeHealthController(Builder options) {
@@ -67,7 +73,8 @@ public final class NodeHealthController extends HealthController {
     node = options.node;
     RequestQueue ofEvents = addQueue(new RateLimit(QPS, BURST), MAX_CONCURRENT);
     RequestQueue ofPatches = addQueue(new RateLimit(QPS, BURST), MAX_CONCURRENT);
-    // The history is never loaded: every node would list the Events of the whole cluster.
+    hasStorageEvents = options.storageEvents;
+    needsHistory = options.eventHistory;
     var events = new EventRecorder(EVENT_SOURCE, ofEvents, ofEvents);
     context =
         new NodeContext(
@@ -129,13 +136,18 @@ public final class NodeHealthController extends HealthController {
         "metadata.uid or metadata.resourceVersion is missing; pass the object as the API server sent it");
   }
 
-  /** The observed pods. Check the volumes of those that are {@linkplain Pod#isRunning running}. */
+  /** The observed pods. */
   public synchronized List<Pod> pods() {
     return pods.values().stream().map(TrackedPod::pod).toList();
   }
 
+  /** The pods to check: those that {@linkplain Pod#hasMountedVolumes have mounted volumes}. */
+  public synchronized List<Pod> podsWithMounts() {
+    return pods.values().stream().filter(TrackedPod::hasMounts).map(TrackedPod::pod).toList();
+  }
+
   /**
-   * Records the checks of one volume, unless its pod is gone or not running.
+   * Records the checks of one volume, if its pod is among {@link #podsWithMounts}.
    *
    * @param volume its name in the pod
    * @param checks by names of your choice, such as "mount" and "driver". Pass {@link
@@ -157,7 +169,28 @@ public final class NodeHealthController extends HealthController {
               + node
               + "\" was observed. Pass its pods to observePod, and check the node name");
     }
+    loadHistory();
     pod(podUid).ifPresent(pod -> pod.report(volume, checks, now));
+  }
+
+  /** Events cannot be selected by node, and the API server scans all that a list covers. */
+  private void loadHistory() {
+    if (needsHistory) {
+      needsHistory = false;
+      var namespaces = new TreeSet<String>();
+      podsWithMounts().stream()
+          .filter(pod -> !pod.volumes().isEmpty())
+          .forEach(pod -> namespaces.add(pod.namespace()));
+      if (hasStorageEvents) {
+        namespaces.add(EventSubject.CLUSTER_NAMESPACE);
+      }
+      context.events().history.load(namespaces);
+    }
+  }
+
+  @Override
+  void tidyUp() {
+    context.events().history.tidyUp();
   }
 
   /** Stops monitoring a volume until its next report, and removes it from the annotation. */
@@ -178,7 +211,19 @@ public final class NodeHealthController extends HealthController {
               + node
               + "\" to observeCsiNode first");
     }
+    loadHistory();
     storage.report(driver, report, now);
+    StorageHealthStatus health = storage.health().get(driver);
+    if (hasStorageEvents
+        && health != null
+        && (!report.isUnknown() || health.state() == HealthState.UNHEALTHY)) {
+      context
+          .events()
+          .announce(
+              EventSubject.ofBackend(node, driver),
+              HealthEvent.ofBackend(driver, health),
+              () -> HealthEvent.ofBackend(driver, StorageHealthStatus.ABSENT));
+    }
   }
 
   /** The health of a volume that follows from the reports so far, whether or not it is stored. */
@@ -191,7 +236,7 @@ public final class NodeHealthController extends HealthController {
     return storage.health();
   }
 
-  /** The number of volumes with a transition that no Event has announced yet. */
+  /** The number of volumes and backends with a transition that no Event has announced yet. */
   public synchronized long pendingEvents() {
     return context.events().pending();
   }
@@ -214,6 +259,8 @@ public final class NodeHealthController extends HealthController {
     private final String node;
     private final Map<String, String> checkByReason = new HashMap<>();
     private HealthPlace place = HealthPlace.NONE;
+    private boolean eventHistory;
+    private boolean storageEvents;
     private KubernetesVersion version = KubernetesVersion.V1_37;
     private BiConsumer<Level, Supplier<String>> log = (level, message) -> {};
 
@@ -245,6 +292,25 @@ public final class NodeHealthController extends HealthController {
      */
     public Builder reasonsOf(String check, Collection<String> reasons) {
       reasons.forEach(reason -> checkByReason.put(reason, check));
+      return this;
+    }
+
+    /**
+     * Lists the Events from before a restart, so that Warnings are continued, and a repair in the
+     * meantime is announced. The first report starts one list for each namespace of the pods
+     * observed by then. Without {@code list} on {@code events}, that is skipped. Default: false.
+     */
+    public Builder eventHistory(boolean enabled) {
+      eventHistory = enabled;
+      return this;
+    }
+
+    /**
+     * Announces the health of storage backends in Events on the Node, which are in the namespace
+     * {@code default}. Default: false.
+     */
+    public Builder storageEvents(boolean enabled) {
+      storageEvents = enabled;
       return this;
     }
 

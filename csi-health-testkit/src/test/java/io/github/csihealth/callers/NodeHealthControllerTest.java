@@ -40,6 +40,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -105,6 +106,57 @@ class NodeHealthControllerTest {
     assertThat(server.requests()).isEmpty();
     report(FULL, HEALTHY);
     assertThat(server.requests()).extracting(ApiRequest::resource).containsExactly("events");
+  }
+
+  @Test
+  void theEventHistoryContinuesAWarningAndAnnouncesARepair() {
+    var withHistory = NodeHealthController.builder("node").eventHistory(true);
+    for (VolumeHealthReport mount : List.of(FULL, FULL, UNKNOWN)) {
+      controller = withHistory.build();
+      observe();
+      report(mount, HEALTHY);
+    }
+    assertThat(events()).hasSize(1);
+    report(HEALTHY, HEALTHY);
+    assertThat(events()).last().asString().endsWith("has no condition");
+    assertThat(server.requests()).allMatch(request -> request.namespace().equals("shop"));
+  }
+
+  @Test
+  void aBackendIsAnnouncedOnTheNodeAcrossRestarts() {
+    var withEvents = NodeHealthController.builder("node").eventHistory(true).storageEvents(true);
+    var down =
+        StorageHealthReport.of(
+            new StorageHealthCondition(
+                StorageHealthStatusType.STORAGE_UNREACHABLE, "Down", "no path"));
+    for (StorageHealthReport report :
+        List.of(StorageHealthReport.HEALTHY, down, down, StorageHealthReport.UNKNOWN)) {
+      controller = withEvents.build();
+      controller.reportStorage("disk", report, now);
+      run(1);
+    }
+    assertThat(events())
+        .containsExactly("The storage backend of driver disk has StorageUnreachable/Down: no path");
+    controller.reportStorage("disk", StorageHealthReport.HEALTHY, now);
+    run(1);
+    assertThat(events()).last().isEqualTo("The storage backend of driver disk has no condition");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Pending, True, 1", "Pending, False, 0", "Running, False, 0", "Succeeded, True, 0"})
+  void aPodIsCheckedWhileItHasASandbox(String phase, String hasSandbox, int events) {
+    server.patchStatus(
+        "pods",
+        "shop",
+        "web",
+        """
+        {"status": {"phase": "%s", "conditions": [{"type": "PodReadyToStartContainers", "status": "%s"}]}}
+        """
+            .formatted(phase, hasSandbox));
+    observe();
+    report(FULL, HEALTHY);
+    assertThat(controller.podsWithMounts()).hasSize(events);
+    assertThat(events()).hasSize(events);
   }
 
   @Test

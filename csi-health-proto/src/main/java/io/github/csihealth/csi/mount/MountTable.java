@@ -44,6 +44,11 @@ final class MountTable {
   }
 
   static MountTable read(Path mountinfo) throws IOException {
+    return new MountTable(parse(mountinfo));
+  }
+
+  /** By ID, in the order of the file. */
+  static Map<String, Mount> parse(Path mountinfo) throws IOException {
     // Decoded as Path.toString() decodes file names, so that the two can be compared.
     Charset names = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
     String text = new String(Files.readAllBytes(mountinfo), names);
@@ -53,7 +58,7 @@ final class MountTable {
       Mount mount = Mount.parse(line);
       mounts.put(mount.id(), mount);
     }
-    return new MountTable(mounts);
+    return mounts;
   }
 
   Stream<Mount> all() {

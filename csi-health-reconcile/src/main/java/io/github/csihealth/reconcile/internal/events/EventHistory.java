@@ -13,9 +13,12 @@ import io.github.csihealth.reconcile.internal.queue.Timeline;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 
 /**
  * Lists the Events from before a restart. Tenants can create Events, so these never count as
@@ -36,6 +39,10 @@ public final class EventHistory implements RequestQueue.Task {
   private final Retry retry;
   private final Map<EventSubject, Listed> latest = new HashMap<>();
   private final Runnable onChange;
+
+  /** Those that are not listed yet. An empty name stands for all. */
+  private final Queue<String> namespaces = new ArrayDeque<>();
+
   private Instant expires = Instant.MAX;
   private String continueToken = "";
   private boolean isComplete;
@@ -54,9 +61,10 @@ public final class EventHistory implements RequestQueue.Task {
   }
 
   /** Holds Events back until those from before a restart are listed. */
-  public void load() {
+  public void load(Set<String> inNamespaces) {
+    namespaces.addAll(inNamespaces);
     isStarted = true;
-    queue.schedule(this, Priority.ROUTINE, Instant.MIN);
+    proceed();
   }
 
   /** Whether the first attempt is still running. */
@@ -97,7 +105,9 @@ public final class EventHistory implements RequestQueue.Task {
   public Optional<Request> nextRequest() {
     var escaper = UrlEscapers.urlFormParameterEscaper();
     String path =
-        "/api/v1/events?limit=500&fieldSelector="
+        "/api/v1/"
+            + (namespaces.element().isEmpty() ? "" : "namespaces/" + namespaces.element() + "/")
+            + "events?limit=500&fieldSelector="
             + escaper.escape("source=" + source)
             + (continueToken.isEmpty() ? "" : "&continue=" + escaper.escape(continueToken));
     return Optional.of(new Request("GET", path, "", this::completed));
@@ -111,7 +121,14 @@ public final class EventHistory implements RequestQueue.Task {
     }
     page.path("items").forEach(this::add);
     continueToken = page.at("/metadata/continue").asText();
-    isComplete = continueToken.isEmpty();
+    if (continueToken.isEmpty()) {
+      namespaces.remove();
+    }
+    proceed();
+  }
+
+  private void proceed() {
+    isComplete = namespaces.isEmpty();
     if (isComplete) {
       onChange.run();
     } else {
@@ -128,7 +145,7 @@ public final class EventHistory implements RequestQueue.Task {
     if (retry.failures() == 1) {
       queue.log.info(
           (response.isRejection()
-                  ? "cannot list earlier Events, so a recovery during a restart is announced only if the PVC stores health: "
+                  ? "cannot list earlier Events, so a recovery during a restart is announced only where health is stored: "
                   : "cannot list earlier Events; retrying with backoff: ")
               + response.problem("list on events"));
       onChange.run();
@@ -141,13 +158,14 @@ public final class EventHistory implements RequestQueue.Task {
     var subject =
         new EventSubject(
             object.path("kind").asText(),
-            metadata.path("namespace").asText(),
+            object.path("kind").asText().equals("Node") ? "" : metadata.path("namespace").asText(),
             object.path("name").asText(),
-            object.path("uid").asText());
+            object.path("uid").asText(),
+            object.path("fieldPath").asText());
     var event =
         new HealthEvent(
             json.path("reason").asText(), "", json.path("message").asText(), Priority.ROUTINE);
-    if (!event.reason().contains("VolumeHealth")) {
+    if (!event.isAboutHealth()) {
       return; // The source may emit other Events too.
     }
     var occurrence =

@@ -45,7 +45,7 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time) 
 
   Request request(
       EventSubject subject, String source, Instant wall, Consumer<Response> onResponse) {
-    String path = "/api/v1/namespaces/" + subject.namespace() + "/events";
+    String path = "/api/v1/namespaces/" + subject.eventNamespace() + "/events";
     String timestamp = wall.truncatedTo(ChronoUnit.SECONDS).toString();
     ObjectNode json =
         JsonNodeFactory.instance
@@ -53,6 +53,9 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time) 
             .put("message", event.message())
             .put("count", count)
             .put("lastTimestamp", timestamp);
+    if (event.isAmbiguous()) {
+      json.withObject("/metadata/annotations").put(HealthEvent.CONDITIONS, event.conditions());
+    }
     if (!isFirst()) {
       return new Request("PATCH", path + "/" + name, json.toString(), onResponse);
     }
@@ -61,7 +64,7 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time) 
         .put("type", event.isWarning() ? "Warning" : "Normal")
         .put("reason", event.reason())
         .put("firstTimestamp", timestamp);
-    json.putObject("metadata").put("namespace", subject.namespace()).put("name", name);
+    json.withObject("/metadata").put("namespace", subject.eventNamespace()).put("name", name);
     json.putObject("source").put("component", source);
     ObjectNode object =
         json.putObject("involvedObject")

@@ -1,14 +1,20 @@
 package io.github.csihealth.reconcile.internal.events;
 
-import com.google.common.base.CaseFormat;
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.base.Joiner;
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.internal.queue.Priority;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -16,18 +22,30 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What an Event says about the health of a volume.
+ * What an Event says about the health of a volume or a storage backend.
  *
  * @param conditions their statuses and reasons; empty if there are none, or for an Event that was
  *     listed
  */
 public record HealthEvent(String reason, String conditions, String message, Priority priority) {
+  /** The annotation that holds {@link #conditions} if the message alone is ambiguous. */
+  public static final String CONDITIONS = "csihealth.github.io/conditions";
+
   private static final int MAX_MESSAGE = 1024;
   private static final String ABNORMAL = "VolumeHealthAbnormal";
   private static final String UNKNOWN = "UnknownVolumeHealthCondition";
+  private static final String BACKEND_ABNORMAL = "StorageHealthAbnormal";
+  private static final String BACKEND_RECOVERED = "StorageHealthRecovered";
+  private static final Map<String, VolumeHealthStatusType> STATUSES =
+      ImmutableMap.of(
+          "DataLoss", VolumeHealthStatusType.DATA_LOSS,
+          "Inaccessible", VolumeHealthStatusType.INACCESSIBLE,
+          "Degraded", VolumeHealthStatusType.DEGRADED,
+          "StorageUnreachable", VolumeHealthStatusType.INACCESSIBLE,
+          "StorageDegraded", VolumeHealthStatusType.DEGRADED);
   private static final Pattern CONDITION =
-      Pattern.compile(",? (DataLoss|Inaccessible|Degraded)/([\\w,:]*\\w)(?:: )?");
-
+      Pattern.compile(
+          ",? (" + String.join("|", STATUSES.keySet()) + ")/([\\w,:]*\\w)(?:: | (?=\\w+Mode=))?");
   private static final HealthEvent RECOVERED =
       new HealthEvent(
           "VolumeHealthRecovered", "", "The driver reports no condition", Priority.RECOVERY);
@@ -63,6 +81,22 @@ public record HealthEvent(String reason, String conditions, String message, Prio
             Priority.of(health));
   }
 
+  public static HealthEvent ofBackend(String driver, StorageHealthStatus health) {
+    String start = "The storage backend of driver " + driver + " has ";
+    List<StorageHealthCondition> known =
+        health.conditions().stream().filter(StorageHealthCondition::isKnown).toList();
+    // One backend serves many volumes, so it does not queue behind them.
+    return known.isEmpty()
+        ? new HealthEvent(BACKEND_RECOVERED, "", start + "no condition", Priority.RECOVERY)
+        : new HealthEvent(
+            BACKEND_ABNORMAL,
+            known.stream()
+                .map(condition -> condition.statusText() + "/" + condition.reason())
+                .collect(Collectors.joining(", ")),
+            start + Joiner.on(", ").join(known),
+            Priority.DATA_LOSS);
+  }
+
   public static HealthEvent unknown(VolumeHealthStatus lastKnown) {
     String keys = keys(lastKnown);
     return new HealthEvent(
@@ -78,36 +112,47 @@ public record HealthEvent(String reason, String conditions, String message, Prio
     return stored.state() == HealthState.UNKNOWN ? unknown(VolumeHealthStatus.ABSENT) : of(stored);
   }
 
-  /** The conditions that an Event announces; absent if its reason is not about volume health. */
-  public static Optional<List<VolumeHealthCondition>> parse(String reason, String message) {
-    if (reason.equals(RECOVERED.reason) || reason.equals("VolumeConditionNormal")) {
+  /**
+   * The conditions that an Event announces; absent if its reason is not about health.
+   *
+   * @param keys its annotation {@link #CONDITIONS}; empty if it has none
+   */
+  public static Optional<List<VolumeHealthCondition>> parse(
+      String reason, String message, String keys) {
+    if (Set.of(RECOVERED.reason, BACKEND_RECOVERED, "VolumeConditionNormal").contains(reason)) {
       return Optional.of(List.of());
     }
     var legacy = VolumeHealthCondition.abnormal(message);
     if (reason.equals(legacy.reason())) {
       return Optional.of(List.of(legacy));
     }
-    if (!Set.of(ABNORMAL, UNKNOWN, NOT_FOUND.reason).contains(reason)) {
+    if (!Set.of(ABNORMAL, BACKEND_ABNORMAL, UNKNOWN, NOT_FOUND.reason).contains(reason)) {
       return Optional.empty();
     }
-    List<VolumeHealthCondition> conditions = conditionsIn(message);
-    if (conditions.isEmpty() || !reason.equals(ABNORMAL)) {
+    List<VolumeHealthCondition> conditions = conditionsIn(message, keys);
+    if (conditions.isEmpty() || !reason.endsWith("Abnormal")) {
       conditions.add(new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, reason, message));
     }
     return Optional.of(conditions);
   }
 
-  /** Conditions are written in order, so one that is out of order is text from the driver. */
-  private static List<VolumeHealthCondition> conditionsIn(String message) {
+  /**
+   * Conditions are written in order, so one out of order or not among the keys is the driver's
+   * text.
+   */
+  private static List<VolumeHealthCondition> conditionsIn(String message, String keys) {
+    List<String> listed = Splitter.on(", ").omitEmptyStrings().splitToList(keys);
     var conditions = new ArrayList<VolumeHealthCondition>();
     VolumeHealthCondition last = null;
     int textStart = 0;
     for (MatchResult match : CONDITION.matcher(message).results().toList()) {
-      String status = CaseFormat.UPPER_CAMEL.to(CaseFormat.UPPER_UNDERSCORE, match.group(1));
       var next =
-          new VolumeHealthCondition(VolumeHealthStatusType.valueOf(status), match.group(2), "");
+          new VolumeHealthCondition(
+              requireNonNull(STATUSES.get(match.group(1))), match.group(2), "");
       if (last != null) {
-        if (!match.group().startsWith(",") || next.compareTo(last) <= 0) {
+        if (!match.group().startsWith(",")
+            || next.compareTo(last) <= 0
+            || !(listed.isEmpty() || listed.contains(match.group(1) + "/" + match.group(2)))) {
           continue;
         }
         conditions.add(last.with(last.reason(), message.substring(textStart, match.start())));
@@ -128,7 +173,17 @@ public record HealthEvent(String reason, String conditions, String message, Prio
   }
 
   boolean isWarning() {
-    return !reason.equals(RECOVERED.reason);
+    return !reason.equals(RECOVERED.reason) && !reason.equals(BACKEND_RECOVERED);
+  }
+
+  boolean isAboutHealth() {
+    return reason.contains("VolumeHealth") || reason.startsWith("StorageHealth");
+  }
+
+  /** Whether a driver's text in the message would be read as a condition. */
+  boolean isAmbiguous() {
+    return message.contains(", ")
+        && !conditionsIn(message, "").equals(conditionsIn(message, conditions));
   }
 
   /** Whether both announce the same state, perhaps with other messages from the driver. */

@@ -31,14 +31,14 @@ import java.util.stream.Stream;
 /** What is reported, stored and announced about the volumes of one pod UID. */
 public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
   /** The JSON is kept only for status patches, which repeat the entries of the other volumes. */
-  record Copy(Pod pod, String json) {}
+  record Copy(Pod pod, boolean hasMounts, String json) {}
 
   private final Map<String, TrackedVolume> volumes = new HashMap<>();
   private final Set<String> ignored = new HashSet<>();
   private boolean isForgotten;
 
   public TrackedPod(String uid, NodeContext node) {
-    super(uid, new Copy(new Pod("", "", uid, Map.of(), List.of()), ""), node);
+    super(uid, new Copy(new Pod("", "", uid, Map.of(), List.of()), false, ""), node);
   }
 
   @Override
@@ -54,7 +54,7 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
 
   @Override
   void refresh() {
-    if (isForgotten || !pod().isRunning()) {
+    if (isForgotten || !hasMounts()) {
       pod().volumes().forEach(volume -> drop(volume.name()));
     }
     super.refresh();
@@ -62,19 +62,22 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
 
   public void report(String name, Map<String, VolumeHealthReport> checks, Instant now) {
     String start = describe(name) + " has";
-    if (!pod().isRunning()) {
+    if (!hasMounts()) {
       return;
     }
-    boolean isFirst = !volumes.containsKey(name);
     ignored.remove(name);
     TrackedVolume volume =
         volumes.computeIfAbsent(name, key -> new TrackedVolume(stored(name), node.checkByReason()));
+    boolean isFirst = !volume.hasResult();
     VolumeHealthStatus before = volume.health();
     volume.report(checks, node.version(), now);
     if (isFirst || !volume.health().equals(before)) {
       HealthEvent earlier = HealthEvent.of(start, AdverseHealth.of(before));
       HealthEvent event = HealthEvent.of(start, AdverseHealth.of(volume.health()));
-      node.events().announce(subject(name), event, () -> earlier);
+      // Without a result, this would announce a recovery from a Warning before a restart.
+      if (volume.hasResult()) {
+        node.events().announce(subject(name), event, () -> earlier);
+      }
       if (!event.isSameState(earlier)) {
         log.info(this + ": " + event.message());
       }
@@ -115,7 +118,7 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
   }
 
   public VolumeHealthStatus health(String volume) {
-    if (!pod().isRunning() || ignored.contains(volume)) {
+    if (!hasMounts() || ignored.contains(volume)) {
       return VolumeHealthStatus.ABSENT;
     }
     TrackedVolume tracked = volumes.get(volume);
@@ -191,13 +194,20 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
         "Pod", pod.namespace(), pod.name(), pod.uid(), "spec.volumes{" + volume + "}");
   }
 
+  public boolean hasMounts() {
+    return newest().hasMounts;
+  }
+
   public Pod pod() {
     return newest().pod;
   }
 
   @Override
   protected Copy read(JsonNode json) {
-    return new Copy(Pod.fromTree(json), node.place() == HealthPlace.STATUS ? json.toString() : "");
+    return new Copy(
+        Pod.fromTree(json),
+        Pod.hasMountedVolumes(json),
+        node.place() == HealthPlace.STATUS ? json.toString() : "");
   }
 
   @Override

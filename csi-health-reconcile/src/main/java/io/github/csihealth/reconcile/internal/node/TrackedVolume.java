@@ -29,6 +29,7 @@ final class TrackedVolume {
   private final Set<VolumeHealthCondition> inherited = new TreeSet<>();
 
   private VolumeHealthStatus health;
+  private boolean hasResult;
 
   TrackedVolume(VolumeHealthStatus stored, Map<String, String> checkByReason) {
     health = stored;
@@ -53,12 +54,18 @@ final class TrackedVolume {
         condition ->
             !all.isUnknown() || Collections.binarySearch(all.conditions(), condition) >= 0);
     List<VolumeHealthCondition> conditions = all.addedTo(List.copyOf(inherited));
+    hasResult |= !conditions.isEmpty() || !all.isUnknown();
     if (!conditions.isEmpty() || health.state() == HealthState.UNHEALTHY) {
       health = HealthReconciler.reconcile(health, VolumeHealthReport.of(conditions), now);
     }
     if (conditions.isEmpty()) {
       health = HealthReconciler.reconcile(health, all, now, version); // Healthy or unknown.
     }
+  }
+
+  /** Whether it has been known to be healthy or unhealthy after a report. */
+  boolean hasResult() {
+    return hasResult;
   }
 
   VolumeHealthStatus health() {

@@ -49,6 +49,15 @@ class AnnouncedHealthTest {
   }
 
   @Test
+  void theMessageOfADriverIsNoSecondCondition() {
+    var quoting = SLOW.with("Disk", "ok, Degraded/Phantom: x");
+    for (var health : List.of(health(quoting), health(quoting, SLOW))) {
+      assertThat(emitted(HealthEvent.of(health), "", "").conditions())
+          .isEqualTo(health.conditions());
+    }
+  }
+
+  @Test
   void theMessageOfADriverCannotRaiseTheStatus() {
     var quoting = SLOW.with("Slow", "not yet, DataLoss/Gone: soon");
     assertThat(emitted(HealthEvent.of(health(quoting)), "", "").conditions())
@@ -63,10 +72,10 @@ class AnnouncedHealthTest {
     assertThat(emitted(HealthEvent.NOT_FOUND, "", "").conditions())
         .map(VolumeHealthCondition::statusText)
         .containsExactly("Unknown");
-    assertThat(HealthEvent.parse("VolumeHealthAbnormal", "other words").orElseThrow())
+    assertThat(HealthEvent.parse("VolumeHealthAbnormal", "other words", "").orElseThrow())
         .map(VolumeHealthCondition::statusText)
         .containsExactly("Unknown");
-    assertThat(HealthEvent.parse("Provisioning", "")).isEmpty();
+    assertThat(HealthEvent.parse("Provisioning", "", "")).isEmpty();
   }
 
   @Test

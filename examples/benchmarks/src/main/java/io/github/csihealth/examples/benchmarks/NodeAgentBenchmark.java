@@ -1,10 +1,13 @@
 package io.github.csihealth.examples.benchmarks;
 
 import com.google.common.collect.ArrayListMultimap;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -12,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
@@ -36,6 +40,7 @@ public final class NodeAgentBenchmark {
   public static void main(String[] args) throws Exception {
     Path kubelet = Path.of(args[0]);
     List<String> command = MonitorProcess.monitor("node");
+    var containers = new ArrayList<Process>();
     try (var cluster = new SickCluster()) {
       cluster.addClaims(VOLUMES);
       for (int pod = 0; pod < PODS; pod++) {
@@ -47,12 +52,15 @@ public final class NodeAgentBenchmark {
         for (String volume : volumes) {
           mount(kubelet.resolve("pods/" + uid + "/volumes/kubernetes.io~csi/" + volume));
         }
+        containers.add(startContainer(kubelet.resolve("pods/" + uid), volumes));
       }
       Files.createDirectory(kubelet.resolve("pods/" + addPod(cluster, "empty", List.of())));
       try (var full = Agent.start(command, cluster, kubelet, "full", VOLUMES);
           var empty = Agent.start(command, cluster, kubelet, "empty", 0)) {
         measure(List.of(full, empty));
       }
+    } finally {
+      containers.forEach(Process::destroy);
     }
     System.exit(0); // Threads of the clients would go on for a while.
   }
@@ -90,10 +98,7 @@ public final class NodeAgentBenchmark {
             .endMetadata()
             .withNewSpec()
             .withNodeName(node)
-            .addNewContainer()
-            .withName("app")
-            .withImage("app")
-            .endContainer();
+            .addToContainers(containerOf(volumes));
     volumes.forEach(
         name ->
             spec.addNewVolume()
@@ -105,8 +110,57 @@ public final class NodeAgentBenchmark {
         .client
         .resource(pod)
         .subresource("status")
-        .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"status\": {\"phase\": \"Running\"}}");
+        .patch(
+            PatchContext.of(PatchType.JSON_MERGE),
+            """
+            {"status": {"phase": "Running", "containerStatuses": [{"name": "app", "containerID": "test://%s",
+              "image": "app", "imageID": "app", "ready": true, "restartCount": 0, "state": {"running": {}}}]}}
+            """
+                .formatted(pod.getMetadata().getUid()));
     return pod.getMetadata().getUid();
+  }
+
+  /** It mounts the first volume with a subPath. */
+  private static Container containerOf(List<String> volumes) {
+    var container = new ContainerBuilder().withName("app").withImage("app");
+    volumes.forEach(
+        name ->
+            container
+                .addNewVolumeMount()
+                .withName(name)
+                .withMountPath("/" + name)
+                .withSubPath(name.equals(volumes.get(0)) ? "data" : "")
+                .endVolumeMount());
+    return container.build();
+  }
+
+  /** A process with a root and mounts of its own, about as many as a real container has. */
+  private static Process startContainer(Path pod, List<String> volumes) throws IOException {
+    String script =
+        """
+        csi=volumes/kubernetes.io~csi subpath="volume-subpaths/$1/app/0"
+        mkdir -p root containers/app
+        touch containers/app/log
+        mkdir "$csi/$1/mount/data"
+        mount --mkdir --bind "$csi/$1/mount/data" "$subpath"
+        exec unshare --mount bash -ec '
+          mount -t tmpfs tmpfs root
+          mount --mkdir --bind "$0" "root/$1"
+          for volume in "${@:2}"; do mount --mkdir --bind "volumes/kubernetes.io~csi/$volume/mount" "root/$volume"; done
+          for folder in /usr /lib*; do mount --mkdir --bind "$folder" "root$folder"; done
+          for i in {1..20}; do mount --mkdir -t tmpfs tmpfs "root/dev/$i"; done
+          touch root/dev/termination-log
+          mount --bind containers/app/log root/dev/termination-log
+          exec chroot root /usr/bin/sh -c "echo started; read -r end"' "$subpath" "$@"
+        """;
+    var command = new ArrayList<>(List.of("bash", "-ec", script, "container"));
+    command.addAll(volumes);
+    Process process =
+        new ProcessBuilder(command).directory(pod.toFile()).redirectError(Redirect.INHERIT).start();
+    if (process.getInputStream().read() < 0) {
+      throw new IOException("the container of " + pod + " does not start");
+    }
+    return process;
   }
 
   private static void mount(Path volume) throws IOException, InterruptedException {

@@ -25,7 +25,7 @@ final class AgentChart {
 
   private static final String NAME = "csi-health-node";
   private static final String NAMESPACE = "storage";
-  private static final String IMAGE = "localhost/health-monitor";
+  static final String IMAGE = "localhost/health-monitor";
 
   private final KubernetesClient client;
   private final Shell shell;

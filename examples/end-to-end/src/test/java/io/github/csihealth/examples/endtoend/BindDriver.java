@@ -59,8 +59,12 @@ final class BindDriver extends NodeGrpc.NodeImplBase implements AutoCloseable {
       NodePublishVolumeRequest request, StreamObserver<NodePublishVolumeResponse> call) {
     String disk = request.getVolumeContextOrDefault("disk", request.getVolumeId());
     targets.put(disk, request.getTargetPath());
-    disks.run("publish \"$@\"", disk, request.getTargetPath());
-    respond(call, NodePublishVolumeResponse.getDefaultInstance());
+    if (disks.run("[[ -e \"$1\" ]] || echo missing", disk).isEmpty()) {
+      disks.run("publish \"$@\"", disk, request.getTargetPath());
+      respond(call, NodePublishVolumeResponse.getDefaultInstance());
+    } else {
+      call.onError(Status.NOT_FOUND.withDescription("there is no such disk").asException());
+    }
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Scanner;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** A node: containerd, and a kubelet with the rights of this node only. */
@@ -57,6 +58,23 @@ final class Node implements AutoCloseable {
   /** Sends SIGTERM to a container, without the kubelet. */
   boolean terminate(String containerId) {
     return ctr("tasks", "kill", URI.create(containerId).getAuthority());
+  }
+
+  boolean kill(String containerId) {
+    return ctr("tasks", "kill", "--signal=KILL", URI.create(containerId).getAuthority());
+  }
+
+  /** Whether a shell command succeeds inside a container. */
+  boolean exec(String containerId, String command) {
+    return ctr(
+        "tasks",
+        "exec",
+        "--exec-id=" + UUID.randomUUID(),
+        "--fifo-dir=" + folder,
+        URI.create(containerId).getAuthority(),
+        "sh",
+        "-c",
+        command);
   }
 
   private boolean ctr(Object... arguments) {

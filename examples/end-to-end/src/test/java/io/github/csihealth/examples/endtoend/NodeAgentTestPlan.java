@@ -1,10 +1,9 @@
 package io.github.csihealth.examples.endtoend;
 
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.io.Closer;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.examples.monitor.Shell;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import java.io.IOException;
@@ -73,8 +72,7 @@ class NodeAgentTestPlan {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private static Path folder;
 
-  @AutoClose private final Closer closer = Closer.create();
-  private KubeApiServer server;
+  @AutoClose private AgentCluster cluster;
   private Disks disks;
   private Node node;
   private BindDriver driver;
@@ -85,29 +83,19 @@ class NodeAgentTestPlan {
 
   @BeforeAll
   void startCluster() throws Exception {
-    disks = new Disks(folder.resolve("disks"));
-    closer.register(disks::close);
-    // The driver's mounts propagate from here to the node.
-    Path kubelet = folder.resolve("kubelet");
-    disks.run("memory \"$1\"; mount --make-shared \"$1\"", kubelet);
-    closer.register(() -> disks.run("umount --lazy \"$1\"", kubelet));
-    server = new KubeApiServer();
-    closer.register(server::close);
-    server.start(false);
-    KubernetesClient client = closer.register(Cluster.client(server.kubeconfig()));
-    shell = new Shell(Files.createDirectory(folder.resolve("admin")), server.kubeconfig());
-    shell.run("kubectl apply -f " + Resources.path("agent/cluster.yaml"));
-    node = new Node(folder, server, false);
-    closer.register(node::close);
-    driver = new BindDriver(folder, kubelet, disks);
-    closer.register(driver::close);
-    chart = new AgentChart(folder, server, client, shell, node);
+    cluster = new AgentCluster();
+    cluster.start(folder);
+    disks = cluster.disks;
+    node = cluster.node;
+    driver = cluster.driver;
+    shell = cluster.shell;
+    pods = cluster.pods;
+    chart = cluster.chart;
     disks.run(
         """
         disk orders ext4; disk app-generic ext4; fuse inline; fuse hung; device raw raw.image
         disk private ext4; chown 999:999 private; chmod 700 private
         """);
-    pods = new Workloads(client);
     pods.createApp();
     pods.create("hung");
     pods.awaitPhase("app", "Running");
@@ -145,6 +133,7 @@ class NodeAgentTestPlan {
     assertThat(agent.value("volumes")).isEqualTo(VOLUMES_OF_APP + 1);
     assertThat(agent.conditions()).isEmpty();
     assertThat(writes()).isEmpty();
+    eventually("status gives an all-clear", () -> cluster.status().endsWith("exit 0\n"));
   }
 
   @Test
@@ -153,7 +142,7 @@ class NodeAgentTestPlan {
     disks.run("shut_down orders; kill_daemon inline; resize raw raw.image 0");
     disks.run("fill app-generic");
     assertWithinTwoRounds(FAULTS);
-    String status = status();
+    String status = cluster.status();
     for (Fault fault : FAULTS) {
       assertLine(
           shell.run("kubectl describe pod " + fault.pod),
@@ -189,11 +178,16 @@ class NodeAgentTestPlan {
         """,
         driver.target("inline"),
         driver.target("orders"));
+    assertWithinTwoRounds(
+        List.of(
+            new Fault("app", "data", "orders", "Inaccessible", "PodRestartRequired"),
+            new Fault("app", "inline", "", "Inaccessible", "PodRestartRequired")));
+    cluster.restartContainerOf("app");
     disks.run("signal STOP hung"); // No earlier: after a minute, its reason changes.
     assertWithinTwoRounds(List.of(HUNG));
     String description = shell.run("kubectl describe pod app");
     assertThat(description).doesNotContain("csihealth.github.io/volume-health");
-    String status = status();
+    String status = cluster.status();
     assertThat(status).contains(HUNG.reason);
     for (Fault fault : FAULTS) {
       assertLine(description, "VolumeHealthRecovered", "Volume " + fault.volume);
@@ -285,15 +279,12 @@ class NodeAgentTestPlan {
         .anyMatch(line -> Stream.of(parts).allMatch(line::contains));
   }
 
-  private String status() throws Exception {
-    return shell.run("java @jvm.options -jar target/health-monitor.jar status || (($? == 13))");
-  }
-
-  /** The URIs of all writes that agents have attempted. */
+  /** The URIs of all writes that agents have attempted, except those of their Lease. */
   private List<String> writes() throws IOException {
-    return server.audit().stream()
+    return cluster.server.audit().stream()
         .filter(request -> !Set.of("get", "list", "watch").contains(request.path("verb").asText()))
         .map(request -> request.path("requestURI").asText())
+        .filter(uri -> !uri.contains("/leases"))
         .toList();
   }
 }

@@ -1,10 +1,12 @@
 package io.github.csihealth.examples.endtoend;
 
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The pods that use the {@link BindDriver}. Each PVC has the name of its disk. */
@@ -44,6 +47,23 @@ record Workloads(KubernetesClient client) {
     Pod pod = read("pod.yaml", name);
     pod.getSpec().setRestartPolicy("Never");
     client.resource(pod).create();
+  }
+
+  /** Creates a pod whose container has a shell and the PVC of the same name at /data. */
+  void createWithShell(String name, Consumer<PodSpec> change) {
+    bind(name, "Filesystem");
+    Pod pod = read("pod.yaml", name);
+    Container app = pod.getSpec().getContainers().get(0);
+    app.setImage(AgentChart.IMAGE + ":latest");
+    app.setCommand(List.of("sh"));
+    app.setArgs(List.of());
+    app.setStdin(true);
+    change.accept(pod.getSpec());
+    client.resource(pod).create();
+  }
+
+  String containerId(String pod) {
+    return get(pod).getStatus().getContainerStatuses().get(0).getContainerID();
   }
 
   private Pod read(String file, String name) {
@@ -95,7 +115,7 @@ record Workloads(KubernetesClient client) {
     await(name, Objects::isNull);
   }
 
-  private void await(String name, Predicate<Pod> condition) {
+  void await(String name, Predicate<Pod> condition) {
     client
         .pods()
         .inNamespace(NAMESPACE)

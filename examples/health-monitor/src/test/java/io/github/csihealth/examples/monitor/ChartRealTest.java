@@ -90,6 +90,10 @@ class ChartRealTest {
             .filter(object -> !object.isBlank())
             // kubectl then creates the policy before the permission that it confines.
             .sorted(Comparator.comparing(object -> !object.contains("kind: ValidatingAdmission")))
+            // Helm does not manage these objects.
+            .map(
+                object ->
+                    object.replaceAll(" *(app.kubernetes.io/managed-by|helm.sh/chart): .*\n", ""))
             .map(object -> "---\n" + object.strip().replaceAll("(?m) +$", "") + "\n")
             .collect(Collectors.joining("", header, ""));
     if (Boolean.getBoolean("manifests.update")) {
@@ -136,11 +140,56 @@ class ChartRealTest {
     assertThat(pod.findValue("seLinuxOptions").path("type").asText()).isEqualTo("spc_t");
   }
 
+  @Test
+  void takesTheUsualValuesAndKeepsItsSelector() throws Exception {
+    String digest = "sha256:" + "0".repeat(64);
+    JsonNode byDefault = byKind(shell.run(TEMPLATE + IMAGE)).get("DaemonSet");
+    JsonNode set =
+        byKind(
+                shell.run(
+                    TEMPLATE
+                        + IMAGE
+                        + "--set affinity=null,hostPID=false,podLabels.team=storage,image.digest="
+                        + digest))
+            .get("DaemonSet");
+
+    assertThat(byDefault.findValue("affinity").toString()).contains("fargate", "virtual-kubelet");
+    assertThat(byDefault.findValue("hostPID").asBoolean()).isTrue();
+    assertThat(set.toString()).doesNotContain("affinity", "hostPID");
+    assertThat(set.findValuesAsText("image")).containsExactly("health-monitor@" + digest);
+    assertThat(set.at("/spec/template/metadata/labels").fieldNames())
+        .toIterable()
+        .contains(
+            "team", "helm.sh/chart", "app.kubernetes.io/version", "app.kubernetes.io/managed-by");
+    // It is immutable, so an upgrade fails if it changes.
+    assertThat(set.at("/spec/selector/matchLabels").fieldNames())
+        .toIterable()
+        .containsExactly("app.kubernetes.io/name", "app.kubernetes.io/instance");
+    assertThat(shell.run("! " + TEMPLATE + IMAGE + "--kube-version=1.29.0 2>&1"))
+        .contains("kubeVersion");
+  }
+
+  @Test
+  void aParentChartTurnsItOnAndOff(@TempDir Path parent) throws Exception {
+    Files.writeString(
+        parent.resolve("Chart.yaml"),
+        "{apiVersion: v2, name: platform, version: 1.0.0, dependencies: [{name: csi-health-node, version: '*', condition: csi-health-node.enabled}]}");
+    shell.run("mkdir '%1$s/charts'; cp -r chart '%1$s/charts/csi-health-node'".formatted(parent));
+    String template =
+        "\"$HELM\" template p '%s' --set csi-health-node.image.repository=i,csi-health-node.enabled="
+            .formatted(parent);
+
+    assertThat(shell.run(template + "true")).contains("kind: DaemonSet");
+    assertThat(shell.run(template + "false")).isBlank();
+  }
+
   @ParameterizedTest
   @CsvSource({
     "annotatePod=true, annotatePod",
     "annotatePods=no, annotatePods",
     "image.tags=1, tags",
+    "image.digest=latest, digest",
+    "podLabels.helm\\.sh/chart=x, podLabels cannot set",
     "image.repository=, set image.repository",
     "podMonitor.enable=true, enable",
     "resources.limit.cpu=1, limit",
@@ -164,7 +213,8 @@ class ChartRealTest {
                     + "prometheusRule.enabled=true,prometheusRule.labels.release=b"));
     JsonNode pod = objects.get("DaemonSet").at("/spec/template");
     JsonNode monitor = objects.get("PodMonitor");
-    assertThat(monitor.findValue("matchLabels")).isEqualTo(pod.at("/metadata/labels"));
+    assertThat(pod.at("/metadata/labels").properties())
+        .containsAll(monitor.findValue("matchLabels").properties());
     assertThat(monitor.findValue("port")).isEqualTo(pod.at("/spec/containers/0/ports/0/name"));
     assertThat(monitor.findValuesAsText("honorLabels")).containsExactly("true");
     assertThat(monitor.at("/metadata/labels/release").asText()).isEqualTo("a");
@@ -179,6 +229,11 @@ class ChartRealTest {
   private static Map<String, JsonNode> byKind(String yaml) {
     return Streams.stream(new Load(LoadSettings.builder().build()).loadAllFromString(yaml))
         .<JsonNode>map(new JsonMapper()::valueToTree)
-        .collect(Collectors.toMap(object -> object.path("kind").asText(), object -> object));
+        .collect(Collectors.toMap(ChartRealTest::keyOf, object -> object));
+  }
+
+  private static String keyOf(JsonNode object) {
+    return object.path("kind").asText()
+        + (object.at("/metadata/name").asText().startsWith("lease.") ? " for Leases" : "");
   }
 }

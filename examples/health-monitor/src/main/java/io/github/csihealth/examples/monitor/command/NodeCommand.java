@@ -6,6 +6,7 @@ import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.examples.monitor.kubernetes.Cluster;
 import io.github.csihealth.examples.monitor.node.Exclusions;
 import io.github.csihealth.examples.monitor.node.NodeAgent;
+import io.github.csihealth.examples.monitor.node.ReportPublisher;
 import io.github.csihealth.examples.monitor.status.MountFlags;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +104,14 @@ final class NodeCommand implements Callable<Integer> {
   private Set<String> excludedLabels = new HashSet<>();
 
   @Option(
+      names = "--lease-namespace",
+      paramLabel = "NAMESPACE",
+      defaultValue = "",
+      description =
+          "Namespace of the Lease that tells status what is checked. Default: POD_NAMESPACE, or that of the kubeconfig or service account.")
+  private String leaseNamespace;
+
+  @Option(
       names = "--kubeconfig",
       description =
           "Path to a kubeconfig. Default: KUBECONFIG, ~/.kube/config, or the pod's service"
@@ -159,10 +169,20 @@ final class NodeCommand implements Callable<Integer> {
     return 0;
   }
 
+  private ReportPublisher.Place leaseFor(KubernetesClient client) {
+    String namespace = Cluster.namespace(client, leaseNamespace);
+    // An owner must be in the same namespace.
+    boolean isOwned = namespace.equals(System.getenv("POD_NAMESPACE"));
+    return new ReportPublisher.Place(
+        namespace,
+        isOwned ? Strings.nullToEmpty(System.getenv("POD_NAME")) : "",
+        Strings.nullToEmpty(System.getenv("POD_UID")));
+  }
+
   @SuppressWarnings("try") // The pages are served until they are closed.
   private void run(NodeAgent.Settings settings) throws Exception {
     try (KubernetesClient client = Cluster.client(kubeconfig);
-        var agent = new NodeAgent(client, settings);
+        var agent = new NodeAgent(client, settings, Optional.of(leaseFor(client)));
         var pages =
             httpEndpoint.isEmpty()
                 ? null

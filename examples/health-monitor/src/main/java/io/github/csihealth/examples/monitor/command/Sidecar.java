@@ -1,7 +1,6 @@
 package io.github.csihealth.examples.monitor.command;
 
 import com.google.common.base.Ascii;
-import com.google.common.base.Strings;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.examples.monitor.kubernetes.Cluster;
@@ -20,7 +19,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +62,7 @@ final class Sidecar {
       var failure = new CompletableFuture<MonitorException>();
       HealthMonitor.Builder options =
           flags.monitor(Cluster.api(client), driver, socket.channel()).onFailure(failure::complete);
-      addLeases(options, leaseNamespace(client), driver);
+      addLeases(options, Cluster.namespace(client, flags.leaseNamespace), driver);
       try (HealthMonitor running = options.start()) {
         if (metrics != null) {
           metrics.bindTo(running);
@@ -126,13 +124,6 @@ final class Sidecar {
       LOG.warn(
           "no heartbeat Lease, so readers cannot tell that health is fresh: {}", e.getMessage());
     }
-  }
-
-  private String leaseNamespace(KubernetesClient client) {
-    return Stream.of(flags.leaseNamespace, System.getenv("POD_NAMESPACE"), client.getNamespace())
-        .filter(name -> !Strings.isNullOrEmpty(name))
-        .findFirst()
-        .orElse("default");
   }
 
   private static String defaultLeaseName(String driver) {

@@ -60,6 +60,14 @@ final class DumpFile {
           };
       problems.add(level, name, "no objects");
     }
+    if (scanner.budget.hasCut()) {
+      problems.add(
+          scanner.hasObjects() ? Level.GAP : Level.SKIPPED,
+          name,
+          "an object has more than "
+              + ValueBudget.MAX_VALUES
+              + " values, so its largest part was left out");
+    }
     if (scanner.lacksPages()) {
       problems.add(Level.GAP, name, "a list is continued on a page that is not in this file");
     }
@@ -70,7 +78,10 @@ final class DumpFile {
     int line = text.line();
     if (kind == LineKind.JSON || kind == LineKind.YAML) {
       isInText = false;
-      ValueStream values = kind == LineKind.JSON ? new JsonStream(text) : new YamlStream(text);
+      ValueStream values =
+          kind == LineKind.JSON
+              ? new JsonStream(text, scanner.budget)
+              : new YamlStream(text, scanner.budget);
       try {
         scanner.scan(values);
         return true;

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.github.csihealth.examples.monitor.dump.ValueStream.Token;
 import java.io.IOException;
 import java.io.Reader;
 
@@ -24,9 +25,11 @@ final class JsonStream implements ValueStream {
               .build());
 
   private final JsonParser parser;
+  private final ValueBudget budget;
   private boolean isPeeked;
 
-  JsonStream(Reader text) throws IOException {
+  JsonStream(Reader text, ValueBudget budget) throws IOException {
+    this.budget = budget;
     parser = JSON.createParser(text);
   }
 
@@ -61,12 +64,26 @@ final class JsonStream implements ValueStream {
       JsonNode value =
           parser.hasToken(JsonToken.FIELD_NAME)
               ? TextNode.valueOf(parser.currentName())
-              : JSON.readTree(parser);
+              : readCurrent();
       step();
       return value;
     } catch (JsonProcessingException e) {
       throw invalid();
     }
+  }
+
+  private JsonNode readCurrent() throws IOException {
+    if (!parser.currentToken().isStructStart()) {
+      return parser.hasToken(JsonToken.VALUE_STRING)
+          ? ValueBudget.text(parser.getText())
+          : JSON.readTree(parser);
+    }
+    boolean isObject = parser.isExpectedStartObjectToken();
+    var filling = budget.new Filling(isObject ? JSON.createObjectNode() : JSON.createArrayNode());
+    while (!parser.nextValue().isStructEnd()) {
+      filling.add(isObject ? parser.currentName() : "", readCurrent());
+    }
+    return filling.container;
   }
 
   private UnreadableException invalid() {

@@ -11,6 +11,11 @@ import java.util.Set;
 /** Finds the objects in the lists, arrays and watch events of one file, one object at a time. */
 final class ObjectScanner {
 
+  private static final int MAX_FIELDS = 1000;
+  private static final Set<String> NEEDED_FIELDS = Set.of("kind", "metadata", "spec", "status");
+
+  final ValueBudget budget = new ValueBudget();
+
   private final ObjectSink sink;
   private final Runnable valueEnded;
   private final Set<String> continuedLists = new HashSet<>();
@@ -49,12 +54,14 @@ final class ObjectScanner {
     if (depth > Limits.MAX_DEPTH) {
       throw Limits.tooDeep();
     }
+    int kept = budget.kept();
     for (Token token = values.peek(); token != Token.END; token = values.peek()) {
       switch (token) {
         case OBJECT -> scanObject(values, itemKind, depth);
         case ARRAY -> scanArray(values, itemKind, depth);
         default -> accept(values, values.read(), itemKind);
       }
+      budget.releaseTo(kept);
     }
   }
 
@@ -67,18 +74,25 @@ final class ObjectScanner {
 
   private void scanObject(ValueStream values, String itemKind, int depth) throws IOException {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
+    int kept = budget.kept();
     values.step();
     while (values.peek() != Token.END) {
       String field = values.read().asText();
       if (object.has(field)) { // YAML files that were joined without a separator.
         accept(values, object, itemKind);
         object = JsonNodeFactory.instance.objectNode();
+        budget.releaseTo(kept);
       }
       if (field.equals("items") && values.peek() == Token.ARRAY) {
         scanArray(values, itemKindOf(object), depth);
         object.putNull(field);
-      } else {
+      } else if (object.size() < MAX_FIELDS || NEEDED_FIELDS.contains(field)) {
         object.set(field, values.read());
+      } else {
+        int before = budget.kept();
+        values.read();
+        budget.releaseTo(before);
+        budget.cut();
       }
     }
     values.step();

@@ -1,10 +1,9 @@
 package io.github.csihealth.examples.monitor.dump;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Longs;
+import io.github.csihealth.examples.monitor.dump.ValueStream.Token;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.HashMap;
@@ -31,17 +30,25 @@ final class YamlStream implements ValueStream {
   private static final LoadSettings SETTINGS =
       LoadSettings.builder().setCodePointLimit(Integer.MAX_VALUE).setBufferSize(1 << 18).build();
 
-  private record Anchored(JsonNode value, long size) {}
+  private record Anchored(JsonNode value, long size, int values, int height) {}
 
   private final Parser events;
   private final Map<Anchor, Anchored> anchors = new HashMap<>();
+  private final ValueBudget budget;
   private int line;
+
+  /** What the anchors of this document hold on to. */
+  private long anchoredSize;
+
+  /** The greatest depth in the value that is being read, with its aliases expanded. */
+  private int deepest;
 
   /** Of the value that is being read, with its aliases expanded. */
   private long size;
 
-  YamlStream(Reader text) {
-    events = new ParserImpl(SETTINGS, new StreamReader(SETTINGS, text));
+  YamlStream(Reader text, ValueBudget budget) {
+    this.budget = budget;
+    events = new ParserImpl(SETTINGS, new StreamReader(SETTINGS, new Yaml11Reader(text)));
   }
 
   @Override
@@ -62,6 +69,7 @@ final class YamlStream implements ValueStream {
         }
         default -> {
           anchors.clear();
+          anchoredSize = 0;
           step();
         }
       }
@@ -102,9 +110,7 @@ final class YamlStream implements ValueStream {
   }
 
   private JsonNode read(int depth) throws IOException {
-    if (depth > Limits.MAX_DEPTH) {
-      throw Limits.tooDeep();
-    }
+    reach(depth);
     Token token = peek();
     var event = (NodeEvent) events.next();
     if (event instanceof AliasEvent alias) {
@@ -113,9 +119,14 @@ final class YamlStream implements ValueStream {
         throw invalid();
       }
       grow(anchored.size);
+      reach(depth + anchored.height);
+      budget.add(anchored.values);
       return anchored.value;
     }
     long before = size;
+    int keptBefore = budget.kept();
+    int deepestBefore = deepest;
+    deepest = depth;
     grow(1);
     JsonNode value =
         switch (token) {
@@ -123,40 +134,61 @@ final class YamlStream implements ValueStream {
           case ARRAY -> readArray(depth + 1);
           default -> scalar((ScalarEvent) event);
         };
-    event.getAnchor().ifPresent(anchor -> anchors.put(anchor, new Anchored(value, size - before)));
+    if (event.getAnchor().isPresent()) {
+      anchoredSize += size - before;
+      if (anchoredSize > ValueBudget.MAX_VALUES) {
+        throw new UnreadableException(
+            "YAML anchors hold more than " + ValueBudget.MAX_VALUES + " characters");
+      }
+      anchors.put(
+          event.getAnchor().get(),
+          new Anchored(value, size - before, budget.kept() - keptBefore, deepest - depth));
+    }
+    deepest = Math.max(deepest, deepestBefore);
     return value;
   }
 
+  private void reach(int depth) throws UnreadableException {
+    deepest = Math.max(deepest, depth);
+    if (depth > Limits.MAX_DEPTH) {
+      throw Limits.tooDeep();
+    }
+  }
+
   private JsonNode readObject(int depth) throws IOException {
-    ObjectNode object = NODES.objectNode();
+    var object = budget.new Filling(NODES.objectNode());
     while (peek() != Token.END) {
       String name = read(depth).asText();
       JsonNode value = read(depth);
       if (name.equals("<<") && value.isContainerNode()) {
-        Iterable<JsonNode> merged = value.isArray() ? value : List.of(value);
-        merged.forEach(source -> source.forEachEntry(object::putIfAbsent));
+        for (JsonNode source : value.isArray() ? value : List.of(value)) {
+          source
+              .propertyStream()
+              .filter(field -> !object.container.has(field.getKey()))
+              .forEach(field -> object.add(field.getKey(), field.getValue()));
+        }
       } else {
-        object.set(name, value);
+        object.add(name, value);
       }
     }
     step();
-    return object;
+    return object.container;
   }
 
   private JsonNode readArray(int depth) throws IOException {
-    ArrayNode array = NODES.arrayNode();
+    var array = budget.new Filling(NODES.arrayNode());
     while (peek() != Token.END) {
-      array.add(read(depth));
+      array.add("", read(depth));
     }
     step();
-    return array;
+    return array.container;
   }
 
   private JsonNode scalar(ScalarEvent event) throws UnreadableException {
-    String text = event.getValue();
+    String text = event.isDQuoted() ? event.getValue() : Yaml11Reader.restore(event.getValue());
     grow(text.length());
     if (!event.isPlain()) {
-      return NODES.textNode(text);
+      return ValueBudget.text(text);
     }
     return switch (text) {
       case "", "~", "null" -> NODES.nullNode();
@@ -165,7 +197,7 @@ final class YamlStream implements ValueStream {
         Long number = Longs.tryParse(text);
         yield number != null && number.toString().equals(text)
             ? NODES.numberNode(number)
-            : NODES.textNode(text);
+            : ValueBudget.text(text);
       }
     };
   }

@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
+import com.google.common.base.Strings;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.ObjectMapper;
 
@@ -193,5 +195,13 @@ public final class Cluster {
     var json = new KubernetesSerialization(new ObjectMapper(), false);
     json.registerKubernetesResource(Status.class);
     return json;
+  }
+
+  /** The namespace for Leases: that of a flag, of the pod, or of the kubeconfig. */
+  public static String namespace(KubernetesClient client, @Nullable String flag) {
+    return Stream.of(flag, System.getenv("POD_NAMESPACE"), client.getNamespace())
+        .filter(name -> !Strings.isNullOrEmpty(name))
+        .findFirst()
+        .orElse("default");
   }
 }

@@ -3,6 +3,8 @@ package io.github.csihealth.examples.monitor.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.base.Stopwatch;
+import com.google.common.collect.Streams;
+import io.github.csihealth.csi.mount.VolumeAccess;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
@@ -13,11 +15,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The PVCs of the node's pods. They are read one by one, since a watch would send every PVC to
- * every node.
+ * The PVCs of the node's pods, and their PVs. They are read one by one, since a watch would send
+ * every PVC to every node.
  */
 final class ClaimCache {
 
@@ -25,15 +30,28 @@ final class ClaimCache {
   private static final Duration TIME_PER_ROUND = Duration.ofSeconds(10);
 
   private static final Duration LABEL_AGE = Duration.ofMinutes(5);
+  private static final Pattern READ_ONLY_OPTION =
+      Pattern.compile("(^|[, ])-*(ro|read[-_]?only)(=true)?($|,)");
+  private static final Logger LOG = LoggerFactory.getLogger(ClaimCache.class);
   private static final JsonMapper JSON = new JsonMapper();
 
-  record Entry(String volumeName, Map<String, String> labels, Stopwatch age) {}
+  /** After the API server has rejected reading a PV, as with the RBAC of earlier releases. */
+  private static final Duration AFTER_REJECTION = Duration.ofMinutes(5);
+
+  /**
+   * @param isReadOnly whether it asks for no access mode that writes
+   */
+  record Entry(String volumeName, boolean isReadOnly, Map<String, String> labels, Stopwatch age) {}
 
   private final KubernetesApi api;
 
   /** By pod UID and name: a new pod may have a new PVC with the old name. */
   private final Map<String, Map<String, Entry>> entries = new HashMap<>();
 
+  /** By the name of the PV, for those that could be read. */
+  private final Map<String, VolumeAccess> accessByVolume = new HashMap<>();
+
+  private final Stopwatch sinceRejection = Stopwatch.createUnstarted();
   private final Stopwatch round = Stopwatch.createUnstarted();
 
   ClaimCache(KubernetesApi api) {
@@ -42,6 +60,13 @@ final class ClaimCache {
 
   void startRound(List<Pod> pods) {
     entries.keySet().retainAll(pods.stream().map(Pod::uid).collect(Collectors.toSet()));
+    accessByVolume
+        .keySet()
+        .retainAll(
+            entries.values().stream()
+                .flatMap(ofPod -> ofPod.values().stream())
+                .map(Entry::volumeName)
+                .collect(Collectors.toSet()));
     round.reset().start();
   }
 
@@ -65,22 +90,68 @@ final class ClaimCache {
     return entry;
   }
 
-  private Entry read(String namespace, String name) throws IOException, InterruptedException {
+  /** What a PVC and its PV ask for. While the PV cannot be read, the mount's options decide. */
+  VolumeAccess accessOf(Entry claim) throws InterruptedException {
+    if (claim.isReadOnly) {
+      return VolumeAccess.READ_ONLY;
+    }
+    if (!accessByVolume.containsKey(claim.volumeName)
+        && (!sinceRejection.isRunning()
+            || sinceRejection.elapsed().compareTo(AFTER_REJECTION) > 0)) {
+      try {
+        accessByVolume.put(
+            claim.volumeName,
+            accessOf(get("PV", "persistentvolumes/" + claim.volumeName).path("spec")));
+      } catch (IOException e) {
+        int status = ApiException.of(e).status();
+        if (status == 404) {
+          accessByVolume.put(claim.volumeName, VolumeAccess.AS_MOUNTED);
+        } else if (status == 403) {
+          if (!sinceRejection.isRunning()) {
+            LOG.info(
+                "without get on persistentvolumes, a volume that is mounted read-only from the start counts as intended");
+          }
+          sinceRejection.reset().start();
+        }
+      }
+    }
+    return accessByVolume.getOrDefault(claim.volumeName, VolumeAccess.AS_MOUNTED);
+  }
+
+  private static VolumeAccess accessOf(JsonNode volume) {
+    boolean isReadOnly =
+        volume.at("/csi/readOnly").asBoolean()
+            || onlyReads(volume)
+            || Streams.stream(volume.path("mountOptions"))
+                .anyMatch(option -> READ_ONLY_OPTION.matcher(option.asText()).find());
+    return isReadOnly ? VolumeAccess.READ_ONLY : VolumeAccess.READ_WRITE;
+  }
+
+  private static boolean onlyReads(JsonNode spec) {
+    JsonNode modes = spec.path("accessModes");
+    return modes.size() == 1 && modes.path(0).asText().equals("ReadOnlyMany");
+  }
+
+  private JsonNode get(String what, String path) throws IOException, InterruptedException {
     if (round.elapsed().compareTo(TIME_PER_ROUND) > 0) {
-      throw new IOException("the API server is slow; reading the PVC is retried in a later round");
+      throw new IOException(
+          "the API server is slow; reading the " + what + " is retried in a later round");
     }
     ApiAnswer response;
     try {
-      response =
-          api.send(
-              "GET", "/api/v1/namespaces/" + namespace + "/persistentvolumeclaims/" + name, "", "");
+      response = api.send("GET", "/api/v1/" + path, "", "");
     } catch (IOException | RuntimeException e) {
-      throw new IOException("cannot get the PVC: " + ApiException.of(e).getMessage());
+      throw new IOException("cannot get the " + what + ": " + ApiException.of(e).getMessage());
     }
     if (response.status() != 200) {
-      throw new IOException("get on persistentvolumeclaims returned " + response.status());
+      throw new IOException(
+          "get on the " + what + " returned " + response.status(), ApiException.of(response));
     }
-    JsonNode claim = JSON.readTree(response.body());
+    return JSON.readTree(response.body());
+  }
+
+  private Entry read(String namespace, String name) throws IOException, InterruptedException {
+    JsonNode claim = get("PVC", "namespaces/" + namespace + "/persistentvolumeclaims/" + name);
     String volume = claim.at("/spec/volumeName").asText();
     if (volume.isEmpty()) {
       throw new IOException("the PVC is not bound");
@@ -90,6 +161,6 @@ final class ClaimCache {
         .at("/metadata/labels")
         .properties()
         .forEach(label -> labels.put(label.getKey(), label.getValue().asText()));
-    return new Entry(volume, labels, Stopwatch.createStarted());
+    return new Entry(volume, onlyReads(claim.path("spec")), labels, Stopwatch.createStarted());
   }
 }

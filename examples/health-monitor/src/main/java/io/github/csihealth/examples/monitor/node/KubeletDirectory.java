@@ -28,6 +28,13 @@ final class KubeletDirectory {
   private static final String DEVICES = "volumeDevices/kubernetes.io~csi";
   private static final String PLUGIN = "plugins/kubernetes.io/csi";
 
+  /**
+   * Where a volume of a pod is.
+   *
+   * @param subPaths has a directory for each container, with a mount for each of its subPaths
+   */
+  record Location(String driver, NodeHealthPoller.Volume published, Path subPaths) {}
+
   private final Path root;
 
   /** The names of the volumes that were found, by pod UID. */
@@ -82,7 +89,7 @@ final class KubeletDirectory {
    *
    * @param name of the PV, or of an inline volume
    */
-  Optional<NodeVolume> find(Pod pod, Pod.Volume volume, String name) throws IOException {
+  Optional<Location> find(Pod pod, Pod.Volume volume, String name) throws IOException {
     Path directory = of(pod).resolve(FILE_SYSTEMS).resolve(name);
     Path devices = root.resolve(PLUGIN).resolve("volumeDevices");
     boolean isDevice = Files.notExists(directory);
@@ -116,14 +123,13 @@ final class KubeletDirectory {
                         + Hashing.sha256().hashString(handle, StandardCharsets.UTF_8)
                         + "/globalmount");
     return Optional.of(
-        new NodeVolume(
-            pod,
-            volume,
+        new Location(
             driver,
             new NodeHealthPoller.Volume(
                 handle,
                 published.toString(),
-                volume.claimName().isEmpty() ? "" : staged.toString())));
+                volume.claimName().isEmpty() ? "" : staged.toString()),
+            of(pod).resolve("volume-subpaths").resolve(name)));
   }
 
   private Path of(Pod pod) {

@@ -1,12 +1,12 @@
 package io.github.csihealth.examples.monitor.node;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.examples.monitor.kubernetes.Cluster;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.NodeMetrics;
+import io.github.csihealth.examples.monitor.telemetry.Reminder;
 import io.github.csihealth.reconcile.NodeHealthController;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.Dispatcher;
@@ -17,8 +17,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +69,8 @@ public final class NodeAgent implements AutoCloseable {
   private final Informer pods;
   private final VolumeChecks checks;
   private final NodeMetrics metrics;
+  private final Reminder reminder = new Reminder(Duration.ofMinutes(10));
+  private final Optional<ReportPublisher> publisher;
   private volatile String state = "waiting for the pods of the node";
 
   private int roundsWithBacklog;
@@ -75,35 +78,46 @@ public final class NodeAgent implements AutoCloseable {
   /** By {@link System#nanoTime}; null between two rounds. */
   private volatile @Nullable Long roundStarted;
 
+  /** An agent that publishes no {@link NodeReport}. */
   public NodeAgent(KubernetesClient client, Settings settings) {
+    this(client, settings, Optional.empty());
+  }
+
+  public NodeAgent(
+      KubernetesClient client, Settings settings, Optional<ReportPublisher.Place> lease) {
     this.client = client;
     this.settings = settings;
     NodeHealthController.Builder options =
         NodeHealthController.builder(settings.node)
-            .reasonsOf(
-                VolumeChecks.MOUNT, Stream.of(MountFault.values()).map(MountFault::reason).toList())
+            .reasonsOf(VolumeChecks.MOUNT, HeldMounts.REASONS)
+            .eventHistory(true)
+            .storageEvents(true)
             .log(System.getLogger(NodeAgent.class.getName())::log);
     controller = (settings.annotates ? options.annotations() : options).build();
     KubernetesApi api = Cluster.api(client);
     dispatcher = new Dispatcher(controller, api);
-    var readOnly = new ReadOnlyVolumes();
+    var mounts = new ConcurrentHashMap<String, PodMounts>();
     pods =
         Informer.builder(api, "/api/v1/pods")
             .fieldSelector("spec.nodeName=" + settings.node)
             .onChange(
                 dispatcher.waking(
                     pod -> {
-                      readOnly.observe(pod);
+                      mounts.put(pod.at("/metadata/uid").asText(), PodMounts.of(pod));
                       controller.observePod(pod);
                     }))
             .onDelete(
                 dispatcher.waking(
                     id -> {
                       controller.forgetPod(id.uid());
-                      readOnly.forget(id.uid());
+                      mounts.remove(id.uid());
                     }))
             .build();
-    checks = new VolumeChecks(controller, api, readOnly, settings);
+    checks =
+        new VolumeChecks(
+            controller, new VolumeDiscovery(controller, api, mounts, settings), settings);
+    publisher =
+        lease.map(place -> new ReportPublisher(api, place, settings.node, settings.interval));
     metrics =
         new NodeMetrics(settings.node, controller, checks::drivers, () -> readiness().equals(OK));
   }
@@ -119,16 +133,22 @@ public final class NodeAgent implements AutoCloseable {
     while (true) {
       long start = System.nanoTime();
       roundStarted = start;
-      round();
+      NodeReport report = round();
       roundStarted = null;
       dispatcher.wake();
+      // Without its watch, the agent would vouch for containers that it does not know.
+      if (publisher.isPresent() && pods.isWatched(WATCH_GRACE)) {
+        publisher.get().publish(report);
+      }
       Thread.sleep(Math.max(0, settings.interval.minusNanos(System.nanoTime() - start).toMillis()));
     }
   }
 
-  private void round() throws ExitException, InterruptedException, ExecutionException {
+  private NodeReport round() throws ExitException, InterruptedException, ExecutionException {
     roundsWithBacklog = controller.pendingEvents() == 0 ? 0 : roundsWithBacklog + 1;
-    List<NodeMetrics.Volume> volumes = checks.run();
+    var results = new RoundResults(controller, reminder);
+    checks.run(results);
+    List<NodeMetrics.Volume> volumes = results.monitored();
     metrics.checked(volumes);
     LOG.debug("checked {} volumes", volumes.size());
     String next = OK;
@@ -145,6 +165,7 @@ public final class NodeAgent implements AutoCloseable {
         LOG.warn("{}", next);
       }
     }
+    return results.report();
   }
 
   public PrometheusRegistry registry() {
@@ -168,6 +189,7 @@ public final class NodeAgent implements AutoCloseable {
   public void close() {
     pods.close();
     checks.close();
+    publisher.ifPresent(ReportPublisher::release);
     dispatcher.close();
   }
 }

@@ -7,7 +7,9 @@ import io.github.csihealth.csi.v1.GetPluginInfoRequest;
 import io.github.csihealth.csi.v1.IdentityGrpc;
 import io.github.csihealth.examples.monitor.telemetry.Reminder;
 import io.github.csihealth.model.StorageHealthReport;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
@@ -112,6 +114,14 @@ final class NodePlugin implements AutoCloseable {
             result.offersStorageHealth()
                 ? StorageHealthReport.UNKNOWN
                 : StorageHealthReport.HEALTHY);
+  }
+
+  /** Why a report of this driver is unknown. */
+  VolumeHealthCondition problem() {
+    return new VolumeHealthCondition(
+        VolumeHealthStatusType.UNKNOWN,
+        "HealthUnknown",
+        "polling driver " + name + " failed; see the agent's log");
   }
 
   boolean isReachable() {

@@ -1,13 +1,66 @@
 package io.github.csihealth.examples.monitor.node;
 
+import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.csi.NodeHealthPoller;
+import io.github.csihealth.csi.mount.VolumeAccess;
+import io.github.csihealth.examples.monitor.node.PodMounts.Use;
 import io.github.csihealth.model.Pod;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
-/** A CSI volume that the kubelet has published for a pod. */
-record NodeVolume(Pod pod, Pod.Volume spec, String driver, NodeHealthPoller.Volume published) {
+/**
+ * A CSI volume that the kubelet has published for a pod.
+ *
+ * @param ofClaim what its PVC and PV ask for
+ */
+record NodeVolume(
+    Pod pod,
+    Pod.Volume spec,
+    PodMounts mounts,
+    KubeletDirectory.Location location,
+    VolumeAccess ofClaim) {
+
+  /**
+   * Their mounts may name only a bucket, so the mount checks cannot tell that a write is an upload.
+   */
+  private static final Set<String> OBJECT_STORE_DRIVERS =
+      Set.of("gcsfuse.csi.storage.gke.io", "s3.csi.aws.com");
+
+  String driver() {
+    return location.driver();
+  }
+
+  NodeHealthPoller.Volume published() {
+    return location.published();
+  }
 
   Path path() {
-    return Path.of(published.publishPath());
+    return Path.of(published().publishPath());
+  }
+
+  List<Use> uses() {
+    return mounts.usesOf(spec.name()).toList();
+  }
+
+  /** The mount on the host that a container gets when it starts. */
+  Path pathOf(Use use) {
+    return use.isSubPath()
+        ? location.subPaths().resolve(use.container().name() + "/" + use.index())
+        : path();
+  }
+
+  /** Its mounts on the host, and what each is meant for. */
+  Map<Path, VolumeAccess> paths() {
+    VolumeAccess access =
+        OBJECT_STORE_DRIVERS.contains(driver())
+            ? VolumeAccess.READ_ONLY
+            : mounts.accessTo(spec.name(), ofClaim);
+    var paths = ImmutableMap.<Path, VolumeAccess>builder().put(path(), access);
+    uses().stream()
+        .filter(Use::isSubPath)
+        .forEach(use -> paths.put(pathOf(use), use.isReadOnly() ? VolumeAccess.READ_ONLY : access));
+    return paths.buildKeepingLast();
   }
 }

@@ -7,11 +7,14 @@ import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.PodStorageHealth;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /** A volume of a pod, with the worst condition of its PVC, its mount or its node's backend. */
 record AffectedPod(
@@ -38,10 +41,8 @@ record AffectedPod(
                             condition.node().isEmpty() || condition.node().equals(pod.nodeName())),
                 selection.ofUnreadClaim(pod.namespace(), volume.claimName()),
                 ofMounts.stream().filter(condition -> condition.part().equals(volume.name())),
-                objects
-                    .nodes
-                    .named("", pod.nodeName())
-                    .flatMap(node -> ofBackend(pod, volume, claims, node, objects)))
+                selection.backends.of(pod.nodeName()).stream()
+                    .filter(backend -> affects(backend, pod, volume, claims, objects)))
             .min(Condition.WORST_FIRST)
             .ifPresent(
                 worst ->
@@ -59,17 +60,18 @@ record AffectedPod(
     return affected;
   }
 
-  private static Stream<Condition> ofBackend(
-      Pod pod, Pod.Volume volume, List<Claim> claims, CsiNode node, Inventory objects) {
+  private static boolean affects(
+      Condition backend, Pod pod, Pod.Volume volume, List<Claim> claims, Inventory objects) {
     var volumes = claims.stream().map(objects::volumeOf).flatMap(Optional::stream).toList();
-    return Condition.storedIn(node).stream()
-        .filter(
-            condition ->
-                PodStorageHealth.of(pod, claims, volumes, node).findings().stream()
-                    .anyMatch(
-                        finding ->
-                            finding.volume().equals(volume.name())
-                                && finding.condition().equals(condition.value())));
+    var health = new StorageHealthStatus(List.of((StorageHealthCondition) backend.value()));
+    var node =
+        new CsiNode(
+            backend.name(), Set.of(backend.part()), Map.of(backend.part(), health), List.of());
+    return PodStorageHealth.of(pod, claims, volumes, node).findings().stream()
+        .anyMatch(
+            finding ->
+                finding.volume().equals(volume.name())
+                    && finding.condition().equals(backend.value()));
   }
 
   /** The JSON output, and the columns of the table. */

@@ -10,6 +10,7 @@ import io.github.csihealth.runtime.Informer;
 import io.github.csihealth.runtime.KubernetesApi;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -28,7 +29,9 @@ final class ClusterSource implements AutoCloseable {
   private final List<Informer> informers = new ArrayList<>();
   private final List<String> gaps = new ArrayList<>();
   private final List<String> errors = new ArrayList<>();
-  private Instant leasesListedAt = Instant.EPOCH;
+
+  /** Up to which the Leases are known. */
+  private Instant time = Instant.EPOCH;
 
   ClusterSource(KubernetesClient client, boolean isWatching) {
     this.client = client;
@@ -42,7 +45,7 @@ final class ClusterSource implements AutoCloseable {
         scope.heartbeatNamespaces().isEmpty() ? Set.of("") : scope.heartbeatNamespaces()) {
       loadKind(Kind.LEASE, namespace, false);
     }
-    leasesListedAt = Instant.now();
+    time = Instant.now();
     for (Kind kind : EnumSet.complementOf(EnumSet.of(Kind.LEASE))) {
       loadKind(kind, scope.namespace(), scope.shows(kind));
     }
@@ -59,7 +62,8 @@ final class ClusterSource implements AutoCloseable {
       try {
         list(Kind.POD, "", PodEntry.NODE_AGENTS);
       } catch (ApiException e) {
-        gaps.add("Node agents are not counted: " + problem("pods in all namespaces", e));
+        gaps.add(
+            "Node agents without a Lease are not found: " + problem("pods in all namespaces", e));
       }
     }
   }
@@ -103,13 +107,46 @@ final class ClusterSource implements AutoCloseable {
     }
   }
 
-  Snapshot snapshot() {
+  Snapshot snapshot() throws InterruptedException {
     var all = new ArrayList<>(gaps);
-    if (!informers.stream().allMatch(informer -> informer.isWatched(WATCH_GRACE))) {
-      all.add("A watch is down, so this may be outdated. Check the connection to the API server.");
+    if (isWatching && !advance()) {
+      all.add(
+          "A watch is down, so this shows the state at "
+              + time.truncatedTo(ChronoUnit.SECONDS)
+              + ". Check the connection to the API server.");
     }
-    return new Snapshot(
-        objects, kinds, isWatching ? Instant.now() : leasesListedAt, true, all, errors);
+    return new Snapshot(objects, kinds, time, true, all, errors);
+  }
+
+  /**
+   * A Lease also seems to expire when a connection is lost, which may not be noticed yet. So time
+   * passes only if those Leases can be read again.
+   */
+  private boolean advance() throws InterruptedException {
+    if (!informers.stream().allMatch(informer -> informer.isWatched(WATCH_GRACE))) {
+      return false;
+    }
+    Instant now = Instant.now();
+    List<String> namespaces =
+        objects
+            .leases
+            .all()
+            .filter(lease -> lease.vouches(time) && !lease.vouches(now))
+            .map(LeaseEntry::namespace)
+            .distinct()
+            .toList();
+    try {
+      for (String namespace : namespaces) {
+        Informer.builder(api, Kind.LEASE.path(namespace))
+            .onChange(objects.leases::put)
+            .build()
+            .list();
+      }
+    } catch (ApiException e) {
+      return false;
+    }
+    time = now;
+    return true;
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.AnnouncedHealth;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * One condition of a PVC, pod or CSINode.
  *
  * @param part the PV of a PVC, the volume of a pod, or the driver of a CSINode
- * @param place status, annotation, vsphere, csi-addons or event
+ * @param place status, annotation, vsphere, csi-addons, event, or agent for a node agent's Lease
  * @param node the reporting node, for csi-addons; otherwise empty
  * @param time the {@code lastTransitionTime}, or when an Event was last seen
  */
@@ -43,8 +44,9 @@ record Condition(
     String node,
     @Nullable Instant time) {
 
-  private static final String STATUS = "status";
-  private static final String EVENT = "event";
+  static final String STATUS = "status";
+  static final String EVENT = "event";
+  static final String AGENT = "agent";
 
   static final Comparator<Condition> WORST_FIRST =
       Comparator.comparing(Condition::severity)
@@ -75,19 +77,13 @@ record Condition(
             (driver, health) ->
                 health
                     .conditions()
-                    .forEach(
-                        value ->
-                            all.add(
-                                new Condition(
-                                    Kind.NODE,
-                                    "",
-                                    node.name(),
-                                    driver,
-                                    value,
-                                    STATUS,
-                                    "",
-                                    value.lastTransitionTime()))));
+                    .forEach(value -> all.add(ofBackend(node.name(), driver, value, STATUS))));
     return all;
+  }
+
+  static Condition ofBackend(
+      String node, String driver, StorageHealthCondition value, String place) {
+    return new Condition(Kind.NODE, "", node, driver, value, place, "", value.lastTransitionTime());
   }
 
   static Stream<Condition> announcedBy(AnnouncedHealth event, String part) {
@@ -158,11 +154,19 @@ record Condition(
     return place.equals(EVENT);
   }
 
-  /** Whether both report the same fault of one object. */
-  boolean repeats(Condition other) {
-    return part.equals(other.part)
-        && status().equals(other.status())
-        && value.reason().equals(other.value.reason());
+  /** Of the conditions of one object, the first of each fault, wherever else it is recorded. */
+  static List<Condition> distinct(Stream<Condition> conditions) {
+    var first = new LinkedHashMap<List<?>, Condition>();
+    conditions.forEach(condition -> first.putIfAbsent(condition.fault(), condition));
+    return List.copyOf(first.values());
+  }
+
+  private List<?> fault() {
+    Object modes =
+        value instanceof StorageHealthCondition storage
+            ? Arrays.asList(storage.accessMode(), storage.volumeMode())
+            : node;
+    return List.of(part, status(), value.reason(), modes);
   }
 
   /** The JSON output, without empty fields. */
@@ -185,6 +189,7 @@ record Condition(
           .ifPresent(mode -> fields.put("volumeMode", mode.value()));
     }
     fields.put(isEvent() ? "lastSeen" : "lastTransitionTime", Objects.toString(time, ""));
+    fields.put("nextStep", NextSteps.of(value.reason()));
     fields.values().removeIf(String::isEmpty);
     return fields;
   }

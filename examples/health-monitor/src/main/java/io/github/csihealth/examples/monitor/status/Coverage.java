@@ -2,44 +2,56 @@ package io.github.csihealth.examples.monitor.status;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
-import io.github.csihealth.examples.monitor.node.Exclusions;
+import io.github.csihealth.examples.monitor.status.Cause.Unverified;
 import io.github.csihealth.model.Pod;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds out what monitors the PVCs of each driver. */
+/** Finds out what vouches for the PVCs of each driver, and why nothing does for the others. */
 final class Coverage {
 
-  private record Mount(Pod pod, String volume) {}
+  private record Mount(Pod pod, Pod.Volume volume) {}
+
+  /** A PVC or a mount that nothing vouches for. */
+  private record Open<T>(T subject, Unverified why) {}
+
+  private static final Unverified NOT_MOUNTED = Cause.NOT_MOUNTED.on("", "");
 
   private final Snapshot snapshot;
   private final Scope scope;
   private final Selection selection;
-  private final ListMultimap<String, Exclusions> agentsByNode = ArrayListMultimap.create();
+  private final NodeAgents agents;
   private final ListMultimap<ClaimEntry, Mount> mounts = ArrayListMultimap.create();
 
   Coverage(Snapshot snapshot, Scope scope, Selection selection) {
     this.snapshot = snapshot;
     this.scope = scope;
     this.selection = selection;
-    snapshot.objects().pods.all().filter(entry -> entry.pod().isRunning()).forEach(this::index);
+    agents = selection.agents;
+    mountsOf(snapshot.objects().pods.all())
+        .forEach(
+            mount ->
+                snapshot
+                    .objects()
+                    .claimsOf(mount.pod, mount.volume)
+                    .forEach(claim -> mounts.put(claim, mount)));
   }
 
-  private void index(PodEntry entry) {
-    Pod pod = entry.pod();
-    entry.nodeAgent().ifPresent(agent -> agentsByNode.put(pod.nodeName(), agent));
-    for (Pod.Volume volume : pod.volumes()) {
-      snapshot
-          .objects()
-          .claimsOf(pod, volume)
-          .forEach(claim -> mounts.put(claim, new Mount(pod, volume.name())));
-    }
+  private static Stream<Mount> mountsOf(Stream<PodEntry> pods) {
+    return pods.filter(PodEntry::hasMounts)
+        .map(PodEntry::pod)
+        .flatMap(pod -> pod.volumes().stream().map(volume -> new Mount(pod, volume)));
   }
 
   /** The drivers of the Bound PVCs, by name. */
@@ -49,6 +61,21 @@ final class Coverage {
             .filter(entry -> entry.claim().isBound())
             .collect(Collectors.groupingBy(this::driverOf, TreeMap::new, Collectors.toList()));
     return List.copyOf(Maps.transformEntries(claims, this::of).values());
+  }
+
+  /** Only an agent can check an inline volume, and only its failure to do so is a gap. */
+  List<Gap> ofInlineVolumes() {
+    List<Open<Pod>> open =
+        mountsOf(selection.unfinishedPods())
+            .filter(mount -> mount.volume.claimName().isEmpty())
+            .flatMap(mount -> whyUnchecked(mount).stream().map(why -> new Open<>(mount.pod, why)))
+            .filter(each -> each.why.cause().isAgentFailure())
+            .distinct()
+            .toList();
+    return gaps(
+        open,
+        pod -> new Gap.Subject(Kind.POD, pod.namespace(), pod.name()),
+        count -> "The health of the inline volumes of " + count + " pods is unknown");
   }
 
   private String driverOf(ClaimEntry entry) {
@@ -61,10 +88,12 @@ final class Coverage {
 
   private DriverCoverage of(String driver, List<ClaimEntry> claims) {
     Sidecars sidecars = Sidecars.of(driver, snapshot, scope);
+    Optional<Unverified> ofSidecars =
+        causeOf(driver, sidecars.state()).map(cause -> cause.on("", ""));
     var storedIn = new TreeSet<String>();
+    var open = new ArrayList<Open<ClaimEntry>>();
     int fresh = 0;
     int checked = 0;
-    int unconfirmed = 0;
     for (ClaimEntry entry : claims) {
       boolean isFresh =
           snapshot
@@ -72,18 +101,21 @@ final class Coverage {
               .volumeOf(entry.claim())
               .filter(volume -> sidecars.confirm(entry.claim(), volume, scope, snapshot.time()))
               .isPresent();
-      boolean isChecked = isCheckedByAgents(entry, driver);
+      Optional<Unverified> ofAgents = whyUnchecked(entry);
       fresh += isFresh ? 1 : 0;
-      checked += isChecked ? 1 : 0;
-      // Node agents see other faults than a sidecar, so they do not make up for one that fails.
-      unconfirmed += isFresh || (isChecked && sidecars.state() == Sidecars.State.NOT_FOUND) ? 0 : 1;
+      checked += ofAgents.isEmpty() ? 1 : 0;
+      // Sidecars and agents see different faults, so neither makes up for a failure of the other.
+      Optional<Unverified> why;
+      if (isFresh) {
+        why = ofAgents.filter(found -> found.cause().isAgentFailure());
+      } else if (sidecars.state() == Sidecars.State.NOT_FOUND && ofAgents.isEmpty()) {
+        why = Optional.empty();
+      } else {
+        why = ofSidecars.or(() -> ofAgents);
+      }
+      why.ifPresent(found -> open.add(new Open<>(entry, found)));
       placesOf(entry).forEach(storedIn::add);
     }
-    String gap =
-        unconfirmed == 0
-            ? ""
-            : "The health of %s of %s PVCs is unknown or may be outdated. %s"
-                .formatted(unconfirmed, claims.size(), nextStep(driver, sidecars.state()));
     return new DriverCoverage(
         driver,
         claims.size(),
@@ -92,35 +124,77 @@ final class Coverage {
         fresh,
         checked,
         storedIn,
-        gap);
+        gaps(
+            open,
+            Gap.Subject::of,
+            count ->
+                "The health of %s of %s PVCs is unknown or may be outdated"
+                    .formatted(count, claims.size())));
   }
 
-  private String nextStep(String driver, Sidecars.State state) {
+  /** Empty if it is up to the node agents. */
+  private Optional<Cause> causeOf(String driver, Sidecars.State state) {
     if (driver.equals(DriverCoverage.NOT_CSI)) {
-      return "Only CSI volumes are monitored. Run health-monitor check on their mounts.";
+      return Optional.of(Cause.NOT_CSI);
     }
-    if (state == Sidecars.State.NOT_FOUND && !agentsByNode.isEmpty()) {
-      return "No sidecar has a Lease, and they are unmounted, excluded or on a node without a Ready node agent. Check the DaemonSet.";
-    }
-    return (state == Sidecars.State.RUNNING && !snapshot.kinds().contains(Kind.VOLUME)
-            ? Sidecars.State.UNKNOWN
-            : state)
-        .nextStep;
+    return switch (state) {
+      case RUNNING ->
+          Optional.of(
+              snapshot.kinds().contains(Kind.VOLUME)
+                  ? Cause.NOT_CONFIRMED
+                  : Cause.INCOMPLETE_INPUT);
+      case NO_HEARTBEAT -> Optional.of(Cause.NO_HEARTBEAT);
+      case STOPPED -> Optional.of(Cause.SIDECAR_STOPPED);
+      case UNKNOWN -> Optional.of(Cause.INCOMPLETE_INPUT);
+      case NOT_FOUND ->
+          agents.isInstalled()
+              ? Optional.of(Cause.INCOMPLETE_INPUT)
+                  .filter(cause -> !snapshot.kinds().contains(Kind.POD))
+              : Optional.of(Cause.NO_MONITOR);
+    };
   }
 
-  private boolean isCheckedByAgents(ClaimEntry entry, String driver) {
-    return !driver.equals(DriverCoverage.NOT_CSI)
-        && mounts.containsKey(entry)
-        && mounts.get(entry).stream()
-            .map(Mount::pod)
-            .allMatch(
-                pod ->
-                    agentsByNode.get(pod.nodeName()).stream()
-                        .anyMatch(
-                            excluded ->
-                                !excluded.drivers().contains(driver)
-                                    && !excluded.matches(pod.labels())
-                                    && !excluded.matches(entry.labels())));
+  /** Empty if it is mounted, and each mount is checked. */
+  private Optional<Unverified> whyUnchecked(ClaimEntry entry) {
+    return mounts.containsKey(entry)
+        ? mounts.get(entry).stream()
+            .flatMap(mount -> whyUnchecked(mount).stream())
+            .min(Comparator.comparing(Unverified::cause))
+        : Optional.of(NOT_MOUNTED);
+  }
+
+  private Optional<Unverified> whyUnchecked(Mount mount) {
+    return agents.whyUnchecked(mount.pod, mount.volume.name());
+  }
+
+  /** One for each cause. */
+  private static <T> List<Gap> gaps(
+      List<Open<T>> open, Function<T, Gap.Subject> subjectOf, Function<Integer, String> start) {
+    return open.stream()
+        .collect(Collectors.groupingBy(each -> each.why.cause(), TreeMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .map(
+            group -> {
+              List<Gap.Subject> subjects =
+                  Lists.transform(
+                      group, each -> subjectOf.apply(each.subject).with(each.why.detail()));
+              Cause cause = group.get(0).why.cause();
+              String text =
+                  "%s: %s. %s"
+                      .formatted(
+                          start.apply(group.size()),
+                          Gap.firstOf(Lists.transform(subjects, Gap.Subject::fullName)),
+                          cause.explain(
+                              firstOf(group, Unverified::node),
+                              firstOf(group, Unverified::detail)));
+              return new Gap(cause.key(), text, subjects);
+            })
+        .toList();
+  }
+
+  private static <T> String firstOf(List<Open<T>> group, Function<Unverified, String> part) {
+    return Gap.firstOf(group.stream().map(each -> part.apply(each.why)).distinct().toList());
   }
 
   private Stream<String> placesOf(ClaimEntry entry) {
@@ -131,7 +205,7 @@ final class Coverage {
             .flatMap(
                 mount ->
                     selection.conditionsOf(mount.pod).stream()
-                        .filter(condition -> condition.part().equals(mount.volume)))
+                        .filter(condition -> condition.part().equals(mount.volume.name())))
             .map(condition -> "pod-" + condition.place()));
   }
 }

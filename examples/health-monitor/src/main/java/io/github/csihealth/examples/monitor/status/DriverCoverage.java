@@ -1,6 +1,10 @@
 package io.github.csihealth.examples.monitor.status;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * How well the PVCs of one driver are monitored.
@@ -8,7 +12,7 @@ import java.util.Set;
  * @param fresh the PVCs that a heartbeat vouches for
  * @param nodeAgent the PVCs whose mounts are all checked by node agents
  * @param storedIn where health was found, such as {@code status} or {@code pod-event}
- * @param gap what is not known, and the next step; empty if there is none
+ * @param gaps one for each cause
  */
 record DriverCoverage(
     String driver,
@@ -18,8 +22,13 @@ record DriverCoverage(
     int fresh,
     int nodeAgent,
     Set<String> storedIn,
-    String gap) {
+    @JsonIgnore List<Gap> gaps) {
 
   static final String UNKNOWN = "<unknown>";
   static final String NOT_CSI = "<not-csi>";
+
+  @JsonProperty
+  String gap() {
+    return gaps.stream().map(Gap::text).collect(Collectors.joining(" "));
+  }
 }

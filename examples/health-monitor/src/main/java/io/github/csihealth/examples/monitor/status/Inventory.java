@@ -4,7 +4,6 @@ import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
-import io.github.csihealth.reconcile.AnnouncedHealth;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -25,8 +24,10 @@ final class Inventory {
           node -> Condition.storedIn(node).size());
   final ObjectStore<PersistentVolume> volumes =
       new ObjectStore<>(json -> Optional.of(PersistentVolume.fromTree(json)), volume -> 0);
-  final ObjectStore<AnnouncedHealth> events =
-      new ObjectStore<>(AnnouncedHealth::fromEvent, event -> event.conditions().size());
+  private final ObjectStore<EventEntry> events =
+      new ObjectStore<>(
+          EventEntry::of,
+          event -> event instanceof EventEntry.OfHealth of ? of.health().conditions().size() : 0);
   final ObjectStore<LeaseEntry> leases =
       new ObjectStore<>(json -> Optional.of(LeaseEntry.of(json)), lease -> 0);
 
@@ -39,6 +40,10 @@ final class Inventory {
       case EVENT -> events;
       case LEASE -> leases;
     };
+  }
+
+  <T extends EventEntry> Stream<T> events(Class<T> type) {
+    return events.all().filter(type::isInstance).map(type::cast);
   }
 
   Optional<PersistentVolume> volumeOf(Claim claim) {

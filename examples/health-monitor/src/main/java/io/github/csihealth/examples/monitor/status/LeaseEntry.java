@@ -1,23 +1,27 @@
 package io.github.csihealth.examples.monitor.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.examples.monitor.node.NodeReport;
 import io.github.csihealth.reconcile.Heartbeat;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The part of a Lease that {@code status} keeps.
  *
  * @param duration zero if it has no holder
+ * @param report present if it is that of a node agent
  */
 record LeaseEntry(
     String namespace,
     String name,
     Instant renewTime,
     Duration duration,
-    List<Heartbeat> heartbeats) {
+    List<Heartbeat> heartbeats,
+    Optional<NodeReport> report) {
 
   static LeaseEntry of(JsonNode json) {
     JsonNode spec = json.path("spec");
@@ -29,11 +33,18 @@ record LeaseEntry(
             spec.path("holderIdentity").asText("").isEmpty()
                 ? 0
                 : spec.path("leaseDurationSeconds").asInt()),
-        Heartbeat.parseList(json.toString()));
+        Heartbeat.parseList(json.toString()),
+        NodeReport.in(json));
   }
 
   boolean isHeld(Instant now) {
     return Duration.between(renewTime, now).abs().compareTo(duration) < 0;
+  }
+
+  /** Whether it vouches for anything at this time. */
+  boolean vouches(Instant now) {
+    return (report.isPresent() && isHeld(now))
+        || heartbeats.stream().anyMatch(heartbeat -> !heartbeat.isExpired(now));
   }
 
   private static Instant renewTimeOf(JsonNode spec) {

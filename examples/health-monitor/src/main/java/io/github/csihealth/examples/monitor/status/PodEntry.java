@@ -1,12 +1,12 @@
 package io.github.csihealth.examples.monitor.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.base.Splitter;
-import com.google.common.collect.ImmutableSet;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.collect.Streams;
-import io.github.csihealth.examples.monitor.node.Exclusions;
 import io.github.csihealth.model.LabelSelector;
 import io.github.csihealth.model.Pod;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 
@@ -15,24 +15,37 @@ import java.util.Set;
  *
  * @param workload such as {@code Deployment/web}; empty for a bare pod
  * @param isFinished whether it has ended, so that nothing maintains its health
- * @param nodeAgent present if the pod is a node agent that is Ready
+ * @param waitingSince present while it is on a node that has yet to mount its volumes; the far
+ *     future if the time is not known
+ * @param isNodeAgent whether it is a node agent that is Ready
  */
-record PodEntry(Pod pod, String workload, boolean isFinished, Optional<Exclusions> nodeAgent) {
+record PodEntry(
+    Pod pod,
+    String workload,
+    boolean isFinished,
+    boolean hasMounts,
+    Optional<Instant> waitingSince,
+    boolean isNodeAgent) {
 
   static final String NODE_AGENTS = "app.kubernetes.io/name=csi-health-node";
   private static final LabelSelector IS_NODE_AGENT = LabelSelector.parse(NODE_AGENTS);
 
   static PodEntry of(JsonNode json) {
     Pod pod = Pod.fromTree(json);
+    boolean hasMounts = Pod.hasMountedVolumes(json);
+    boolean isWaiting =
+        !hasMounts
+            && !pod.nodeName().isEmpty()
+            && !json.path("metadata").hasNonNull("deletionTimestamp");
     return new PodEntry(
         pod,
         workloadOf(json, pod).intern(),
         Set.of("Succeeded", "Failed").contains(json.at("/status/phase").asText()),
-        IS_NODE_AGENT.matches(pod.labels()) && pod.isRunning() && isReady(json)
-            ? Optional.of(
-                new Exclusions(
-                    flagValues(json, "--exclude-driver="), flagValues(json, "--exclude-label=")))
-            : Optional.empty());
+        hasMounts,
+        isWaiting ? Optional.of(withoutSandboxSince(json)) : Optional.empty(),
+        IS_NODE_AGENT.matches(pod.labels())
+            && pod.isRunning()
+            && conditionOf(json, "Ready").path("status").asText().equals("True"));
   }
 
   /** A Deployment names its ReplicaSets after itself and the hash of the pod template. */
@@ -50,20 +63,22 @@ record PodEntry(Pod pod, String workload, boolean isFinished, Optional<Exclusion
     return "";
   }
 
-  private static boolean isReady(JsonNode json) {
-    return Streams.stream(json.at("/status/conditions"))
-        .anyMatch(
-            condition ->
-                condition.path("type").asText().equals("Ready")
-                    && condition.path("status").asText().equals("True"));
+  private static Instant withoutSandboxSince(JsonNode json) {
+    JsonNode sandbox = conditionOf(json, "PodReadyToStartContainers");
+    try {
+      return sandbox.isMissingNode()
+          ? Instant.MAX
+          : Instant.parse(
+              sandbox.path("lastTransitionTime").asText(json.at("/status/startTime").asText()));
+    } catch (DateTimeException e) {
+      return Instant.MAX;
+    }
   }
 
-  private static Set<String> flagValues(JsonNode json, String prefix) {
-    return Streams.stream(json.at("/spec/containers"))
-        .flatMap(container -> Streams.stream(container.path("args")))
-        .map(JsonNode::asText)
-        .filter(argument -> argument.startsWith(prefix))
-        .flatMap(argument -> Splitter.on(',').splitToStream(argument.substring(prefix.length())))
-        .collect(ImmutableSet.toImmutableSet());
+  private static JsonNode conditionOf(JsonNode json, String type) {
+    return Streams.stream(json.at("/status/conditions"))
+        .filter(condition -> condition.path("type").asText().equals(type))
+        .findFirst()
+        .orElse(MissingNode.getInstance());
   }
 }

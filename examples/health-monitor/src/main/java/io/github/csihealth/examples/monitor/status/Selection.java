@@ -6,6 +6,7 @@ import com.google.common.collect.Streams;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.Pod;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.reconcile.AnnouncedHealth;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +25,9 @@ final class Selection {
   final List<ClaimEntry> claims;
   final List<PodEntry> pods;
   final List<CsiNode> nodes;
+  final NodeAgents agents;
+  final Backends backends;
+  private final boolean showsBackends;
 
   /** From Events about objects that were not read, and so may still exist. */
   private final ImmutableListMultimap<ObjectName, Condition> unread;
@@ -61,9 +65,15 @@ final class Selection {
                             .anyMatch(scope::matches))
             .toList();
     nodes = scope.shows(Kind.NODE) ? objects.nodes.all().toList() : List.of();
+    List<AnnouncedHealth> latest =
+        AnnouncedHealth.latest(
+            objects.events(EventEntry.OfHealth.class).map(EventEntry.OfHealth::health).toList());
+    agents = new NodeAgents(snapshot, scope);
+    backends = new Backends(objects, agents, latest);
+    showsBackends = scope.shows(Kind.NODE);
     events =
         Multimaps.index(
-            AnnouncedHealth.latest(objects.events.all().toList()),
+            latest,
             event ->
                 new ObjectName(
                     event.subject().kind(), event.subject().namespace(), event.subject().name()));
@@ -113,7 +123,7 @@ final class Selection {
     return Streams.concat(
             claims.stream().map(entry -> conditionsOf(entry.claim())),
             unfinishedPods().map(entry -> conditionsOf(entry.pod())),
-            nodes.stream().map(Condition::storedIn),
+            Stream.of(showsBackends ? backends.all() : List.<Condition>of()),
             Stream.of(ofUnreadObjects()))
         .flatMap(List::stream)
         .sorted(
@@ -122,17 +132,48 @@ final class Selection {
   }
 
   List<Condition> conditionsOf(Claim claim) {
-    return merge(
-        Condition.storedIn(claim),
-        eventsOf(Kind.CLAIM, claim.namespace(), claim.name(), claim.uid())
-            .flatMap(event -> Condition.announcedBy(event, claim.volumeName())));
+    return Condition.distinct(
+        Stream.concat(
+            Condition.storedIn(claim).stream(),
+            eventsOf(Kind.CLAIM, claim.namespace(), claim.name(), claim.uid())
+                .flatMap(event -> Condition.announcedBy(event, claim.volumeName()))));
   }
 
   List<Condition> conditionsOf(Pod pod) {
-    return merge(
-        Condition.storedIn(pod),
-        eventsOf(Kind.POD, pod.namespace(), pod.name(), pod.uid())
-            .flatMap(event -> Condition.announcedBy(event, event.subject().volume())));
+    return Condition.distinct(
+        Streams.concat(
+            Condition.storedIn(pod).stream(),
+            eventsOf(Kind.POD, pod.namespace(), pod.name(), pod.uid())
+                .flatMap(event -> Condition.announcedBy(event, event.subject().volume())),
+            reportedByAgent(pod)));
+  }
+
+  /** The faults in the Lease of its node's agent. */
+  private Stream<Condition> reportedByAgent(Pod pod) {
+    return pod.volumes().stream()
+        .flatMap(
+            volume ->
+                agents
+                    .conditionsOf(pod, volume.name())
+                    .filter(VolumeHealthCondition::isKnown)
+                    .map(
+                        value ->
+                            new Condition(
+                                Kind.POD,
+                                pod.namespace(),
+                                pod.name(),
+                                volume.name(),
+                                value,
+                                Condition.AGENT,
+                                "",
+                                null)));
+  }
+
+  /** Whether only Events, which can miss a recovery, record a condition of the pod. */
+  boolean hasOnlyEvents(Pod pod) {
+    return Condition.distinct(Stream.concat(reportedByAgent(pod), conditionsOf(pod).stream()))
+        .stream()
+        .anyMatch(Condition::isEvent);
   }
 
   private Stream<AnnouncedHealth> eventsOf(Kind kind, String namespace, String name, String uid) {
@@ -142,12 +183,5 @@ final class Selection {
                 uid.isEmpty()
                     || event.subject().uid().isEmpty()
                     || event.subject().uid().equals(uid));
-  }
-
-  /** Events only add to what is stored. */
-  private static List<Condition> merge(List<Condition> stored, Stream<Condition> announced) {
-    return Stream.concat(
-            stored.stream(), announced.filter(event -> stored.stream().noneMatch(event::repeats)))
-        .toList();
   }
 }

@@ -20,22 +20,12 @@ import java.util.Set;
  */
 record Sidecars(State state, Set<String> namespaces, List<Heartbeat> heartbeats) {
 
-  /** Each has the next step for PVCs whose health is not known to be fresh. */
   enum State {
-    RUNNING(
-        "The sidecar has not confirmed them: they are new or excluded, their health is not stored, or polls or writes fail. Check its log."),
-    NO_HEARTBEAT(
-        "A sidecar holds the leader election Lease but has no heartbeat. Upgrade it, or grant it access to the heartbeat Lease."),
-    STOPPED("The sidecar no longer renews its Lease. Check its pod and its driver."),
-    NOT_FOUND(
-        "No sidecar has a Lease, and no node agent is Ready. Install the sidecar if the driver reports health, otherwise the node agent."),
-    UNKNOWN("Include Leases and PVs to see whether a sidecar monitors them.");
-
-    final String nextStep;
-
-    State(String nextStep) {
-      this.nextStep = nextStep;
-    }
+    RUNNING,
+    NO_HEARTBEAT,
+    STOPPED,
+    NOT_FOUND,
+    UNKNOWN;
 
     @JsonValue
     String text() {

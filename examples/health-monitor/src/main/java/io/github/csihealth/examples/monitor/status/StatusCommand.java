@@ -13,6 +13,8 @@ import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -77,7 +79,8 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Option(
       names = {"--watch", "-w"},
-      description = "Print the report again whenever it changes. Needs RBAC to watch.")
+      description =
+          "Print the report again, with the time, whenever it changes. Needs RBAC to watch.")
   private boolean watch;
 
   @Option(
@@ -96,7 +99,8 @@ public final class StatusCommand implements Callable<Integer> {
       names = "--heartbeat-namespace",
       paramLabel = "NAMESPACE",
       split = ",",
-      description = "List and trust Leases only here. Repeatable. Default: all namespaces.")
+      description =
+          "List and trust the Leases of sidecars and node agents only here. Repeatable. Default: all namespaces.")
   private Set<String> heartbeatNamespaces = new LinkedHashSet<>();
 
   @Option(
@@ -199,7 +203,9 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private void print(StatusReport report, Snapshot snapshot) throws IOException {
-    output.print(report, new PrintWriter(new BufferedWriter(spec.commandLine().getOut())));
+    Optional<Instant> time =
+        Optional.of(Instant.now().truncatedTo(ChronoUnit.SECONDS)).filter(now -> watch);
+    output.print(report, time, new PrintWriter(new BufferedWriter(spec.commandLine().getOut())));
     snapshot.errors().forEach(error -> log("error: the report is incomplete: " + error));
     if (output != StatusFormat.table && !report.gaps().isEmpty() && snapshot.errors().isEmpty()) {
       log("warning: the report is incomplete; see its gaps");

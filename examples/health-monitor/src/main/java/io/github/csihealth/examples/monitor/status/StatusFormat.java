@@ -1,15 +1,18 @@
 package io.github.csihealth.examples.monitor.status;
 
 import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.github.csihealth.examples.monitor.telemetry.Errors;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Optional;
 
 /** The output formats of {@code status}. None holds the whole output in memory. */
 enum StatusFormat {
@@ -20,41 +23,96 @@ enum StatusFormat {
   private static final JsonMapper JSON =
       JsonMapper.builder().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
 
-  void print(StatusReport report, PrintWriter out) throws IOException {
+  /**
+   * Prints a report.
+   *
+   * @param time present for one of a series
+   */
+  void print(StatusReport report, Optional<Instant> time, PrintWriter out) throws IOException {
     switch (this) {
-      case table -> StatusTable.print(report, Instant.now(), out);
+      case table -> {
+        time.ifPresent(now -> out.println("--- " + now));
+        StatusTable.print(report, Instant.now(), out);
+      }
       case json -> {
-        JSON.writeValue(out, report);
+        JSON.writeValue(escaping(out), fieldsOf(report, time));
         out.println();
       }
-      case yaml -> printYaml(report, out);
+      case yaml -> printYaml(fieldsOf(report, time), out);
     }
     out.flush();
   }
 
-  private static void printYaml(StatusReport report, PrintWriter out) {
-    var serialization = new KubernetesSerialization();
-    Consumer<Object> print =
-        part ->
-            out.print(
-                serialization
-                    .asYaml(JSON.convertValue(part, Object.class))
-                    .replaceFirst("^---\\R", ""));
+  private static Map<String, Object> fieldsOf(StatusReport report, Optional<Instant> time) {
+    var fields = new LinkedHashMap<String, Object>();
+    time.ifPresent(now -> fields.put("time", now.toString()));
+    fields.put("items", report.items());
+    fields.put("affectedPods", report.affectedPods());
+    fields.put("drivers", report.drivers());
+    fields.put("gaps", Lists.transform(report.gaps(), Gap::text));
+    fields.put("counts", report.counts());
+    // Jackson takes Guava's iterables for beans.
+    Iterable<Map<String, String>> details =
+        () -> Iterables.concat(Lists.transform(report.gaps(), Gap::details)).iterator();
+    fields.put("gapDetails", details);
+    return fields;
+  }
+
+  /** Values are written as JSON, which is valid YAML, so that the same characters are escaped. */
+  private static void printYaml(Map<String, Object> fields, PrintWriter out) throws IOException {
     out.println("---");
-    ImmutableMap.of(
-            "items",
-            report.items(),
-            "affectedPods",
-            report.affectedPods(),
-            "drivers",
-            report.drivers(),
-            "gaps",
-            report.gaps())
-        .forEach(
-            (name, list) -> {
-              out.println(name + (list.isEmpty() ? ": []" : ":"));
-              Lists.partition(list, 100).forEach(print);
-            });
-    print.accept(Map.of("counts", report.counts()));
+    for (Map.Entry<String, Object> field : fields.entrySet()) {
+      out.print(field.getKey() + ":");
+      if (field.getValue() instanceof Iterable<?> items) {
+        out.println(Iterables.isEmpty(items) ? " []" : "");
+        for (Object item : items) {
+          printYaml("- ", JSON.valueToTree(item), out);
+        }
+      } else {
+        JsonNode value = JSON.valueToTree(field.getValue());
+        out.print(value.isEmpty() ? "" : System.lineSeparator());
+        printYaml(value.isEmpty() ? " " : "  ", value, out);
+      }
+    }
+  }
+
+  private static void printYaml(String start, JsonNode value, PrintWriter out) throws IOException {
+    String indent = start;
+    for (Map.Entry<String, JsonNode> field : value.properties()) {
+      printYaml(indent + field.getKey() + ": " + field.getValue(), out);
+      indent = "  ";
+    }
+    if (value.properties().isEmpty()) {
+      printYaml(start + value, out);
+    }
+  }
+
+  private static void printYaml(String line, PrintWriter out) throws IOException {
+    escaping(out).write(line);
+    out.println();
+  }
+
+  /** In JSON without line breaks, such characters occur only in strings. */
+  private static Writer escaping(Writer out) {
+    return new Writer() {
+      @Override
+      public void write(char[] text, int offset, int length) throws IOException {
+        int start = offset;
+        for (int i = offset; i < offset + length; i++) {
+          if (Errors.UNPRINTABLE.matches(text[i])) {
+            out.write(text, start, i - start);
+            out.write("\\u%04x".formatted((int) text[i]));
+            start = i + 1;
+          }
+        }
+        out.write(text, start, offset + length - start);
+      }
+
+      @Override
+      public void flush() {}
+
+      @Override
+      public void close() {}
+    };
   }
 }

@@ -1,7 +1,9 @@
 package io.github.csihealth.examples.monitor.status;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
+import io.github.csihealth.examples.monitor.status.Gap.Subject;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of {@code status}, which is also its JSON output.
+ * The result of {@code status}.
  *
  * @param items the oldest first
  * @param gaps what could not be known, each with the next step
@@ -21,14 +23,15 @@ record StatusReport(
     List<Condition> items,
     List<AffectedPod> affectedPods,
     List<DriverCoverage> drivers,
-    List<String> gaps,
+    List<Gap> gaps,
     Map<String, Integer> counts) {
 
   static StatusReport of(Snapshot snapshot, Scope scope) {
     var selection = new Selection(snapshot, scope);
     List<Condition> items = selection.conditions();
     List<AffectedPod> affected = AffectedPod.in(selection, snapshot.objects());
-    List<DriverCoverage> drivers = new Coverage(snapshot, scope, selection).byDriver();
+    var coverage = new Coverage(snapshot, scope, selection);
+    List<DriverCoverage> drivers = coverage.byDriver();
     var counts = new LinkedHashMap<String, Integer>();
     ImmutableMap.of(
             Kind.CLAIM, selection.claims, Kind.POD, selection.pods, Kind.NODE, selection.nodes)
@@ -38,60 +41,93 @@ record StatusReport(
                 counts.put(kind.text, objects.size());
               }
             });
-    Stream<String> gaps =
+    Stream<Gap> gaps =
         Streams.concat(
-            snapshot.errors().stream(),
-            snapshot.gaps().stream(),
+            snapshot.errors().stream().map(Gap::of),
+            snapshot.gaps().stream().map(Gap::of),
+            WaitingPods.in(selection, snapshot),
             drivers.stream()
-                .filter(driver -> !driver.gap().isEmpty())
-                .map(driver -> driver.driver() + ": " + driver.gap()),
-            gap(
-                items.stream()
-                    .filter(
-                        item ->
-                            item.isEvent() && item.kind() == Kind.CLAIM && item.value().isKnown())
-                    .map(StatusReport::nameOf),
-                "Only Events, which expire and can miss a recovery, record conditions of PVC %s. Enable the CSIVolumeHealth feature gate, or set --annotate-claims on the sidecar."),
-            gap(
+                .flatMap(
+                    driver ->
+                        driver.gaps().stream()
+                            .map(
+                                gap ->
+                                    new Gap(
+                                        gap.cause(),
+                                        driver.driver() + ": " + gap.text(),
+                                        gap.subjects()))),
+            coverage.ofInlineVolumes().stream(),
+            gapsOfEvents(items, selection),
+            Gap.about(
+                "backend-not-listed",
                 affected.stream()
                     .filter(pod -> !scope.shows(pod.worst().kind()))
-                    .map(AffectedPod::node),
+                    .map(pod -> new Subject(Kind.NODE, "", pod.node())),
                 "The storage backend is unhealthy on node %s. Omit --namespace and --selector to list its conditions."),
-            gap(
-                items.stream()
-                    .filter(item -> item.isEvent() && item.kind() == Kind.POD)
-                    .map(StatusReport::nameOf),
-                "Only Events, which expire and can miss a recovery, record conditions of pod %s. Set --annotate-pods on the node agent."),
-            gap(
-                scope.heartbeatNamespaces().stream()
-                    .filter(
-                        namespace ->
-                            snapshot
-                                .objects()
-                                .leases
-                                .all()
-                                .noneMatch(
-                                    lease ->
-                                        lease.namespace().equals(namespace)
-                                            && !lease.heartbeats().isEmpty())),
-                "No heartbeat was found in namespace %s. Check --heartbeat-namespace and the sidecar."),
+            scope.heartbeatNamespaces().stream()
+                .filter(
+                    namespace ->
+                        snapshot
+                            .objects()
+                            .leases
+                            .all()
+                            .filter(lease -> lease.namespace().equals(namespace))
+                            .allMatch(
+                                lease -> lease.heartbeats().isEmpty() && lease.report().isEmpty()))
+                .map(
+                    namespace ->
+                        Gap.of(
+                            "No heartbeat was found in namespace "
+                                + namespace
+                                + ". Check --heartbeat-namespace, and the sidecar or node agent.")),
             gapsIn(selection, snapshot.objects()));
     return new StatusReport(items, affected, drivers, gaps.toList(), counts);
   }
 
-  private static Stream<String> gapsIn(Selection selection, Inventory objects) {
+  private static Stream<Gap> gapsOfEvents(List<Condition> items, Selection selection) {
+    String start = "Only Events, which expire and can miss a recovery, record conditions of ";
     return Streams.concat(
-        selection.claims.isEmpty()
-            ? Stream.of("No PVC was found. Check the input, context, namespace and selector.")
-            : Stream.empty(),
-        gap(
-            selection.ofUnreadObjects().stream().map(StatusReport::nameOf),
-            "Events name objects that were not read: %s. Check whether they still exist."),
-        gap(
+        Gap.about(
+            "events-only",
+            items.stream()
+                .filter(
+                    item -> item.isEvent() && item.kind() == Kind.CLAIM && item.value().isKnown())
+                .map(Subject::of),
+            start
+                + "PVC %s. Enable the CSIVolumeHealth feature gate, or set --annotate-claims on the sidecar."),
+        Gap.about(
+            "events-only",
             selection
                 .unfinishedPods()
                 .map(PodEntry::pod)
-                .filter(pod -> pod.isRunning() && !selection.claims.isEmpty())
+                .filter(selection::hasOnlyEvents)
+                .map(pod -> new Subject(Kind.POD, pod.namespace(), pod.name())),
+            start + "pod %s. Set --annotate-pods on the node agent."),
+        Gap.about(
+            "events-only",
+            items.stream()
+                .filter(item -> item.isEvent() && item.kind() == Kind.NODE)
+                .map(Subject::of),
+            start
+                + "the storage backends of node %s. Check that its node agent runs and has a Lease."));
+  }
+
+  private static Stream<Gap> gapsIn(Selection selection, Inventory objects) {
+    return Streams.concat(
+        selection.claims.isEmpty()
+            ? Stream.of(
+                Gap.of("No PVC was found. Check the input, context, namespace and selector."))
+            : Stream.empty(),
+        Gap.about(
+            "not-read",
+            selection.ofUnreadObjects().stream().map(Subject::of),
+            "Events name objects that were not read: %s. Check whether they still exist."),
+        Gap.about(
+            "not-read",
+            selection
+                .unfinishedPods()
+                .filter(entry -> entry.hasMounts() && !selection.claims.isEmpty())
+                .map(PodEntry::pod)
                 .flatMap(
                     pod ->
                         pod.volumes().stream()
@@ -99,49 +135,60 @@ record StatusReport(
                                 volume ->
                                     !volume.claimName().isEmpty()
                                         && objects.claimsOf(pod, volume).findAny().isEmpty())
-                            .map(volume -> pod.namespace() + "/" + volume.claimName())),
+                            .map(
+                                volume ->
+                                    new Subject(Kind.CLAIM, pod.namespace(), volume.claimName()))),
             "Running pods use PVCs that were not read: %s. Include them."),
-        gap(
-            selection.claims.stream()
-                .filter(ClaimEntry::isLost)
-                .map(entry -> entry.claim().namespace() + "/" + entry.claim().name()),
+        Gap.about(
+            "lost",
+            selection.claims.stream().filter(ClaimEntry::isLost).map(Subject::of),
             "Lost PVCs are not monitored: %s. Restore their PVs."),
-        gap(
-            Streams.concat(
+        invalidFields(selection));
+  }
+
+  private static Stream<Gap> invalidFields(Selection selection) {
+    List<Subject> invalid =
+        Streams.concat(
                 selection.claims.stream()
-                    .map(ClaimEntry::claim)
-                    .flatMap(
-                        claim ->
-                            problemOf(
-                                "PVC " + claim.namespace() + "/" + claim.name(), claim.problems())),
+                    .flatMap(entry -> withFirst(entry.claim().problems(), Subject.of(entry))),
                 selection
                     .unfinishedPods()
                     .map(PodEntry::pod)
                     .flatMap(
                         pod ->
-                            problemOf("pod " + pod.namespace() + "/" + pod.name(), pod.problems())),
+                            withFirst(
+                                pod.problems(),
+                                new Subject(Kind.POD, pod.namespace(), pod.name()))),
                 selection.nodes.stream()
-                    .flatMap(node -> problemOf("CSINode " + node.name(), node.problems()))),
-            "Fields are invalid or too new in %s. Inspect them with kubectl."));
+                    .flatMap(
+                        node ->
+                            withFirst(node.problems(), new Subject(Kind.NODE, "", node.name()))))
+            .toList();
+    List<String> names =
+        Lists.transform(
+            invalid,
+            each ->
+                (each.kind() == Kind.CLAIM
+                        ? "PVC"
+                        : each.kind() == Kind.POD ? "pod" : each.kind().text)
+                    + " "
+                    + each.fullName()
+                    + " ("
+                    + each.message()
+                    + ")");
+    return invalid.isEmpty()
+        ? Stream.empty()
+        : Stream.of(
+            new Gap(
+                "invalid",
+                "Fields are invalid or too new in "
+                    + Gap.firstOf(names)
+                    + ". Inspect them with kubectl.",
+                invalid));
   }
 
-  private static Stream<String> problemOf(String object, List<String> problems) {
-    return problems.stream().limit(1).map(problem -> object + " (" + problem + ")");
-  }
-
-  private static String nameOf(Condition condition) {
-    return condition.namespace() + "/" + condition.name();
-  }
-
-  /** One line with the first name in place of %s; none if there are no names. */
-  private static Stream<String> gap(Stream<String> names, String text) {
-    List<String> all = names.distinct().toList();
-    return all.stream()
-        .limit(1)
-        .map(
-            first ->
-                text.replace(
-                    "%s", all.size() == 1 ? first : first + " and " + (all.size() - 1) + " more"));
+  private static Stream<Subject> withFirst(List<String> problems, Subject subject) {
+    return problems.stream().limit(1).map(subject::with);
   }
 
   Set<VolumeHealthStatusType> severities() {

@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -30,7 +31,7 @@ final class StatusTable {
       section(
           "NAMESPACE POD WORKLOAD NODE VOLUME PVC STATUS REASON",
           report.affectedPods(),
-          pod -> pod.fields().values().asList(),
+          StatusTable::row,
           out);
     }
     if (!report.drivers().isEmpty()) {
@@ -40,7 +41,13 @@ final class StatusTable {
           StatusTable::row,
           out);
     }
-    report.gaps().forEach(gap -> out.println("gap: " + Errors.oneLine(gap)));
+    report.items().stream()
+        .sorted(Condition.WORST_FIRST)
+        .map(condition -> condition.value().reason())
+        .distinct()
+        .filter(reason -> !NextSteps.of(reason).isEmpty())
+        .forEach(reason -> out.println("next step for " + reason + ": " + NextSteps.of(reason)));
+    report.gaps().forEach(gap -> out.println("gap: " + Errors.oneLine(gap.text())));
     out.println(
         report.counts().entrySet().stream()
             .map(count -> count.getValue() + " " + count.getKey())
@@ -78,6 +85,17 @@ final class StatusTable {
         condition.node().isEmpty() ? condition.place() : condition.node(),
         time == null ? "" : (condition.isEvent() ? ">" : "") + age(Duration.between(time, now)),
         Ascii.truncate(Errors.oneLine(condition.value().message()), MAX_MESSAGE_LENGTH, "..."));
+  }
+
+  /** A fault of the pod's own mount has its row in the first table. */
+  private static List<String> row(AffectedPod pod) {
+    return pod.fields().entrySet().stream()
+        .map(
+            cell ->
+                pod.worst().kind() == Kind.POD && Set.of("status", "reason").contains(cell.getKey())
+                    ? "<above>"
+                    : cell.getValue())
+        .toList();
   }
 
   private static List<String> row(DriverCoverage driver) {

@@ -7,6 +7,13 @@ import io.github.csihealth.runtime.ApiException;
 /** Errors for people: one line, without a stack trace. */
 public final class Errors {
 
+  /** With these, the text of others could control a terminal, or reorder or begin a line. */
+  public static final CharMatcher UNPRINTABLE =
+      CharMatcher.javaIsoControl()
+          .or(CharMatcher.anyOf("\u061c\u200e\u200f\ufeff\ufffe\uffff"))
+          .or(CharMatcher.inRange('\u2028', '\u202e'))
+          .or(CharMatcher.inRange('\u2066', '\u2069'));
+
   private Errors() {}
 
   public static String describe(Throwable error) {
@@ -21,8 +28,8 @@ public final class Errors {
     return message == null ? name : oneLine(name + ": " + message);
   }
 
-  /** The text with blanks, line breaks and control characters made one blank. */
+  /** The text with blanks, line breaks, and control and direction characters made one blank. */
   public static String oneLine(String text) {
-    return CharMatcher.whitespace().or(CharMatcher.javaIsoControl()).trimAndCollapseFrom(text, ' ');
+    return CharMatcher.whitespace().or(UNPRINTABLE).trimAndCollapseFrom(text, ' ');
   }
 }

@@ -66,10 +66,10 @@ public final class NodeMetrics implements MultiCollector {
 
   @Override
   public MetricSnapshots collect() {
-    Set<String> running =
-        controller.pods().stream().filter(Pod::isRunning).map(Pod::uid).collect(Collectors.toSet());
+    Set<String> mounted =
+        controller.podsWithMounts().stream().map(Pod::uid).collect(Collectors.toSet());
     List<Volume> current =
-        volumes.stream().filter(volume -> running.contains(volume.pod.uid())).toList();
+        volumes.stream().filter(volume -> mounted.contains(volume.pod.uid())).toList();
     GaugeSnapshot.Builder up =
         GaugeSnapshot.builder()
             .name("csi_health_node_driver_up")
@@ -97,7 +97,7 @@ public final class NodeMetrics implements MultiCollector {
             isReady.getAsBoolean() ? 1 : 0),
         gauge(
             "csi_health_node_pending_events",
-            "Volumes with a health transition whose Event is pending.",
+            "Volumes and backends with a health transition whose Event is pending.",
             node,
             controller.pendingEvents()),
         gauge(

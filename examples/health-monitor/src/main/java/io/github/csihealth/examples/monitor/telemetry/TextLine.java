@@ -4,16 +4,11 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.util.CachingDateFormatter;
-import com.google.common.base.CharMatcher;
 import com.google.common.base.Strings;
 import java.time.ZoneOffset;
 
 /** A log entry as one line of text, with its stack trace if it has one. */
 final class TextLine extends LayoutBase<ILoggingEvent> {
-
-  /** In the text of others, these could begin a line that we did not write. */
-  private static final CharMatcher LINE_BREAKS =
-      CharMatcher.javaIsoControl().or(CharMatcher.inRange('\u2028', '\u2029'));
 
   private final CachingDateFormatter time =
       new CachingDateFormatter("yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", ZoneOffset.UTC);
@@ -28,7 +23,7 @@ final class TextLine extends LayoutBase<ILoggingEvent> {
             time.format(event.getTimeStamp()),
             Strings.padEnd(event.getLevel().toString(), 5, ' '),
             logger.substring(logger.lastIndexOf('.') + 1),
-            LINE_BREAKS.collapseFrom(text.stripTrailing(), ' '))
+            Errors.UNPRINTABLE.collapseFrom(text.stripTrailing(), ' '))
         + System.lineSeparator();
   }
 }

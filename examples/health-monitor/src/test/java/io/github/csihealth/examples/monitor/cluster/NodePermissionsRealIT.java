@@ -89,6 +89,7 @@ class NodePermissionsRealIT {
                     new ObjectMetaBuilder().withNamespace("default").withName("bare").build())));
     changesNothingElse(agent, pod);
     needsANode(agent, pod);
+    speaksOnlyForItsNode(agent);
     hasNoOtherPermission(agent);
     KubernetesClient kubelet = client(cluster.server.kubeconfigOfNode());
     assertThat(patch(kubelet, pod, "{'status':{'message':'new'}}").getStatus().getMessage())
@@ -173,13 +174,43 @@ class NodePermissionsRealIT {
     }
   }
 
+  private void speaksOnlyForItsNode(KubernetesClient agent) throws Exception {
+    eventually(
+        "the policy is enforced",
+        () -> createLease(agent, "generateName", "lease-").contains("only the Lease"));
+    assertThat(createLease(agent, "name", AGENT + ".node-2")).contains("only the Lease");
+    assertThat(createLease(withToken(""), "name", AGENT + ".node-1")).contains("only the Lease");
+    assertThat(createLease(agent, "name", AGENT + ".node-1")).isEqualTo("accepted");
+    assertThat(createLease(agentOn("node-2"), "name", AGENT + ".node-2")).isEqualTo("accepted");
+    var merge = PatchContext.of(PatchType.JSON_MERGE);
+    var other = cluster.admin.leases().inNamespace(AGENT).withName(AGENT + ".node-2").get();
+    assertThatThrownBy(
+            () -> agent.resource(other).patch(merge, "{\"spec\":{\"holderIdentity\":\"x\"}}"))
+        .hasMessageContaining("only the Lease");
+  }
+
+  private static String createLease(KubernetesClient client, String field, String name) {
+    try {
+      client
+          .resource(
+              "{\"apiVersion\":\"coordination.k8s.io/v1\",\"kind\":\"Lease\",\"metadata\":{\"%s\":\"%s\"}}"
+                  .formatted(field, name))
+          .inNamespace(AGENT)
+          .create();
+      return "accepted";
+    } catch (KubernetesClientException e) {
+      return e.getMessage();
+    }
+  }
+
   private void hasNoOtherPermission(KubernetesClient agent) throws Exception {
     assertThat(Sets.difference(permissions(AGENT), permissions("other")))
         .containsExactlyInAnyOrder(
             "pods [] [] [list watch]",
             "pods/status [] [] [patch]",
             "persistentvolumeclaims [] [] [get]",
-            "events [] [] [create patch]");
+            "persistentvolumes [] [] [get]",
+            "events [] [] [create patch list]");
     for (String pvc : List.of("data", "data/status")) {
       assertThatThrownBy(
               () ->

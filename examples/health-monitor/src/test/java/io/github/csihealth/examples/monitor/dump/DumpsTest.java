@@ -148,6 +148,12 @@ class DumpsTest {
                 + "spec:\n  a: ${HOME}\n  b: !!binary /w==\n  c: 1e999\n  d: .\n  e: "
                 + "x\uD83D\uDCBE".repeat(100_000)
                 + "\n"),
+        argumentSet("the escapes of YAML 1.1", LOST_YAML + "spec:\n  a: \"one\\Ltwo\\P\"\n"),
+        argumentSet(
+            "a block that ends with a line separator",
+            LOST_YAML.replace(
+                "status:\n  h",
+                "spec:\n  a: |\n    one\n    two" + (char) 0x2028 + "status:\n  h")),
         argumentSet(
             "warnings and prompts",
             "$ kubectl get pvc\nWarning: v1 is deprecated\n"
@@ -278,7 +284,15 @@ class DumpsTest {
         argumentSet("xz", "\u00FD7zXZ\0\0", "bad.json:1: binary data"),
         argumentSet("deep JSON", "[".repeat(100_000), "deeper than 200"),
         argumentSet("deep YAML", "a: " + "[".repeat(300), "deeper than 200"),
-        argumentSet("an alias bomb", aliasBomb(), "larger than 16 MiB"));
+        argumentSet("an alias bomb", aliasBomb(), "anchors hold more than"),
+        argumentSet(
+            "deep aliases",
+            "a: &a %s\nb: %s".formatted(nested("x"), nested("*a")),
+            "deeper than 200"));
+  }
+
+  private static String nested(String value) {
+    return "[".repeat(150) + value + "]".repeat(150);
   }
 
   private static String aliasBomb() {

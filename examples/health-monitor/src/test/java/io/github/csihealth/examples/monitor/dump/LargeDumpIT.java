@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -71,6 +73,34 @@ class LargeDumpIT {
             .toPrettyString();
     assertAllAreShown(write("{\"items\": [", pvc, ",", "], \"kind\": \"List\"}"));
     status("48m").failed(Code.USAGE, "do not fit in a heap", "-Xmx");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      {"spec": {"volumes": [ | {},       | {}]},
+      {                      | "N": [],  | "spec": {},
+      {"spec": {"note": "    | x         | "},
+      {spec: {volumes: [     | {a: 1},   | {}]},
+      {spec: {note: "        | x         | "},
+      """)
+  void anObjectOfTinyValuesFitsASmallHeap(String start, String value, String end) throws Exception {
+    var text = new StringBuilder(start);
+    for (int i = 0; text.length() < 15 << 20; i++) {
+      text.append(value.contains("N") ? value.replace("N", String.valueOf(i)) : value);
+    }
+    Files.writeString(
+        folder.resolve("dump"),
+        text
+            + end
+            + """
+        "kind": "PersistentVolumeClaim", "metadata": {"name": "data"},
+        "status": {"healthStatus": {"healthConditions": [{"status": "Degraded", "reason": "ReplicaDown"}]}}}
+        """
+                .replace('\n', ' '));
+    assertAllAreShown(1);
   }
 
   private void assertAllAreShown(int count) throws Exception {

@@ -217,6 +217,11 @@ class NodeAgentTest {
   }
 
   private Path publish(String name, String driverName) throws IOException {
+    return publish(server, kubelet, name, driverName);
+  }
+
+  static Path publish(InMemoryApiServer server, Path kubelet, String name, String driverName)
+      throws IOException {
     String volume = server.boundClaim("shop", name, driverName, name).volumeName();
     String uid = server.runPod("shop", name, "node", name).uid();
     Path mount =
@@ -228,7 +233,7 @@ class NodeAgentTest {
     return mount;
   }
 
-  private static void link(Path mount, String target) throws IOException {
+  static void link(Path mount, String target) throws IOException {
     Files.delete(mount);
     Files.createSymbolicLink(mount, Path.of(target));
   }

@@ -228,6 +228,7 @@ class StatusCommandTest {
     var lines = out.toString().lines().toList();
     assertThat(lines.get(0)).doesNotContain("late");
     assertThat(Iterables.getLast(lines)).contains("late");
+    assertThat(lines).allMatch(line -> line.startsWith("{\"time\":\"2"));
   }
 
   @Test

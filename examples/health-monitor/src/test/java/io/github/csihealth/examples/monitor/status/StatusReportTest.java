@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -163,25 +164,80 @@ class StatusReportTest {
     assertThat(table()).contains("no-heartbeat(storage) 0", "incomplete");
   }
 
+  @Test
+  void aPodThatWaitsForAVolumeIsAGapThatNoSidecarCloses() throws Exception {
+    monitor();
+    pod("web", "Pending");
+    assertThat(status("--fail-on-gaps").code()).isZero();
+    for (String message :
+        List.of("the superblock is damaged", "Unable to attach or mount volumes: timed out")) {
+      server.create(
+          """
+          {"kind": "Event", "metadata": {"namespace": "shop", "generateName": "web."}, "reason": "FailedMount", "message": "%s",
+           "involvedObject": {"kind": "Pod", "namespace": "shop", "name": "web", "uid": "%s"}}
+          """
+              .formatted(message, server.pod("shop", "web").uid()));
+    }
+    assertThat(table())
+        .containsPattern("Pod shop/web waits for a volume.* the superblock is damaged");
+    assertThat(status("--fail-on-gaps").code()).isEqualTo(14);
+    server.patchStatus("pods", "shop", "web", "{\"status\": {\"phase\": \"Running\"}}");
+    assertThat(status("--fail-on-gaps").code()).isZero();
+
+    server.patchStatus(
+        "pods",
+        "shop",
+        "web",
+        """
+        {"status": {"conditions": [{"type": "PodReadyToStartContainers", "status": "False", "lastTransitionTime": "2020-01-01T00:00:00Z"}]}}
+        """);
+    assertThat(table(dump("pods"))).contains("no sandbox since 2020-01-01");
+  }
+
   @ParameterizedTest
-  @CsvSource({
-    "node-1, True, --v=0, 1",
-    "node-2, True, --v=0, 0",
-    "node-1, False, --v=0, 0",
-    "node-1, True, --exclude-driver=disk.example.com, 0",
-    "node-1, True, --exclude-label=app, 0"
-  })
-  void aReadyNodeAgentCoversTheMountsThatItChecks(
-      String node, String ready, String flag, int checked) throws Exception {
-    pod("web", "Running");
-    server.create(
-"""
-{"kind": "Pod", "metadata": {"namespace": "storage", "name": "agent", "labels": {"app.kubernetes.io/name": "csi-health-node"}},
- "spec": {"nodeName": "%s", "containers": [{"args": ["%s"]}]}, "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "%s"}]}}
-"""
-            .formatted(node, flag, ready));
-    assertThat(table("-n", "shop")).contains("not-found 0 " + checked);
-    assertThat(status("--fail-on-gaps").code()).isEqualTo(checked == 1 ? 0 : 14);
+  @ValueSource(strings = {"table", "json", "yaml"})
+  void noControlOrDirectionCharacterIsPrinted(String format) throws Exception {
+    String message =
+        "a"
+            + new String(new int[] {0x1b, '\n', 0x7f, 0x9b, 0x202e, 0x2066, 0x200f, 0x2028}, 0, 8)
+            + "z";
+    server.setHealth(
+        "shop", "orders", Instant.EPOCH, new VolumeHealthCondition(DEGRADED, "Odd", message));
+    String out = status("-o", format).out();
+    assertThat(out).contains("Odd").matches("[ -~\\r\\n]*");
+    if (!format.equals("table")) {
+      JsonNode report =
+          JSON.valueToTree(new Load(LoadSettings.builder().build()).loadFromString(out));
+      assertThat(report.at("/items/0/message").asText()).isEqualTo(message);
+    }
+  }
+
+  @Test
+  void aWatchThatLosesItsConnectionDoesNotBlameTheSidecar() throws Exception {
+    var scope = new Scope("", null, Set.of());
+    try (var client = Cluster.client(Config.fromKubeconfig(server.kubeconfig()));
+        var cluster = new ClusterSource(client, true)) {
+      cluster.load(scope);
+      monitor("storage", Instant.now().minusSeconds(45));
+      while (!StatusReport.of(cluster.snapshot(), scope).gaps().isEmpty()) {
+        Thread.sleep(100);
+      }
+      server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(503, "ServiceUnavailable"));
+      Snapshot snapshot;
+      do {
+        Thread.sleep(100);
+        snapshot = cluster.snapshot();
+      } while (StatusReport.of(snapshot, scope).gaps().isEmpty());
+      assertThat(StatusReport.of(snapshot, scope).gaps())
+          .singleElement()
+          .asString()
+          .contains("A watch is down");
+      server.clearFaults();
+      assertThat(StatusReport.of(cluster.snapshot(), scope).gaps())
+          .singleElement()
+          .asString()
+          .contains("no longer renews");
+    }
   }
 
   @Test
@@ -216,7 +272,7 @@ class StatusReportTest {
     assertThat(tables.get(0))
         .contains(
             "Pod shop web data Degraded VolumeFull event",
-            "node-1 data orders Degraded VolumeFull",
+            "node-1 data orders <above> <above>",
             "conditions of pod shop/web");
     assertThat(tables.get(1)).contains("0 conditions");
   }

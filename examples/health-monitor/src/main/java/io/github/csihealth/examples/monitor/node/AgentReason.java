@@ -1,0 +1,34 @@
+package io.github.csihealth.examples.monitor.node;
+
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatusType;
+
+/** The reasons that the node agent adds to those of the mount checks. */
+public enum AgentReason {
+  /** A running container holds a mount that the host has replaced. */
+  RESTART_REQUIRED("PodRestartRequired"),
+  /** The containers still have the volume, but the host has lost its mount. */
+  HOST_MOUNT_MISSING("HostMountMissing"),
+  /** A sandboxed runtime has mounted the volume where the agent cannot see it. */
+  IN_GUEST("MountedInGuest"),
+  /** A flag excludes the volume. */
+  EXCLUDED("Excluded");
+
+  private final String reason;
+
+  AgentReason(String reason) {
+    this.reason = reason;
+  }
+
+  public String reason() {
+    return reason;
+  }
+
+  public boolean isOf(VolumeHealthCondition condition) {
+    return condition.reason().equals(reason);
+  }
+
+  VolumeHealthCondition condition(VolumeHealthStatusType status, String message) {
+    return new VolumeHealthCondition(status, reason, message);
+  }
+}

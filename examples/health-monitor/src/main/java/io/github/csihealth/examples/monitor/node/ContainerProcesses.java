@@ -1,0 +1,111 @@
+package io.github.csihealth.examples.monitor.node;
+
+import com.google.common.primitives.Ints;
+import io.github.csihealth.csi.mount.MountEntry;
+import io.github.csihealth.examples.monitor.node.PodMounts.Container;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Reads the mount tables of containers, which needs the host's PID namespace but no capability. A
+ * container is recognized by its termination log, which the kubelet mounts from a directory that is
+ * named after it.
+ */
+final class ContainerProcesses {
+
+  /** A running container, and the kubelet's directory of its termination logs. */
+  record Instance(Container container, MountEntry logs) {
+
+    boolean has(List<MountEntry> table) {
+      return table.stream()
+          .anyMatch(
+              mount ->
+                  mount.point().equals(container.terminationLog()) && HostMounts.isIn(mount, logs));
+    }
+  }
+
+  private final Path proc;
+
+  /** Empty for a container that was searched in vain. */
+  private final Map<Instance, Optional<Path>> processes = new HashMap<>();
+
+  ContainerProcesses(Path proc) {
+    this.proc = proc;
+  }
+
+  /** Searches the containers that are new, and forgets those that are gone. */
+  void startRound(Set<Instance> running) {
+    processes.keySet().retainAll(running);
+    var missing = new HashSet<>(running);
+    missing.removeAll(processes.keySet());
+    if (!missing.isEmpty()) {
+      search(missing);
+    }
+  }
+
+  /** Empty if no process of the container is visible. */
+  Optional<List<MountEntry>> mountsOf(Instance instance) {
+    Optional<Path> known = processes.getOrDefault(instance, Optional.empty());
+    Optional<List<MountEntry>> table = known.map(ContainerProcesses::read).filter(instance::has);
+    if (known.isPresent() && table.isEmpty()) { // That process has exited, but others may run.
+      search(new HashSet<>(Set.of(instance)));
+      return processes
+          .getOrDefault(instance, Optional.empty())
+          .map(ContainerProcesses::read)
+          .filter(instance::has);
+    }
+    return table;
+  }
+
+  private void search(Set<Instance> missing) {
+    missing.forEach(instance -> processes.put(instance, Optional.empty()));
+    var namespaces = new HashSet<String>();
+    for (Path process : all()) {
+      if (!missing.isEmpty() && namespaces.add(firstMountOf(process))) {
+        List<MountEntry> table = read(process);
+        for (Instance found : missing.stream().filter(each -> each.has(table)).toList()) {
+          processes.put(found, Optional.of(process));
+          missing.remove(found);
+        }
+      }
+    }
+  }
+
+  /** The oldest first, since that is usually the main process of its container. */
+  private List<Path> all() {
+    return Stream.of(Objects.requireNonNullElse(proc.toFile().list(), new String[0]))
+        .map(Ints::tryParse)
+        .filter(Objects::nonNull)
+        .sorted()
+        .map(id -> proc.resolve(String.valueOf(id)))
+        .toList();
+  }
+
+  /** Mount IDs are unique on a node, so this names a table without reading all of it. */
+  private static String firstMountOf(Path process) {
+    try (InputStream table = Files.newInputStream(process.resolve("mountinfo"))) {
+      return new String(table.readNBytes(64), StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      return ""; // It has exited.
+    }
+  }
+
+  private static List<MountEntry> read(Path process) {
+    try {
+      return MountEntry.readAll(process);
+    } catch (IOException e) {
+      return List.of(); // It has exited.
+    }
+  }
+}

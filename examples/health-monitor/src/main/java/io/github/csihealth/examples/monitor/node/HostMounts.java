@@ -1,0 +1,76 @@
+package io.github.csihealth.examples.monitor.node;
+
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.Streams;
+import io.github.csihealth.csi.mount.MountEntry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** The mounts in the kubelet's directory at one time. */
+final class HostMounts {
+
+  private final Path kubelet;
+  private final Path resolved;
+  private final ImmutableListMultimap<String, MountEntry> byPoint;
+
+  HostMounts(Path proc, Path kubelet) throws IOException {
+    this.kubelet = kubelet;
+    resolved = kubelet.toRealPath();
+    byPoint = Multimaps.index(MountEntry.readAll(proc.resolve("self")), MountEntry::point);
+  }
+
+  /** The mounts on a path, the top one last. */
+  List<MountEntry> stackAt(Path path) {
+    return byPoint.get(resolve(path).toString());
+  }
+
+  Optional<MountEntry> topAt(Path path) {
+    return Streams.findLast(stackAt(path).stream());
+  }
+
+  /** Whether a mount is of the file system that is now at this path, or of one below it. */
+  boolean isPartOf(MountEntry mount, Path path) {
+    if (topAt(path).filter(top -> top.fileSystem().equals(mount.fileSystem())).isPresent()) {
+      return true;
+    }
+    String prefix = resolve(path) + "/";
+    return byPoint.values().stream()
+        .anyMatch(
+            below ->
+                below.point().startsWith(prefix) && below.fileSystem().equals(mount.fileSystem()));
+  }
+
+  /** What a bind mount of a path shows while nothing is mounted on the path itself. */
+  MountEntry bare(Path path) {
+    Path full = resolve(path);
+    for (Path above = full.getParent(); above != null; above = above.getParent()) {
+      List<MountEntry> stack = byPoint.get(above.toString());
+      if (!stack.isEmpty()) {
+        MountEntry top = stack.get(stack.size() - 1);
+        return new MountEntry(
+            full.toString(),
+            top.fileSystem(),
+            top.type(),
+            (top.directory().equals("/") ? "" : top.directory()) + "/" + above.relativize(full));
+      }
+    }
+    return new MountEntry(full.toString(), "", "", full.toString());
+  }
+
+  Path podDirectory(String uid) {
+    return kubelet.resolve("pods").resolve(uid);
+  }
+
+  /** Whether a mount shows this directory, or something in it. */
+  static boolean isIn(MountEntry mount, MountEntry directory) {
+    return mount.fileSystem().equals(directory.fileSystem())
+        && (mount.directory() + "/").startsWith(directory.directory() + "/");
+  }
+
+  private Path resolve(Path path) {
+    return resolved.resolve(kubelet.relativize(path));
+  }
+}

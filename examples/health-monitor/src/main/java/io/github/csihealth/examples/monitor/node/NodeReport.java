@@ -1,0 +1,139 @@
+package io.github.csihealth.examples.monitor.node;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.base.Ascii;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
+import com.google.common.hash.Hashing;
+import io.github.csihealth.model.Pod;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.StringJoiner;
+
+/**
+ * What the agent of one node found in its last round, as it is stored in the agent's Lease. A
+ * volume is named by a hash of its pod's UID and its name, so a full node takes about 3 KB.
+ *
+ * @param checked the volumes whose checks all ran
+ * @param findings the faults, and with the status Unknown why other volumes were not checked
+ * @param backends the conditions of storage backends, by driver
+ */
+public record NodeReport(
+    String checked, List<Finding> findings, Map<String, List<StorageHealthCondition>> backends) {
+
+  /** The node's name follows. An admission policy lets an agent write no other Lease. */
+  public static final String LEASE_PREFIX = "csi-health-node.";
+
+  static final String ANNOTATION = "csihealth.github.io/node-report";
+
+  private static final NodeReport EMPTY = new NodeReport("", List.of(), Map.of());
+  private static final JsonMapper JSON =
+      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+
+  /** A condition, and the volumes that have it. */
+  public record Finding(VolumeHealthCondition condition, String volumes) {
+    public Finding {
+      Objects.requireNonNull(condition);
+      Objects.requireNonNull(volumes);
+    }
+  }
+
+  public NodeReport {
+    Objects.requireNonNull(checked);
+    findings = List.copyOf(findings);
+    backends = ImmutableMap.copyOf(Maps.transformValues(backends, List::copyOf));
+  }
+
+  /** Empty for other Leases. A damaged report vouches for nothing. */
+  public static Optional<NodeReport> in(JsonNode lease) {
+    JsonNode text = lease.at("/metadata/annotations").path(ANNOTATION);
+    if (!text.isTextual() || !lease.at("/metadata/name").asText().startsWith(LEASE_PREFIX)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.ofNullable(JSON.readValue(text.asText(), NodeReport.class))
+          .or(() -> Optional.of(EMPTY));
+    } catch (JsonProcessingException e) {
+      return Optional.of(EMPTY);
+    }
+  }
+
+  public boolean hasChecked(Pod pod, String volume) {
+    return checked.contains(keyOf(pod, volume));
+  }
+
+  public List<VolumeHealthCondition> conditionsOf(Pod pod, String volume) {
+    if (findings.isEmpty()) {
+      return List.of();
+    }
+    String key = keyOf(pod, volume);
+    return findings.stream()
+        .filter(finding -> finding.volumes.contains(key))
+        .map(Finding::condition)
+        .toList();
+  }
+
+  String toJson() {
+    return JSON.valueToTree(this).toString();
+  }
+
+  private static String keyOf(Pod pod, String volume) {
+    return Hashing.sha256()
+        .hashString(pod.uid() + "/" + volume, StandardCharsets.UTF_8)
+        .toString()
+        .substring(0, 8);
+  }
+
+  /** Collects one round. */
+  static final class Builder {
+
+    private static final int MAX_FINDINGS = 50;
+    private static final int MAX_MESSAGE = 300;
+    private static final VolumeHealthCondition TOO_MANY =
+        new VolumeHealthCondition(
+            VolumeHealthStatusType.UNKNOWN,
+            "TooManyConditions",
+            "the node has too many different conditions; see the agent's metrics");
+
+    private final StringJoiner checked = new StringJoiner(" ");
+    private final Map<VolumeHealthCondition, StringJoiner> findings = new LinkedHashMap<>();
+
+    /** Faults lose their messages, which Events have, and which could change in every round. */
+    void add(Pod pod, String volume, List<VolumeHealthCondition> conditions) {
+      String key = keyOf(pod, volume);
+      if (conditions.stream().allMatch(VolumeHealthCondition::isKnown)) {
+        checked.add(key);
+      }
+      for (VolumeHealthCondition found : conditions) {
+        VolumeHealthCondition brief =
+            found.with(
+                found.reason(),
+                found.isKnown() ? "" : Ascii.truncate(found.message(), MAX_MESSAGE, "..."));
+        boolean fits = findings.size() < MAX_FINDINGS || findings.containsKey(brief);
+        findings.computeIfAbsent(fits ? brief : TOO_MANY, unused -> new StringJoiner(" ")).add(key);
+      }
+    }
+
+    NodeReport build(Map<String, StorageHealthStatus> storage) {
+      return new NodeReport(
+          checked.toString(),
+          findings.entrySet().stream()
+              .map(each -> new Finding(each.getKey(), each.getValue().toString()))
+              .toList(),
+          Maps.filterValues(
+              Maps.transformValues(storage, StorageHealthStatus::conditions),
+              conditions -> !conditions.isEmpty()));
+    }
+  }
+}

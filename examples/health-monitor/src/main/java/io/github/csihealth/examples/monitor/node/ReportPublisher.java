@@ -1,0 +1,141 @@
+package io.github.csihealth.examples.monitor.node;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
+import io.github.csihealth.examples.monitor.telemetry.Reminder;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.KubernetesApi;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the {@link NodeReport} in a Lease: after a round that changed it, and once a minute. */
+public final class ReportPublisher {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ReportPublisher.class);
+
+  /** Just under two default rounds. The kubelet renews its own Lease six times as often. */
+  private static final Duration RENEWAL = Duration.ofSeconds(55);
+
+  private static final Duration MIN_VALIDITY = Duration.ofMinutes(3);
+  private static final Duration AFTER_REJECTION = Duration.ofMinutes(2);
+  private static final DateTimeFormatter MICRO_TIME =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
+  /**
+   * Where the Lease is.
+   *
+   * @param podName with the UID, the agent's pod, with which the Lease is deleted; may be empty
+   */
+  public record Place(String namespace, String podName, String podUid) {}
+
+  private final KubernetesApi api;
+  private final Place place;
+  private final String node;
+  private final Duration validity;
+  private final Reminder reminder = new Reminder(Duration.ofHours(1));
+  private final Stopwatch sinceAttempt = Stopwatch.createUnstarted();
+  private String published = "";
+  private boolean isRejected;
+
+  ReportPublisher(KubernetesApi api, Place place, String node, Duration interval) {
+    this.api = api;
+    this.place = place;
+    this.node = node;
+    validity = Comparators.max(MIN_VALIDITY, interval.multipliedBy(3));
+  }
+
+  void publish(NodeReport report) throws InterruptedException {
+    String json = report.toJson();
+    Duration pause =
+        isRejected ? AFTER_REJECTION : json.equals(published) ? RENEWAL : Duration.ZERO;
+    if (sinceAttempt.isRunning() && sinceAttempt.elapsed().compareTo(pause) < 0) {
+      return;
+    }
+    sinceAttempt.reset().start();
+    try {
+      write(lease(json, node));
+      published = json;
+      isRejected = false;
+    } catch (IOException | RuntimeException e) {
+      ApiException failure = ApiException.of(e);
+      published = "";
+      isRejected = !failure.isRetryable();
+      if (reminder.isDue(String.valueOf(failure.status()))) {
+        LOG.warn(
+            "cannot publish which volumes are checked, so status shows a gap. That needs create and patch on leases in namespace {}: {}",
+            place.namespace,
+            failure.getMessage());
+      }
+    }
+  }
+
+  /** Stops vouching now, instead of when the Lease expires. */
+  void release() {
+    try {
+      if (!published.isEmpty()) {
+        patch(lease(published, ""));
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("cannot release the Lease: {}", ApiException.of(e).getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void write(String lease) throws IOException, InterruptedException {
+    ApiAnswer response = patch(lease);
+    if (response.status() == 404) {
+      response = api.send("POST", collection(), "application/json", lease);
+    }
+    if (response.status() / 100 != 2) {
+      throw ApiException.of(response);
+    }
+  }
+
+  private ApiAnswer patch(String lease) throws IOException, InterruptedException {
+    return api.send(
+        "PATCH",
+        collection() + "/" + NodeReport.LEASE_PREFIX + node,
+        "application/merge-patch+json",
+        lease);
+  }
+
+  private String collection() {
+    return "/apis/coordination.k8s.io/v1/namespaces/" + place.namespace + "/leases";
+  }
+
+  private String lease(String report, String holder) {
+    ObjectNode lease =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("apiVersion", "coordination.k8s.io/v1")
+            .put("kind", "Lease");
+    ObjectNode metadata = lease.putObject("metadata").put("name", NodeReport.LEASE_PREFIX + node);
+    metadata.putObject("annotations").put(NodeReport.ANNOTATION, report);
+    if (!place.podName.isEmpty() && !place.podUid.isEmpty()) {
+      metadata
+          .putArray("ownerReferences")
+          .addObject()
+          .put("apiVersion", "v1")
+          .put("kind", "Pod")
+          .put("name", place.podName)
+          .put("uid", place.podUid);
+    }
+    lease
+        .putObject("spec")
+        .put("holderIdentity", holder)
+        .put("leaseDurationSeconds", validity.toSeconds())
+        .put("renewTime", MICRO_TIME.format(Instant.now()));
+    return lease.toString();
+  }
+}

@@ -1,0 +1,72 @@
+package io.github.csihealth.examples.monitor.node;
+
+import io.github.csihealth.examples.monitor.telemetry.NodeMetrics;
+import io.github.csihealth.examples.monitor.telemetry.Reminder;
+import io.github.csihealth.model.Pod;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.NodeHealthController;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Collects what one round checked and what it could not, for the log, the metrics and the Lease.
+ */
+final class RoundResults {
+
+  private static final Logger LOG = LoggerFactory.getLogger(VolumeChecks.class);
+
+  private final NodeHealthController controller;
+  private final Reminder reminder;
+  private final List<NodeMetrics.Volume> monitored = new ArrayList<>();
+  private final NodeReport.Builder report = new NodeReport.Builder();
+
+  RoundResults(NodeHealthController controller, Reminder reminder) {
+    this.controller = controller;
+    this.reminder = reminder;
+  }
+
+  /**
+   * Call this once the controller has the volume's report.
+   *
+   * @param unknown why a check did not run
+   */
+  void checked(NodeMetrics.Volume volume, List<VolumeHealthCondition> unknown) {
+    Pod pod = volume.pod();
+    String name = volume.spec().name();
+    monitored.add(volume);
+    report.add(
+        pod,
+        name,
+        Stream.concat(controller.health(pod.uid(), name).conditions().stream(), unknown.stream())
+            .toList());
+    for (VolumeHealthCondition cause : unknown) {
+      if (reminder.isDue(cause.message())) {
+        LOG.warn(
+            "cannot check volume {} of Pod {}/{}: {}",
+            name,
+            pod.namespace(),
+            pod.name(),
+            cause.message());
+      }
+    }
+  }
+
+  void excluded(Pod pod, Pod.Volume volume, String flag) {
+    report.add(
+        pod,
+        volume.name(),
+        List.of(AgentReason.EXCLUDED.condition(VolumeHealthStatusType.UNKNOWN, flag)));
+  }
+
+  List<NodeMetrics.Volume> monitored() {
+    return monitored;
+  }
+
+  NodeReport report() {
+    return report.build(controller.storageHealth());
+  }
+}

@@ -1,0 +1,99 @@
+package io.github.csihealth.examples.monitor.node;
+
+import io.github.csihealth.csi.mount.MountFault;
+import io.github.csihealth.csi.mount.VolumeAccess;
+import io.github.csihealth.examples.monitor.telemetry.Errors;
+import io.github.csihealth.examples.monitor.telemetry.ExitException;
+import io.github.csihealth.examples.monitor.telemetry.NodeMetrics;
+import io.github.csihealth.model.Pod;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.reconcile.NodeHealthController;
+import io.github.csihealth.runtime.KubernetesApi;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Finds the CSI volumes of the node's pods that are to be checked. */
+final class VolumeDiscovery {
+
+  private final NodeHealthController controller;
+  private final Map<String, PodMounts> mountsByUid;
+  private final KubeletDirectory kubelet;
+  private final Exclusions exclusions;
+  private final ClaimCache claims;
+
+  VolumeDiscovery(
+      NodeHealthController controller,
+      KubernetesApi api,
+      Map<String, PodMounts> mountsByUid,
+      NodeAgent.Settings settings) {
+    this.controller = controller;
+    this.mountsByUid = mountsByUid;
+    kubelet = new KubeletDirectory(settings.kubeletDirectory());
+    exclusions = settings.exclusions();
+    claims = new ClaimCache(api);
+  }
+
+  /** Volumes that are excluded or cannot be found go to the results instead. */
+  List<NodeVolume> run(RoundResults results) throws ExitException, InterruptedException {
+    List<Pod> pods = controller.podsWithMounts();
+    kubelet.startRound(controller.pods());
+    claims.startRound(pods);
+    var volumes = new ArrayList<NodeVolume>();
+    for (Pod pod : pods) {
+      for (Pod.Volume volume : pod.volumes()) {
+        try {
+          find(pod, volume, results)
+              .ifPresentOrElse(volumes::add, () -> controller.ignore(pod.uid(), volume.name()));
+        } catch (IOException e) {
+          List<VolumeHealthCondition> unknown =
+              MountFault.CHECK_FAILED.report(Errors.describe(e)).unknownConditions();
+          results.checked(
+              new NodeMetrics.Volume(pod, volume, volume.inlineDriver(), unknown), unknown);
+        }
+      }
+    }
+    return volumes;
+  }
+
+  private Optional<NodeVolume> find(Pod pod, Pod.Volume volume, RoundResults results)
+      throws IOException, InterruptedException {
+    PodMounts mounts = mountsByUid.get(pod.uid());
+    if (mounts == null || !kubelet.mayHaveCsiVolumes(pod)) {
+      return Optional.empty();
+    }
+    ClaimCache.Entry claim =
+        volume.claimName().isEmpty() || exclusions.matches(pod.labels())
+            ? null
+            : claimOf(pod, volume);
+    if (exclusions.matches(pod.labels()) || (claim != null && exclusions.matches(claim.labels()))) {
+      results.excluded(pod, volume, "--exclude-label");
+      return Optional.empty();
+    }
+    KubeletDirectory.Location location =
+        kubelet.find(pod, volume, claim == null ? volume.name() : claim.volumeName()).orElse(null);
+    if (location == null) {
+      return Optional.empty();
+    }
+    if (exclusions.drivers().contains(location.driver())) {
+      results.excluded(pod, volume, "--exclude-driver");
+      return Optional.empty();
+    }
+    // Some drivers mount every inline volume read-only.
+    VolumeAccess access = claim == null ? VolumeAccess.AS_MOUNTED : claims.accessOf(claim);
+    return Optional.of(new NodeVolume(pod, volume, mounts, location, access));
+  }
+
+  private ClaimCache.Entry claimOf(Pod pod, Pod.Volume volume)
+      throws IOException, InterruptedException {
+    return claims.get(
+        pod,
+        volume.claimName(),
+        known ->
+            exclusions.matches(known.labels())
+                || (!exclusions.labels().isEmpty()
+                    && !controller.health(pod.uid(), volume.name()).isHealthy()));
+  }
+}

@@ -1,0 +1,59 @@
+package io.github.csihealth.examples.monitor.status;
+
+import com.google.common.base.CaseFormat;
+
+/** Why nothing vouches for a volume, with the next step. Of several, the first one counts. */
+enum Cause {
+  CHECK_FAILED("The node agent on {nodes} cannot check them ({detail}). Read its log."),
+  AGENT_STOPPED("The node agent on {nodes} no longer renews its Lease. Check its pod."),
+  NO_AGENT_REPORT(
+      "The node agent on {nodes} does not publish what it checks. Upgrade it, and grant it create and patch on leases.coordination.k8s.io in its namespace, as the current chart does. With --heartbeat-namespace, name that namespace too."),
+  NO_AGENT(
+      "No node agent runs on {nodes}. Check the DaemonSet's nodeSelector, tolerations and pods."),
+  EXCLUDED("They are excluded from the node agent's checks by {detail}."),
+  NOT_CHECKABLE("They are not checkable: {detail}. Only the driver can report their health."),
+  NOT_CHECKED_YET(
+      "The node agent on {nodes} has not checked them yet. Retry after its next round."),
+  NOT_MOUNTED(
+      "They are not mounted by any pod, so node agents cannot check them. Install the sidecar if the driver reports health."),
+  NO_MONITOR(
+      "No sidecar and no node agent has a Lease. Install the sidecar if the driver reports health, otherwise the node agent."),
+  NOT_CSI("Only CSI volumes are monitored. Run health-monitor check on their mounts."),
+  NOT_CONFIRMED(
+      "The sidecar has not confirmed them: they are new or excluded, their health is not stored, or polls or writes fail. Check its log."),
+  NO_HEARTBEAT(
+      "A sidecar holds the leader election Lease but has no heartbeat. Upgrade it, or grant it access to the heartbeat Lease."),
+  SIDECAR_STOPPED("The sidecar no longer renews its Lease. Check its pod and its driver."),
+  INCOMPLETE_INPUT("Include Leases, PVs and pods to see what monitors them.");
+
+  /**
+   * A cause as it applies to one volume.
+   *
+   * @param node empty unless it is about a node agent
+   * @param detail what the agent says
+   */
+  record Unverified(Cause cause, String node, String detail) {}
+
+  private final String text;
+
+  Cause(String text) {
+    this.text = text;
+  }
+
+  Unverified on(String node, String detail) {
+    return new Unverified(this, node, detail);
+  }
+
+  /** Whether an agent should check the volume but fails to. No sidecar makes up for that. */
+  boolean isAgentFailure() {
+    return this == CHECK_FAILED || this == AGENT_STOPPED || this == NO_AGENT_REPORT;
+  }
+
+  String explain(String nodes, String detail) {
+    return text.replace("{nodes}", nodes).replace("{detail}", detail);
+  }
+
+  String key() {
+    return CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.LOWER_HYPHEN, name());
+  }
+}

@@ -1,0 +1,82 @@
+package io.github.csihealth.examples.monitor.status;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Something that could not be known.
+ *
+ * @param cause for scripts, such as {@code not-mounted}
+ * @param text with the first few subjects and the next step
+ * @param subjects all objects that it concerns
+ */
+record Gap(String cause, String text, List<Subject> subjects) {
+
+  static final int MAX_NAMES = 3;
+
+  /**
+   * @param message what is known about this object alone; may be empty
+   */
+  record Subject(Kind kind, String namespace, String name, String message) {
+
+    Subject(Kind kind, String namespace, String name) {
+      this(kind, namespace, name, "");
+    }
+
+    static Subject of(ClaimEntry entry) {
+      return new Subject(Kind.CLAIM, entry.claim().namespace(), entry.claim().name());
+    }
+
+    static Subject of(Condition condition) {
+      return new Subject(condition.kind(), condition.namespace(), condition.name());
+    }
+
+    Subject with(String message) {
+      return new Subject(kind, namespace, name, message);
+    }
+
+    String fullName() {
+      return namespace.isEmpty() ? name : namespace + "/" + name;
+    }
+  }
+
+  static Gap of(String text) {
+    return new Gap("", text, List.of());
+  }
+
+  /** One gap with the names in place of %s; none if there are no subjects. */
+  static Stream<Gap> about(String cause, Stream<Subject> subjects, String text) {
+    List<Subject> all = subjects.distinct().toList();
+    return all.isEmpty()
+        ? Stream.empty()
+        : Stream.of(
+            new Gap(
+                cause, text.replace("%s", firstOf(Lists.transform(all, Subject::fullName))), all));
+  }
+
+  /** Reads like "a, b, c and 7 more". */
+  static String firstOf(List<String> names) {
+    return String.join(", ", Iterables.limit(names, MAX_NAMES))
+        + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "");
+  }
+
+  /** The JSON output, without empty fields. */
+  List<Map<String, String>> details() {
+    return Lists.transform(
+        subjects,
+        subject -> {
+          var fields = new LinkedHashMap<String, String>();
+          fields.put("cause", cause);
+          fields.put("kind", subject.kind.text);
+          fields.put("namespace", subject.namespace);
+          fields.put("name", subject.name);
+          fields.put("message", subject.message);
+          fields.values().removeIf(String::isEmpty);
+          return fields;
+        });
+  }
+}

@@ -1,0 +1,87 @@
+package io.github.csihealth.examples.monitor.status;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.Multimaps;
+import io.github.csihealth.examples.monitor.status.EventEntry.MountFailure;
+import io.github.csihealth.model.Pod;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the pods that cannot start because a volume does not attach or mount. */
+final class WaitingPods {
+
+  private static final String CAUSE = "waiting-for-volume";
+
+  /** Without an Event, a pod that has waited less is merely starting. */
+  private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+  private static final int MAX_MESSAGE = 400;
+
+  private WaitingPods() {}
+
+  /** A gap for each of the first few pods, and one for the rest. */
+  static Stream<Gap> in(Selection selection, Snapshot snapshot) {
+    ImmutableListMultimap<String, MountFailure> failures =
+        Multimaps.index(
+            snapshot.objects().events(MountFailure.class).iterator(),
+            failure -> failure.namespace() + "/" + failure.pod());
+    List<Gap.Subject> pods =
+        selection
+            .unfinishedPods()
+            .filter(entry -> entry.waitingSince().isPresent() && !entry.pod().volumes().isEmpty())
+            .flatMap(
+                entry ->
+                    messageOf(
+                        entry,
+                        failures.get(entry.pod().namespace() + "/" + entry.pod().name()),
+                        snapshot)
+                        .map(
+                            message ->
+                                new Gap.Subject(
+                                    Kind.POD, entry.pod().namespace(), entry.pod().name(), message))
+                        .stream())
+            .toList();
+    return Stream.concat(
+        pods.stream()
+            .limit(Gap.MAX_NAMES)
+            .map(
+                pod ->
+                    new Gap(
+                        CAUSE,
+                        "Pod %s waits for a volume to attach or mount. Run kubectl describe on it. %s"
+                            .formatted(
+                                pod.fullName(), Ascii.truncate(pod.message(), MAX_MESSAGE, "...")),
+                        List.of(pod))),
+        Gap.about(
+            CAUSE,
+            pods.stream().skip(Gap.MAX_NAMES),
+            "More pods wait for a volume: %s. -o json has their messages."));
+  }
+
+  private static Optional<String> messageOf(
+      PodEntry entry, List<MountFailure> failures, Snapshot snapshot) {
+    Pod pod = entry.pod();
+    return failures.stream()
+        .filter(
+            failure ->
+                failure.uid().isEmpty() || pod.uid().isEmpty() || failure.uid().equals(pod.uid()))
+        .max(
+            Comparator.comparing((MountFailure failure) -> !failure.isSummary())
+                .thenComparingLong(MountFailure::version))
+        .map(MountFailure::message)
+        .or(
+            () ->
+                entry
+                    .waitingSince()
+                    .filter(since -> since.isBefore(snapshot.time().minus(PATIENCE)))
+                    .map(
+                        since ->
+                            "It has had no sandbox since "
+                                + since
+                                + ", and no Event says that a volume is the cause."));
+  }
+}

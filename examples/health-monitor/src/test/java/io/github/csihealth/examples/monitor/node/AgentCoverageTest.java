@@ -1,0 +1,233 @@
+package io.github.csihealth.examples.monitor.node;
+
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.csi.mount.MountHealth;
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
+import io.github.csihealth.csi.v1.NodeGrpc;
+import io.github.csihealth.csi.v1.StorageHealthErrorType;
+import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.examples.monitor.kubernetes.Cluster;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code status} makes of a running agent's Lease. A link to /proc is a healthy volume. */
+@EnabledOnOs(OS.LINUX)
+class AgentCoverageTest {
+
+  private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final FakeDriver driver = FakeDriver.start().named("polled");
+  private final KubernetesClient client =
+      Cluster.client(Config.fromKubeconfig(server.kubeconfig()));
+  private final ExecutorService thread = Executors.newSingleThreadExecutor();
+  @TempDir private Path kubelet;
+  private Path kubeconfig;
+  private NodeAgent agent;
+
+  @BeforeEach
+  void create() throws IOException {
+    kubeconfig = Files.writeString(kubelet.resolve("kubeconfig"), server.kubeconfig());
+    var settings =
+        new NodeAgent.Settings(
+            "node",
+            kubelet,
+            Duration.ofMillis(100),
+            MountHealth.defaults().withTimeout(Duration.ofMinutes(1)),
+            false,
+            new Exclusions(Set.of("excluded"), Set.of()),
+            Map.of("polled", driver.endpoint()),
+            Duration.ofMinutes(5));
+    agent =
+        new NodeAgent(
+            client, settings, Optional.of(new ReportPublisher.Place("storage", "agent", "1")));
+  }
+
+  @AfterEach
+  void close() throws InterruptedException {
+    stop();
+    client.close();
+    driver.close();
+    server.close();
+  }
+
+  @Test
+  void anAllClearLastsAsLongAsTheAgentAndCostsOneWrite() throws Exception {
+    publish("web", "plain", "/proc");
+    start();
+    eventually("an all-clear", () -> status().code() == 0);
+    assertThat(table()).contains("plain 1 not-found 0 1");
+    assertThat(table("--heartbeat-namespace=storage")).doesNotContain("gap");
+    assertThat(table("--heartbeat-namespace=other")).contains("incomplete");
+    assertThat(server.requestCount("*", "leases", "") - server.requestCount("list", "leases", ""))
+        .as("a patch that finds nothing, and the creation")
+        .isEqualTo(2);
+
+    stop();
+    assertThat(table()).contains("shop/web. The node agent on node no longer renews");
+    server.create(
+        server
+            .list("leases")
+            .get(0)
+            .replace("\"storage\"", "\"shop\"")
+            .replace("\"holderIdentity\":\"\"", "\"holderIdentity\":\"x\"")
+            .replaceAll("\"(resourceVersion|uid)\"", "\"x\""));
+    assertThat(table()).as("a tenant's copy hides nothing").contains("no longer renews");
+  }
+
+  @Test
+  void eachPvcHasItsOneCause() throws Exception {
+    publish("checked", "plain", "/proc");
+    publish("invisible", "plain", "elsewhere");
+    publish("skipped", "excluded", "/proc");
+    server.boundClaim("shop", "far", "plain", "far");
+    server.runPod("shop", "far", "other-node", "far");
+    Stream.of("a", "b", "c", "d").forEach(name -> server.boundClaim("shop", name, "plain", name));
+    start();
+    eventually("it is published", () -> !server.list("leases").isEmpty());
+
+    assertThat(table())
+        .contains(
+            "shop/invisible. The node agent on node cannot check them (the driver publishes a link",
+            "shop/skipped. They are excluded from the node agent's checks by --exclude-driver.",
+            "shop/far. No node agent runs on other-node.",
+            "4 of 7 PVCs is unknown or may be outdated: shop/a, shop/b, shop/c and 1 more. They are not mounted")
+        .doesNotContain("shop/checked");
+    assertThat(new JsonMapper().readTree(status("-o", "json").out()).path("gapDetails"))
+        .map(gap -> gap.path("name").asText() + " " + gap.path("cause").asText())
+        .containsExactlyInAnyOrder(
+            "invisible check-failed",
+            "skipped excluded",
+            "far no-agent",
+            "a not-mounted",
+            "b not-mounted",
+            "c not-mounted",
+            "d not-mounted");
+  }
+
+  @Test
+  void aFaultIsShownOnceEvenWithoutItsEvent() throws Exception {
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("create", "events", ""),
+        Fault.status(403, "Forbidden"));
+    publish("web", "plain", "");
+    start();
+    eventually("the Lease has it", () -> table().contains("Inaccessible MountMissing agent"));
+    server.clearFaults();
+    eventually("the Event has it", () -> table().contains("Inaccessible MountMissing event"));
+    assertThat(table())
+        .containsOnlyOnce("Inaccessible")
+        .contains("next step for MountMissing: Recreate")
+        .doesNotContain("gap");
+  }
+
+  @Test
+  void anUnreachableBackendAndAFailedPollAreNoAllClear() throws Exception {
+    publish("web", "polled", "/proc");
+    driver.healthy("web");
+    driver.setStorageHealth(
+        NodeGetStorageHealthResponse.StorageBackendHealth.newBuilder()
+            .setStatus(StorageHealthErrorType.STORAGE_UNREACHABLE)
+            .setReason("ArrayDown")
+            .setMessage("no answer")
+            .build());
+    start();
+    eventually(
+        "it is shown",
+        () -> table().contains("CSINode <none> node polled StorageUnreachable ArrayDown agent"));
+    assertThat(status("-n", "shop", "--fail-on=Inaccessible").code()).isEqualTo(13);
+
+    driver.setStorageHealth();
+    eventually("an all-clear", () -> status("--fail-on=Degraded").code() == 0);
+    driver.fail(NodeGrpc.getNodeGetStorageHealthMethod(), io.grpc.Status.INTERNAL);
+    eventually("a gap", () -> table().contains("polling driver polled failed"));
+  }
+
+  @Test
+  void anAgentThatMayNotPublishStillReportsAndIsAGap() throws Exception {
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("patch", "leases", ""),
+        Fault.status(403, "Forbidden"));
+    server.create(
+        """
+        {"kind": "Pod", "metadata": {"namespace": "storage", "name": "agent", "labels": {"app.kubernetes.io/name": "csi-health-node"}},
+         "spec": {"nodeName": "node"}, "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}
+        """);
+    publish("web", "polled", "/proc");
+    driver.healthy("web");
+    driver.setStorageHealth(
+        NodeGetStorageHealthResponse.StorageBackendHealth.newBuilder()
+            .setStatus(StorageHealthErrorType.STORAGE_DEGRADED)
+            .setReason("Slow")
+            .setMessage("very")
+            .build());
+    start();
+    eventually(
+        "its Event is shown",
+        () -> table().matches("(?s).*node polled StorageDegraded Slow event \\S+ very.*"));
+    assertThat(table("-n", "shop"))
+        .contains("grant it create and patch on leases", "polled 1 not-found 0 0");
+    assertThat(agent.readiness()).isEqualTo("ok");
+    assertThat(server.requestCount("patch", "leases", "")).isOne();
+  }
+
+  private void start() {
+    var unused =
+        thread.submit(
+            () -> {
+              try (NodeAgent running = agent) {
+                running.run();
+              }
+              return true;
+            });
+  }
+
+  private void stop() throws InterruptedException {
+    thread.shutdownNow();
+    assertThat(thread.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+  }
+
+  /** Without a link, the mount is missing. */
+  private void publish(String name, String driverName, String link) throws IOException {
+    Path mount = NodeAgentTest.publish(server, kubelet, name, driverName);
+    if (!link.isEmpty()) {
+      NodeAgentTest.link(mount, link);
+    }
+  }
+
+  private Program status(String... flags) {
+    return Program.run(
+        Stream.concat(
+                Stream.of("status", "--fail-on-gaps", "--kubeconfig=" + kubeconfig),
+                Stream.of(flags))
+            .toArray(String[]::new));
+  }
+
+  private String table(String... flags) {
+    return status(flags).out().replaceAll(" +", " ");
+  }
+}
