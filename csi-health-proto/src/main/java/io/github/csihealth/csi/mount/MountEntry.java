@@ -13,8 +13,10 @@ import java.util.List;
  * @param type such as {@code ext4} or {@code fuse.juicefs}
  * @param directory the part of the file system that is mounted. It ends with {@code //deleted} once
  *     it has been deleted
+ * @param isReadOnly whether this mount or the whole file system is
  */
-public record MountEntry(String point, String fileSystem, String type, String directory) {
+public record MountEntry(
+    String point, String fileSystem, String type, String directory, boolean isReadOnly) {
 
   /**
    * Reads a mount table, without accessing any mount. Of those on one point, the top one is last.
@@ -29,7 +31,8 @@ public record MountEntry(String point, String fileSystem, String type, String di
                     mount.point(),
                     mount.device(),
                     mount.type(),
-                    mount.isNfs() ? mount.share() : mount.root()))
+                    mount.isNfs() ? mount.share() : mount.root(),
+                    mount.isReadOnly() || mount.isSuperblockReadOnly()))
         .toList();
   }
 

@@ -253,8 +253,10 @@ class NodeAgentTestPlan {
     assertThat(writes()).isEqualTo(before);
     assertThat(agent.restarts()).isOne();
     assertThat(agent.value("volumes")).isZero();
-    assertThat(node.mounts() + node.mountsOf("java"))
-        .doesNotContain("kubernetes.io~csi", "volumeDevices");
+    assertThat((node.mounts() + node.mountsOf("java")).lines())
+        .filteredOn(mount -> mount.contains(node.kubeletFolder().toString()))
+        .isNotEmpty()
+        .noneMatch(mount -> mount.contains("kubernetes.io~csi") || mount.contains("volumeDevices"));
   }
 
   private void assertWithinTwoRounds(List<Fault> faults) {

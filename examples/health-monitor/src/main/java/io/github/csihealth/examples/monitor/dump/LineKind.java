@@ -46,7 +46,7 @@ enum LineKind {
     }
     LineKind next = of(text);
     return this == YAML
-        && (next == YAML || next == BLANK || "}]-.?:<".indexOf(first) >= 0)
+        && (next == YAML || next == BLANK || "}]-.?:<'".indexOf(first) >= 0)
         && next != REMARK;
   }
 }

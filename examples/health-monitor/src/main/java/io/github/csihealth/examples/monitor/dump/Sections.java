@@ -78,7 +78,9 @@ final class Sections extends Reader {
   }
 
   private boolean sectionContinues() throws IOException {
-    return buffer[position] <= ' ' || section.continuesWith(lookahead());
+    return buffer[position] <= ' '
+        || Yaml11Reader.isSeparator(buffer[position])
+        || section.continuesWith(lookahead());
   }
 
   void skipLine() throws IOException {

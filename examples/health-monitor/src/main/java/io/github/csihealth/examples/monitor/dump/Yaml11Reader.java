@@ -24,6 +24,10 @@ final class Yaml11Reader extends Reader {
     this.source = source;
   }
 
+  static boolean isSeparator(char character) {
+    return character == 0x2028 || character == 0x2029;
+  }
+
   /** Undoes the rewrite for a scalar without double quotes, in which a backslash is no escape. */
   static String restore(String scalar) {
     return scalar.indexOf('\\') < 0
@@ -52,7 +56,7 @@ final class Yaml11Reader extends Reader {
       if (isAfterBackslash && (next == 'L' || next == 'P')) {
         output.append(next == 'L' ? LINE : PARAGRAPH);
       } else {
-        output.append(next == 0x2028 || next == 0x2029 ? '\n' : next);
+        output.append(isSeparator(next) ? '\n' : next);
       }
       isAfterBackslash = next == '\\' && !isAfterBackslash;
     }

@@ -98,6 +98,8 @@ final class HeldMounts {
       return withSubPaths(ofHost, volume, checks, host);
     }
     var holds = new LinkedHashMap<Use, Hold>();
+    var unableToWrite =
+        new ArrayList<>(volume.uses().stream().filter(use -> !use.isReadOnly()).toList());
     boolean isOnHost = presumed.wasMounted(volume, isMounted);
     for (Use use : running(volume).toList()) {
       // A raw block volume is a device file in the container, and no mount.
@@ -112,6 +114,10 @@ final class HeldMounts {
                   presumed.mountsOf(
                       volume, use, host, hasOutlivedItsMount(use, known, ofHost, volume, host)));
       holds.put(use, holdOf(volume, use, table, host, known));
+      if (table.stream()
+          .anyMatch(mount -> mount.point().equals(use.mountPath()) && !mount.isReadOnly())) {
+        unableToWrite.remove(use);
+      }
     }
     if (isMissing && !isOnHost && volume.mounts().mayRunInAGuest()) {
       return VolumeHealthReport.of(
@@ -121,11 +127,27 @@ final class HeldMounts {
                   + volume.mounts().runtimeClass()
                   + " mounts it where the node cannot check it"));
     }
-    return withSubPaths(
-        isMissing ? ofMissing(ofHost, volume, holds.values()) : ofMounted(ofHost, holds),
-        volume,
-        checks,
-        host);
+    VolumeHealthReport report =
+        withSubPaths(
+            isMissing ? ofMissing(ofHost, volume, holds.values()) : ofMounted(ofHost, holds),
+            volume,
+            checks,
+            host);
+    return !holds.isEmpty()
+            && unableToWrite.isEmpty()
+            && host.topAt(volume.path()).filter(MountEntry::isReadOnly).isPresent()
+        ? withoutReadOnly(report)
+        : report;
+  }
+
+  /** The flag belongs to one mount: a runtime may clear it, and a remount does not propagate. */
+  private static VolumeHealthReport withoutReadOnly(VolumeHealthReport report) {
+    return MountFault.READ_ONLY.isIn(report) && !report.isUnknown()
+        ? VolumeHealthReport.of(
+            report.conditions().stream()
+                .filter(found -> !found.reason().equals(MountFault.READ_ONLY.reason()))
+                .toList())
+        : report;
   }
 
   private static VolumeHealthReport ofMissing(

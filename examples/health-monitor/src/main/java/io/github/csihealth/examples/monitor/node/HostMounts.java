@@ -54,10 +54,11 @@ final class HostMounts {
             full.toString(),
             top.fileSystem(),
             top.type(),
-            (top.directory().equals("/") ? "" : top.directory()) + "/" + above.relativize(full));
+            (top.directory().equals("/") ? "" : top.directory()) + "/" + above.relativize(full),
+            top.isReadOnly());
       }
     }
-    return new MountEntry(full.toString(), "", "", full.toString());
+    return new MountEntry(full.toString(), "", "", full.toString(), false);
   }
 
   Path podDirectory(String uid) {

@@ -49,7 +49,8 @@ final class PresumedMounts {
     MountEntry bare = host.bare(volume.path());
     MountEntry top = host.topAt(path).orElse(bare);
     MountEntry own =
-        held.computeIfAbsent(use, unused -> isOutdated ? new MountEntry("", "", "", "") : top);
+        held.computeIfAbsent(
+            use, unused -> isOutdated ? new MountEntry("", "", "", "", false) : top);
     // The mount table follows a directory that is renamed or deleted.
     boolean isSameMount =
         own.fileSystem().equals(top.fileSystem())
@@ -59,7 +60,9 @@ final class PresumedMounts {
     boolean isCovered = own.equals(bare) || host.stackAt(path).stream().anyMatch(own::showsSameAs);
     MountEntry now = isSameMount || (use.isPropagated() && isCovered) ? top : own;
     held.put(use, now);
-    return List.of(new MountEntry(use.mountPath(), now.fileSystem(), now.type(), now.directory()));
+    return List.of(
+        new MountEntry(
+            use.mountPath(), now.fileSystem(), now.type(), now.directory(), top.isReadOnly()));
   }
 
   static boolean isDeleted(MountEntry mount) {

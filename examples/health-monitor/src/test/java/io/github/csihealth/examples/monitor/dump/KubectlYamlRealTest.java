@@ -99,8 +99,11 @@ class KubectlYamlRealTest {
     assertThat(problems.lines(DumpProblems.Level.UNREADABLE)).isEmpty();
     assertThat(read).hasSameSizeAs(written);
     for (int i = 0; i < read.size(); i++) {
-      // Unless they are escaped, line separators are read as line breaks.
-      if (written.get(i).toString().chars().noneMatch(each -> each == 0x2028 || each == 0x2029)) {
+      // Raw line separators are read as line breaks, and kubectl's KYAML garbles an escape after
+      // one.
+      String json = written.get(i).toString();
+      if (json.chars().noneMatch(each -> each == 0x2028 || each == 0x2029)
+          && !(format.equals("kyaml") && json.contains("\\n"))) {
         assertThat(read.get(i)).isEqualTo(written.get(i));
       }
     }

@@ -45,6 +45,7 @@ class HeldMountsTest {
   private int container;
   private String options = "";
   private String runtimeClass = "";
+  private String flagOfHost = "rw";
   private String subPath = "";
   private VolumeHealthReport ofHost = VolumeHealthReport.HEALTHY;
   private VolumeHealthReport ofSubPath = VolumeHealthReport.HEALTHY;
@@ -116,6 +117,21 @@ class HeldMountsTest {
     assertThat(verdict("0:52 / fuse.juicefs")).isEqualTo(RESTART);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "true, ro, ''",
+    "true, rw, Degraded/FilesystemReadOnly",
+    "false, ro, Degraded/FilesystemReadOnly"
+  })
+  void aReadOnlyFlagThatTheContainerLacksIsNoFault(boolean isVisible, String flag, String verdict)
+      throws IOException {
+    this.isVisible = isVisible;
+    flagOfHost = flag;
+    start(DISK);
+    ofHost = MountFault.READ_ONLY.report("");
+    assertThat(verdict(DISK)).isEqualTo(verdict);
+  }
+
   @Test
   void aRecreatedDirectoryIsAnotherOne() throws IOException {
     isVisible = false;
@@ -185,8 +201,15 @@ class HeldMountsTest {
     for (String mount : mounts) {
       String[] parts = mount.split(" ", -1);
       lines.add(
-          "%s%d 1 %s %s %s rw - %s none rw"
-              .formatted(process, lines.size(), parts[0], parts[1], parts[3], parts[2]));
+          "%s%d 1 %s %s %s %s - %s none rw"
+              .formatted(
+                  process,
+                  lines.size(),
+                  parts[0],
+                  parts[1],
+                  parts[3],
+                  process.equals("self") ? flagOfHost : "rw",
+                  parts[2]));
     }
     Files.write(Files.createDirectories(proc.resolve(process)).resolve("mountinfo"), lines);
   }
