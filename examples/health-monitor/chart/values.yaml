@@ -53,7 +53,7 @@ nodeSelector:
   kubernetes.io/os: linux
 tolerations:
   - operator: Exists
-# Fargate and virtual nodes cannot run the agent. Your own nodeSelectorTerms replace these, and null removes them.
+# Fargate and virtual nodes cannot run the agent. Your own nodeSelectorTerms replace these.
 affinity:
   nodeAffinity:
     requiredDuringSchedulingIgnoredDuringExecution:

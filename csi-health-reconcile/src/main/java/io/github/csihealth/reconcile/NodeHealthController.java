@@ -65,7 +65,6 @@ public final class NodeHealthController extends HealthController {
   private final Map<String, String> uidByName = new HashMap<>();
   private final TrackedStorage storage;
   private final boolean hasStorageEvents;
-  private boolean needsHistory;
   private boolean hasHadPods;
 
   private NodeHealthController(Builder options) {
@@ -74,7 +73,6 @@ public final class NodeHealthController extends HealthController {
     RequestQueue ofEvents = addQueue(new RateLimit(QPS, BURST), MAX_CONCURRENT);
     RequestQueue ofPatches = addQueue(new RateLimit(QPS, BURST), MAX_CONCURRENT);
     hasStorageEvents = options.storageEvents;
-    needsHistory = options.eventHistory;
     var events = new EventRecorder(EVENT_SOURCE, ofEvents, ofEvents);
     context =
         new NodeContext(
@@ -169,23 +167,37 @@ public final class NodeHealthController extends HealthController {
               + node
               + "\" was observed. Pass its pods to observePod, and check the node name");
     }
-    loadHistory();
     pod(podUid).ifPresent(pod -> pod.report(volume, checks, now));
   }
 
-  /** Events cannot be selected by node, and the API server scans all that a list covers. */
-  private void loadHistory() {
-    if (needsHistory) {
-      needsHistory = false;
-      var namespaces = new TreeSet<String>();
-      podsWithMounts().stream()
-          .filter(pod -> !pod.volumes().isEmpty())
-          .forEach(pod -> namespaces.add(pod.namespace()));
-      if (hasStorageEvents) {
-        namespaces.add(EventSubject.CLUSTER_NAMESPACE);
-      }
-      context.events().history.load(namespaces);
+  /**
+   * Lists the Events from before a restart, so that Warnings are continued, and a repair in the
+   * meantime is announced. Call it once, after the pods were first observed. Events cannot be
+   * selected by node, so it lists each namespace of these pods. Without {@code list} on {@code
+   * events}, that is skipped.
+   */
+  public synchronized void loadEventHistory() {
+    var namespaces = new TreeSet<String>();
+    podsWithMounts().stream()
+        .filter(pod -> !pod.volumes().isEmpty())
+        .forEach(pod -> namespaces.add(pod.namespace()));
+    if (hasStorageEvents) {
+      namespaces.add(EventSubject.CLUSTER_NAMESPACE);
     }
+    context.events().history.load(namespaces);
+  }
+
+  /** Whether the first attempt of {@link #loadEventHistory} is still running. */
+  public synchronized boolean isLoadingEventHistory() {
+    return context.events().history.isLoading();
+  }
+
+  /**
+   * What a Warning from before a restart says about a volume that has had no result since, with the
+   * time when it was last renewed. Tenants can create Events, so treat it as a hint.
+   */
+  public synchronized VolumeHealthStatus earlierWarning(String podUid, String volume) {
+    return pod(podUid).map(pod -> pod.earlierWarning(volume)).orElse(VolumeHealthStatus.ABSENT);
   }
 
   @Override
@@ -211,7 +223,6 @@ public final class NodeHealthController extends HealthController {
               + node
               + "\" to observeCsiNode first");
     }
-    loadHistory();
     storage.report(driver, report, now);
     StorageHealthStatus health = storage.health().get(driver);
     if (hasStorageEvents
@@ -259,7 +270,6 @@ public final class NodeHealthController extends HealthController {
     private final String node;
     private final Map<String, String> checkByReason = new HashMap<>();
     private HealthPlace place = HealthPlace.NONE;
-    private boolean eventHistory;
     private boolean storageEvents;
     private KubernetesVersion version = KubernetesVersion.V1_37;
     private BiConsumer<Level, Supplier<String>> log = (level, message) -> {};
@@ -292,16 +302,6 @@ public final class NodeHealthController extends HealthController {
      */
     public Builder reasonsOf(String check, Collection<String> reasons) {
       reasons.forEach(reason -> checkByReason.put(reason, check));
-      return this;
-    }
-
-    /**
-     * Lists the Events from before a restart, so that Warnings are continued, and a repair in the
-     * meantime is announced. The first report starts one list for each namespace of the pods
-     * observed by then. Without {@code list} on {@code events}, that is skipped. Default: false.
-     */
-    public Builder eventHistory(boolean enabled) {
-      eventHistory = enabled;
       return this;
     }
 

@@ -59,7 +59,7 @@ class ListedApiTest {
     return ClassPath.from(one.getClassLoader()).getAllClasses().stream()
         .filter(type -> type.url().toString().contains(origin))
         .filter(type -> !type.getPackageName().equals("io.github.csihealth.csi.v1"))
-        .filter(type -> !type.getPackageName().contains(".internal."))
+        .filter(type -> !type.getPackageName().contains(".internal"))
         .sorted(comparing(ClassPath.ClassInfo::getName))
         .<Class<?>>map(ClassPath.ClassInfo::load)
         .filter(ListedApiTest::isPublic);

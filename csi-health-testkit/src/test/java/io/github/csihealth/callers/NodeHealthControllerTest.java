@@ -110,12 +110,14 @@ class NodeHealthControllerTest {
 
   @Test
   void theEventHistoryContinuesAWarningAndAnnouncesARepair() {
-    var withHistory = NodeHealthController.builder("node").eventHistory(true);
     for (VolumeHealthReport mount : List.of(FULL, FULL, UNKNOWN)) {
-      controller = withHistory.build();
+      controller = NodeHealthController.builder("node").build();
       observe();
+      controller.loadEventHistory();
       report(mount, HEALTHY);
     }
+    assertThat(controller.earlierWarning(uid, "data"))
+        .isEqualTo(new VolumeHealthStatus(FULL.conditions(), T0));
     assertThat(events()).hasSize(1);
     report(HEALTHY, HEALTHY);
     assertThat(events()).last().asString().endsWith("has no condition");
@@ -124,7 +126,7 @@ class NodeHealthControllerTest {
 
   @Test
   void aBackendIsAnnouncedOnTheNodeAcrossRestarts() {
-    var withEvents = NodeHealthController.builder("node").eventHistory(true).storageEvents(true);
+    var withEvents = NodeHealthController.builder("node").storageEvents(true);
     var down =
         StorageHealthReport.of(
             new StorageHealthCondition(
@@ -132,6 +134,7 @@ class NodeHealthControllerTest {
     for (StorageHealthReport report :
         List.of(StorageHealthReport.HEALTHY, down, down, StorageHealthReport.UNKNOWN)) {
       controller = withEvents.build();
+      controller.loadEventHistory();
       controller.reportStorage("disk", report, now);
       run(1);
     }

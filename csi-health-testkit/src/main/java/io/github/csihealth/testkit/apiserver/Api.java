@@ -6,16 +6,23 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Throwables;
 import io.github.csihealth.testkit.apiserver.Reply.Answer;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 
 /** Does what requests ask for. */
 final class Api {
+  private static final Logger LOGGER = System.getLogger(InMemoryApiServer.class.getName());
   private static final String EVICTION = "eviction";
+  private static final String NO_PROTOBUF =
+      "this server takes JSON, not protobuf. With client-go, set ContentType = \"application/json\" in the rest.Config";
 
   private final ObjectStore store;
   private final ResourceTypes types;
   private final Writes writes;
-  private final Lists lists;
+  private final AtomicBoolean hasSeenProtobuf = new AtomicBoolean();
+  final Lists lists;
 
   Api(ObjectStore store, ResourceTypes types, Writes writes) {
     this.store = store;
@@ -58,7 +65,15 @@ final class Api {
       throw ApiException.badRequest("dryRun is not supported");
     }
     if (request.contentType().equals("application/vnd.kubernetes.protobuf")) {
-      throw ApiException.of(415, "UnsupportedMediaType", "this server takes JSON, not protobuf");
+      if (!hasSeenProtobuf.getAndSet(true)) { // Clients drop a rejected Event silently.
+        LOGGER.log(
+            Level.WARNING,
+            "{0} {1} is rejected: {2}",
+            request.method(),
+            request.path(),
+            NO_PROTOBUF);
+      }
+      throw ApiException.of(415, "UnsupportedMediaType", NO_PROTOBUF);
     }
     WriteTarget target = new WriteTarget(key, request.subresource(), query.text("fieldManager"));
     if (request.subresource().equals(Scale.NAME)) {

@@ -17,7 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /** Takes requests over HTTP on loopback, and lets some fail as planned. */
 final class HttpEndpoint {
@@ -36,15 +36,16 @@ final class HttpEndpoint {
   private final ObjectStore store;
   private final Api api;
   private final FaultPlan faults;
-  private final Consumer<ApiRequest> log;
+  private final BiConsumer<ApiRequest, String> log;
   private final CountDownLatch closing = new CountDownLatch(1);
 
   /**
    * Starts to take requests.
    *
-   * @param log gets each request with the code of its answer, before anyone can see its effect
+   * @param log gets each request with the code of its answer, and the reason if the server has
+   *     rejected it by itself, before anyone can see its effect
    */
-  HttpEndpoint(ObjectStore store, Api api, FaultPlan faults, Consumer<ApiRequest> log)
+  HttpEndpoint(ObjectStore store, Api api, FaultPlan faults, BiConsumer<ApiRequest, String> log)
       throws IOException {
     this.store = store;
     this.api = api;
@@ -101,7 +102,11 @@ final class HttpEndpoint {
 
   private Optional<Reply> replyAndLog(ApiRequest request, Optional<Fault> fault) {
     Optional<Reply> reply = reply(request, fault);
-    log.accept(request.answered(reply.map(Reply::code).orElse(0)));
+    String rejection =
+        fault.isEmpty() && reply.orElseThrow() instanceof Answer answer && answer.code() >= 400
+            ? answer.body().path("message").asText()
+            : "";
+    log.accept(request.answered(reply.map(Reply::code).orElse(0)), rejection);
     return reply;
   }
 

@@ -10,6 +10,7 @@ import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.testkit.internal.NettyVersions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -67,6 +68,7 @@ public final class InMemoryApiServer implements AutoCloseable {
   private final ResourceTypes types = new ResourceTypes(store);
   private final FaultPlan faults = new FaultPlan();
   private final Queue<ApiRequest> requests = new ConcurrentLinkedQueue<>();
+  private final Queue<String> rejections = new ConcurrentLinkedQueue<>();
   private final Writes writes;
   private final StoredHealth health;
   private final Api api;
@@ -77,8 +79,16 @@ public final class InMemoryApiServer implements AutoCloseable {
     writes = new Writes(store, types, clock, version);
     health = new StoredHealth(store, writes, clock);
     this.clock = clock;
+    NettyVersions.warnIfMixed();
     api = new Api(store, types, writes);
-    endpoint = new HttpEndpoint(store, api, faults, requests::add);
+    endpoint = new HttpEndpoint(store, api, faults, this::record);
+  }
+
+  private void record(ApiRequest request, String rejection) {
+    if (!rejection.isEmpty()) {
+      rejections.add(request + ": " + rejection);
+    }
+    requests.add(request);
   }
 
   /** A request of a simulated part of the cluster. It meets no fault, and is not recorded. */
@@ -212,8 +222,16 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @throws IllegalArgumentException if the server refuses the patch
    */
   public String patchStatus(String resource, String namespace, String name, String mergePatch) {
-    WriteTarget target =
-        new WriteTarget(key(resource, namespace, name), WriteTarget.STATUS, "test");
+    return patch(
+        new WriteTarget(key(resource, namespace, name), WriteTarget.STATUS, "test"), mergePatch);
+  }
+
+  /** Like {@link #patchStatus}, for the metadata and spec. */
+  public String patch(String resource, String namespace, String name, String mergePatch) {
+    return patch(new WriteTarget(key(resource, namespace, name), "", "test"), mergePatch);
+  }
+
+  private String patch(WriteTarget target, String mergePatch) {
     JsonNode patch = Json.parse(mergePatch);
     return run(() -> Json.write(writes.patch(target, old -> MergePatch.apply(old, patch))));
   }
@@ -422,6 +440,23 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
+   * Makes it do what a real server may do, but rarely does: a list with a {@code limit} gets an
+   * empty page and then one object per page, and a watch that allows bookmarks gets one after each
+   * change.
+   */
+  public void setUnusualReads(boolean enabled) {
+    api.lists.hasShortPages = enabled;
+    store.hasEagerBookmarks = enabled;
+  }
+
+  /**
+   * The requests that it has rejected, each with its reason. Injected faults are not among them.
+   */
+  public List<String> rejections() {
+    return List.copyOf(rejections);
+  }
+
+  /**
    * The requests so far in the order of their answers, those that failed included. Whoever sees
    * what a request changed finds it here.
    */
@@ -437,6 +472,7 @@ public final class InMemoryApiServer implements AutoCloseable {
   /** Forgets all requests. */
   public void clearRequests() {
     requests.clear();
+    rejections.clear();
   }
 
   /**

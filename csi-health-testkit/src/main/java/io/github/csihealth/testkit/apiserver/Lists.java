@@ -14,6 +14,8 @@ final class Lists {
   private final Cache<String, ObjectStore.Snapshot> rests =
       CacheBuilder.newBuilder().maximumSize(100).build();
 
+  volatile boolean hasShortPages;
+
   Lists(ObjectStore store) {
     this.store = store;
   }
@@ -31,7 +33,8 @@ final class Lists {
     }
     List<ObjectNode> objects = found.objects();
     long limit = query.number("limit");
-    int size = limit == 0 ? objects.size() : (int) Math.min(limit, objects.size());
+    long pageSize = hasShortPages ? (token.isEmpty() ? 0 : 1) : limit;
+    int size = limit == 0 ? objects.size() : (int) Math.min(pageSize, objects.size());
 
     ObjectNode list =
         Json.object()

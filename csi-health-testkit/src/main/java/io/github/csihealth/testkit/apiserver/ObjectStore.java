@@ -29,6 +29,9 @@ final class ObjectStore {
   private long forgotten = revision;
   private long epoch;
 
+  /** Whether watches send a bookmark after each change of any resource. */
+  volatile boolean hasEagerBookmarks;
+
   /**
    * One change.
    *

@@ -1,6 +1,8 @@
 package io.github.csihealth.testkit.apiserver;
 
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.apiserver.ObjectStore.Change;
 import io.github.csihealth.testkit.apiserver.ObjectStore.Snapshot;
@@ -14,6 +16,12 @@ import java.util.function.Predicate;
 /** Tells a client of changes, until its time is up or the server ends all watches. */
 final class Watch implements Reply {
   private static final Duration NO_TIMEOUT = Duration.ofDays(365);
+
+  /**
+   * Without a WebSocket, fabric8 garbles an event that has other characters, and stops watching.
+   */
+  private static final JsonMapper ASCII =
+      JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 
   private final ObjectStore store;
   private final ResourceType type;
@@ -65,6 +73,9 @@ final class Watch implements Reply {
         for (Change change : changes) {
           send(out, change);
           position = change.revision();
+        }
+        if (store.hasEagerBookmarks) {
+          sendBookmark(out, Json.object());
         }
       }
     } catch (ApiException e) {
@@ -118,7 +129,8 @@ final class Watch implements Reply {
 
   private static void send(OutputStream out, String eventType, ObjectNode object)
       throws IOException {
-    String event = Json.write(Json.object().put("type", eventType).set("object", object));
+    String event =
+        ASCII.writeValueAsString(Json.object().put("type", eventType).set("object", object));
     out.write((event + "\n").getBytes(StandardCharsets.UTF_8));
     out.flush();
   }

@@ -48,6 +48,10 @@ record Answer<R>(
     return value;
   }
 
+  R orIfUnimplemented(R absent) throws RuleEndedException {
+    return code() == Status.Code.UNIMPLEMENTED ? absent : orInconclusive();
+  }
+
   /**
    * The response, if it repeats no secret. Results quote what a driver reports, and a text that was
    * cut could have a part of a secret. Another rule is about drivers that repeat secrets.
@@ -60,9 +64,12 @@ record Answer<R>(
     return orInconclusive();
   }
 
-  /** Without the description of a failure, which may repeat what was sent. */
   @Override
   public String toString() {
-    return call + " answered " + status.getCode();
+    String description = hasSecret ? null : status.getDescription();
+    return call
+        + " answered "
+        + status.getCode()
+        + (description == null ? "" : " " + Report.quote(description));
   }
 }

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import io.grpc.Channel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -35,7 +36,8 @@ public final class DriverConformance {
               VolumeRules.of(HealthCall.NODE),
               VolumeRules.OF_PATHS,
               ReportRules.of(HealthCall.STORAGE),
-              CallRules.RULES)
+              CallRules.RULES,
+              List.of(ListRules.OLD_TOKEN))
           .flatMap(List::stream)
           .toList();
 
@@ -83,8 +85,8 @@ public final class DriverConformance {
 
   /**
    * Also checks the legacy {@code VolumeCondition} of CSI v1.12 in ListVolumes, ControllerGetVolume
-   * and NodeGetVolumeStats. These rules run last, and are skipped for a service without the
-   * VOLUME_CONDITION capability.
+   * and NodeGetVolumeStats. These rules are skipped for a service without the VOLUME_CONDITION
+   * capability.
    */
   public DriverConformance volumeConditions() {
     this.checksVolumeConditions = true;
@@ -128,10 +130,11 @@ public final class DriverConformance {
   Stream<Rule> selectedRules() {
     return checksVolumeConditions
         ? Stream.concat(RULES.stream(), LegacyRules.RULES.stream())
+            .sorted(Comparator.comparing(ListRules.OLD_TOKEN::equals))
         : RULES.stream();
   }
 
   RuleResult check(Rule rule) {
-    return Trial.of(rule, this);
+    return Trial.of(rule, this).result();
   }
 }

@@ -38,13 +38,16 @@ final class IdentityRules {
             .getName();
     if (name.length() > MAX_NAME_LENGTH
         || !name.matches("[A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?")) {
-      throw failed("the name is not a domain name of at most 63 characters: " + name);
+      throw failed(
+          "the name "
+              + Report.quote(name)
+              + " is not a domain name of at most 63 characters, such as disk.example.com");
     }
   }
 
   private static void offersGetToo(Trial trial) throws RuleEndedException {
     if (!trial.offers(HealthCall.GET)) {
-      throw failed("GET_VOLUME_HEALTH is not offered");
+      throw failed("it offers LIST_VOLUME_HEALTH, which also requires GET_VOLUME_HEALTH");
     }
   }
 

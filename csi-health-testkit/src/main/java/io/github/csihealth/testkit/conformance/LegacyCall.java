@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.conformance;
 
 import static io.github.csihealth.testkit.conformance.RuleEndedException.inconclusive;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.notSetUp;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.skipped;
 
 import io.github.csihealth.csi.v1.ControllerGetVolumeRequest;
@@ -62,7 +63,7 @@ enum LegacyCall {
     String volumeId = trial.volume(successor);
     if (trial.isGiven(volumeId)) {
       if (this == NODE && trial.paths(volumeId).getVolumePublishPath().isEmpty()) {
-        throw inconclusive("needs the path at which " + volumeId + " is published (--volume-path)");
+        throw notSetUp("needs the path at which " + volumeId + " is published (--volume-path)");
       }
       if (this != LIST && ask(trial, volumeId).code() == Status.Code.NOT_FOUND) {
         throw notFound(volumeId);
@@ -117,8 +118,8 @@ enum LegacyCall {
 
   static List<ListVolumesResponse> pages(Trial trial, int maxEntries) throws RuleEndedException {
     var pages =
-        Trial.pages(token -> list(trial, maxEntries, token), ListVolumesResponse::getNextToken);
-    if (pages.size() == Trial.MAX_PAGES) {
+        Paging.all(token -> list(trial, maxEntries, token), ListVolumesResponse::getNextToken);
+    if (pages.size() == Paging.MAX_PAGES) {
       throw inconclusive("stopped listing after " + pages.size() + " pages");
     }
     return pages;

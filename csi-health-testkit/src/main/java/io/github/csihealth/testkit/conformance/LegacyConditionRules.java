@@ -3,7 +3,8 @@ package io.github.csihealth.testkit.conformance;
 import static io.github.csihealth.testkit.conformance.LegacyCall.NODE;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.failed;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.inconclusive;
-import static io.github.csihealth.testkit.conformance.RuleEndedException.skipped;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.seenOnlyBy;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.unseen;
 
 import io.grpc.Status;
 import java.util.ArrayList;
@@ -59,7 +60,7 @@ record LegacyConditionRules(LegacyCall call) {
     }
     // CSI has the controller and the node report from different perspectives.
     throw NODE.isOffered(trial) && new LegacyConditionRules(NODE).seesAFault(trial)
-        ? skipped("only the node reports the fault")
+        ? seenOnlyBy(NODE)
         : failed("the volume has a fault, but is reported as normal");
   }
 
@@ -81,19 +82,13 @@ record LegacyConditionRules(LegacyCall call) {
 
   private void hasShortMessages(Trial trial) throws Exception {
     String volumeId = call.volume(trial);
-    requireShort(condition(trial, volumeId));
-    requireShort(degraded(trial, volumeId));
-  }
-
-  private static void requireShort(LegacyCondition condition) throws RuleEndedException {
-    if (ReportRules.isTooLong(condition.message())) {
-      throw failed("the message is too long: " + condition.message());
-    }
+    Report.requireShort("message", condition(trial, volumeId).message());
+    Report.requireShort("message", degraded(trial, volumeId).message());
   }
 
   private static void requireMessage(LegacyCondition condition) throws RuleEndedException {
     if (condition.message().isEmpty()) {
-      throw failed("the message is empty");
+      throw failed("the message is empty, but it is required");
     }
   }
 
@@ -119,15 +114,22 @@ record LegacyConditionRules(LegacyCall call) {
     return condition;
   }
 
-  private LegacyCondition abnormal(Trial trial, String volumeId) throws RuleEndedException {
+  private LegacyCondition abnormal(Trial trial, String volumeId) throws Exception {
     LegacyCondition condition = condition(trial, volumeId);
     if (!condition.abnormal()) {
-      throw skipped(call + " does not report the fault");
+      for (LegacyCall other : LegacyCall.values()) {
+        if (other != call
+            && other.isOffered(trial)
+            && new LegacyConditionRules(other).seesAFault(trial)) {
+          throw seenOnlyBy(other);
+        }
+      }
+      throw unseen();
     }
     return condition;
   }
 
-  private LegacyCondition degraded(Trial trial, String volumeId) throws RuleEndedException {
+  private LegacyCondition degraded(Trial trial, String volumeId) throws Exception {
     call.degrade(trial, volumeId);
     return abnormal(trial, volumeId);
   }

@@ -85,9 +85,7 @@ final class LegacyRules {
     List<String> volumeIds = List.of(trial.volume(), trial.volume());
     for (int maxEntries : new int[] {0, 1}) {
       var pages = LegacyCall.pages(trial, maxEntries);
-      if (!Iterables.getLast(pages).getNextToken().isEmpty()) {
-        throw failed("with max_entries " + maxEntries + ", a next_token repeats");
-      }
+      Paging.requireEnd(maxEntries, Iterables.getLast(pages).getNextToken());
       for (String volumeId : volumeIds) {
         if (LegacyCall.entry(pages, volumeId).isEmpty()) {
           throw maxEntries == 0 && trial.isGiven(volumeId)
@@ -102,10 +100,6 @@ final class LegacyRules {
   private static void limitsPages(Trial trial) throws Exception {
     trial.volume();
     trial.volume();
-    for (var page : LegacyCall.pages(trial, 1)) {
-      if (page.getEntriesCount() > 1) {
-        throw failed("with max_entries 1, a page has " + page.getEntriesCount() + " entries");
-      }
-    }
+    Paging.requireOneEntryEach(LegacyCall.pages(trial, 1), page -> page.getEntriesCount());
   }
 }

@@ -2,7 +2,6 @@ package io.github.csihealth.testkit.conformance;
 
 import static io.github.csihealth.testkit.conformance.RuleEndedException.failed;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.inconclusive;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Iterables;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
@@ -16,7 +15,6 @@ import java.util.stream.Collectors;
 /** The pages of ControllerListVolumeHealth and the volumes on them. */
 final class ListRules {
 
-  private static final int MAX_TOKEN_BYTES = 128;
   private static final String REQUEST = "ControllerListVolumeHealthRequest";
   private static final String RESPONSE = "ControllerListVolumeHealthResponse";
 
@@ -61,6 +59,13 @@ final class ListRules {
               "ControllerListVolumeHealth",
               ListRules::agreesWithGet));
 
+  /** It crashes some drivers, so it runs after all other rules. */
+  static final Rule OLD_TOKEN =
+      rule(
+          "continues or fails with ABORTED for a token from before a recovery",
+          "ControllerListVolumeHealth errors",
+          ListRules::survivesAnOldToken);
+
   private ListRules() {}
 
   private static Rule rule(String name, String source, Rule.Check check) {
@@ -95,9 +100,7 @@ final class ListRules {
     degradedVolume(trial);
     for (int maxEntries : new int[] {0, 1}) {
       var pages = trial.pages(maxEntries);
-      if (!Iterables.getLast(pages).getNextToken().isEmpty()) {
-        throw failed("with max_entries " + maxEntries + ", a token comes twice");
-      }
+      Paging.requireEnd(maxEntries, Iterables.getLast(pages).getNextToken());
       requireTwo(listed(pages));
     }
   }
@@ -112,11 +115,7 @@ final class ListRules {
     degradedVolume(trial);
     degradedVolume(trial);
     var pages = pages(trial, 1);
-    for (var page : pages) {
-      if (page.getEntriesCount() > 1) {
-        throw failed("with max_entries 1, a page has " + page.getEntriesCount() + " entries");
-      }
-    }
+    Paging.requireOneEntryEach(pages, page -> page.getEntriesCount());
     requireTwo(listed(pages));
   }
 
@@ -142,15 +141,40 @@ final class ListRules {
   private static void hasShortTokens(Trial trial) throws Exception {
     degradedVolume(trial);
     degradedVolume(trial);
-    int longest = 0;
-    for (var page : pages(trial, 1)) {
-      longest = Math.max(longest, page.getNextToken().getBytes(UTF_8).length);
+    for (String token : tokens(trial)) {
+      Report.requireShort("next_token", token);
     }
-    if (longest == 0) {
+  }
+
+  private static List<String> tokens(Trial trial) throws RuleEndedException {
+    List<String> tokens =
+        pages(trial, 1).stream()
+            .map(page -> page.getNextToken())
+            .filter(token -> !token.isEmpty())
+            .toList();
+    if (tokens.isEmpty()) {
       throw inconclusive("two volumes have a fault, but no page has a next_token");
     }
-    if (longest > MAX_TOKEN_BYTES) {
-      throw failed("a next_token has " + longest + " bytes");
+    return tokens;
+  }
+
+  /** A token that is an offset then points past the end of the list. */
+  private static void survivesAnOldToken(Trial trial) throws Exception {
+    Trial.Fault first = trial.degrade(HealthCall.LIST, trial.volume());
+    Trial.Fault second = trial.degrade(HealthCall.LIST, trial.volume());
+    String token = Iterables.getLast(tokens(trial));
+    first.end();
+    second.end();
+    for (int maxEntries : new int[] {1, 0}) {
+      Answer<?> answer = trial.askList(maxEntries, token);
+      // Not code(): the driver has just responded, so if it is unreachable, this call has crashed
+      // it.
+      Status.Code code = answer.status().getCode();
+      if (code != Status.Code.OK && code != Status.Code.ABORTED) {
+        throw failed(
+            "after the listed volumes had recovered, %s to the starting_token %s; valid are a page, which may be empty, and ABORTED"
+                .formatted(answer, Report.quote(token)));
+      }
     }
   }
 
@@ -161,7 +185,7 @@ final class ListRules {
       throw inconclusive("a volume has a fault, but nothing is listed");
     }
     if (listed.contains("")) {
-      throw failed("an entry has no volume_id");
+      throw failed("an entry has an empty volume_id, but it is required");
     }
   }
 
@@ -175,7 +199,7 @@ final class ListRules {
     String healthy = trial.volume();
     requireListed(trial, degradedVolume(trial));
     if (!trial.listed(healthy).isEmpty()) {
-      throw failed("a healthy volume is listed");
+      throw failed("the healthy volume " + healthy + " is listed, but should be omitted");
     }
   }
 
@@ -195,15 +219,13 @@ final class ListRules {
       throw inconclusive("ControllerGetVolumeHealth does not report the fault");
     }
     for (Report listed : trial.reports(HealthCall.LIST, sick)) {
-      if (!withoutMessages(listed).equals(withoutMessages(got))) {
-        throw failed("it reports " + listed.conditions() + " instead of " + got.conditions());
+      if (!keys(listed).equals(keys(got))) {
+        throw failed("it reports " + listed + ", but ControllerGetVolumeHealth reports " + got);
       }
     }
   }
 
-  private static List<?> withoutMessages(Report report) {
-    return report.conditions().stream()
-        .map(condition -> condition.with(condition.reason(), ""))
-        .toList();
+  private static Set<String> keys(Report report) {
+    return report.entries().stream().map(Report.Entry::key).collect(Collectors.toSet());
   }
 }

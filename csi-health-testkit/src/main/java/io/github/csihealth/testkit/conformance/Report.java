@@ -1,36 +1,101 @@
 package io.github.csihealth.testkit.conformance;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
-import io.github.csihealth.model.HealthCondition;
+import java.util.Comparator;
 import java.util.List;
 
 /**
  * What one call reports about a volume or about the storage backends.
  *
- * @param problems what keeps Kubernetes from storing the conditions as they are
+ * @param entries as the driver sent them, sorted because their order has no meaning
+ * @param problems what keeps Kubernetes from storing them as they are
  */
-record Report(
-    HealthCall call, List<? extends HealthCondition<?>> conditions, List<String> problems) {
+record Report(List<Entry> entries, List<String> problems) {
 
-  static Report of(HealthCall call, VolumeHealth health) {
-    var report = HealthMapping.toReport(health);
-    return new Report(call, report.conditions(), report.problems());
+  private static final int MAX_TEXT_BYTES = 128;
+  private static final int MAX_QUOTE = 300;
+
+  /**
+   * @param status its name in csi.proto, or its number
+   */
+  record Entry(String status, String reason, String message) {
+
+    String key() {
+      return status + " " + quote(reason);
+    }
+
+    @Override
+    public String toString() {
+      return "{status: %s, reason: %s, message: %s}"
+          .formatted(status, quote(reason), quote(message));
+    }
+  }
+
+  Report {
+    entries = entries.stream().sorted(Comparator.comparing(Entry::toString)).toList();
+  }
+
+  static Report of(VolumeHealth health) {
+    return new Report(
+        health.getHealthStatusesList().stream()
+            .map(
+                each ->
+                    new Entry(
+                        nameOf(each.getStatus(), each.getStatusValue()),
+                        each.getReason(),
+                        each.getMessage()))
+            .toList(),
+        HealthMapping.toReport(health).problems());
   }
 
   static Report of(NodeGetStorageHealthResponse response) {
-    var report = HealthMapping.toReport(response);
-    return new Report(HealthCall.STORAGE, report.conditions(), report.problems());
+    return new Report(
+        response.getBackendHealthList().stream()
+            .map(
+                each ->
+                    new Entry(
+                        nameOf(each.getStatus(), each.getStatusValue()),
+                        each.getReason(),
+                        each.getMessage()))
+            .toList(),
+        HealthMapping.toReport(response).problems());
+  }
+
+  private static String nameOf(Enum<?> status, int number) {
+    return status.name().equals("UNRECOGNIZED") ? String.valueOf(number) : status.name();
+  }
+
+  /**
+   * A text of the driver on one line. Nothing is escaped, so that secrets are still found in it.
+   */
+  static String quote(String text) {
+    return '"'
+        + CharMatcher.javaIsoControl().replaceFrom(Ascii.truncate(text, MAX_QUOTE, "..."), ' ')
+        + '"';
+  }
+
+  /** Fails the rule if a text exceeds the size limit of CSI. */
+  static void requireShort(String field, String text) throws RuleEndedException {
+    int bytes = text.getBytes(UTF_8).length;
+    if (bytes > MAX_TEXT_BYTES) {
+      throw RuleEndedException.failed(
+          "the %s %s has %d bytes, but CSI allows %d"
+              .formatted(field, quote(text), bytes, MAX_TEXT_BYTES));
+    }
   }
 
   boolean isHealthy() {
-    return conditions.isEmpty() && problems.isEmpty();
+    return entries.isEmpty();
   }
 
-  /** Reads like {@code [Degraded/ReplicaDown: 1 of 3 replicas is down]}. */
   @Override
   public String toString() {
-    return conditions + (problems.isEmpty() ? "" : " " + problems);
+    return entries.toString();
   }
 }

@@ -2,19 +2,29 @@ package io.github.csihealth.testkit.conformance;
 
 import static io.github.csihealth.testkit.conformance.RuleEndedException.failed;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.inconclusive;
-import static io.github.csihealth.testkit.conformance.RuleEndedException.skipped;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.seenOnlyBy;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.unseen;
 
-import io.github.csihealth.model.HealthCondition;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Map;
 
 /** What every health call has to report about a fault. */
 final class ReportRules {
 
-  private static final int MAX_TEXT_BYTES = 128;
+  /** What Kubernetes needs instead, by a part of the problem that the model reports. */
+  private static final Map<String, String> NEEDS =
+      ImmutableMap.of(
+          "unknown status", "statuses and modes that csi.proto defines, other than 0",
+          "invalid reason",
+              "a reason of a letter followed by letters, digits, \"_\", \",\" or \":\", such as PathDown",
+          "message truncated", "a message of at most 1024 bytes",
+          "reported more than once", "each status and reason only once",
+          "only the worst", "at most 16 conditions");
+
   private static final int REPETITIONS = 5;
 
   private final HealthCall call;
@@ -53,15 +63,13 @@ final class ReportRules {
             "healthConditions in the Kubernetes API",
             this::reportsWhatKubernetesCanStore));
     rules.add(
-        noCondition(
+        Rule.required(
+            call,
             "reports reasons and messages of at most 128 bytes",
             "CSI size limits",
-            condition -> isTooLong(condition.reason()) || isTooLong(condition.message())));
+            this::reportsShortTexts));
     rules.add(
-        noCondition(
-                "reports reasons in CamelCase",
-                conditions,
-                condition -> !condition.reason().matches("[A-Z][A-Za-z0-9]*"))
+        Rule.required(call, "reports reasons in CamelCase", conditions, this::reportsCamelCase)
             .optional());
     rules.add(
         Rule.required(
@@ -77,7 +85,7 @@ final class ReportRules {
     String volumeId = trial.volume(call);
     trial.degrade(call, volumeId);
     if (isHealthy(trial.reports(call, volumeId))) {
-      throw failed("no condition is reported");
+      throw failed("it reports no condition after a fault was injected; at least one is expected");
     }
   }
 
@@ -92,29 +100,34 @@ final class ReportRules {
   private void reportsWhatKubernetesCanStore(Trial trial) throws Exception {
     for (Report report : adverseReports(trial)) {
       if (!report.problems().isEmpty()) {
-        throw failed(String.join("; ", report.problems()));
+        Map<String, String> needs =
+            Maps.filterKeys(
+                NEEDS,
+                start -> report.problems().stream().anyMatch(problem -> problem.startsWith(start)));
+        throw failed(
+            "it reports %s, but Kubernetes needs %s"
+                .formatted(report, String.join("; ", (needs.isEmpty() ? NEEDS : needs).values())));
       }
     }
   }
 
-  private Rule noCondition(String name, String source, Predicate<HealthCondition<?>> fault) {
-    return Rule.required(
-        call,
-        name,
-        source,
-        trial -> {
-          for (Report report : adverseReports(trial)) {
-            for (HealthCondition<?> condition : report.conditions()) {
-              if (fault.test(condition)) {
-                throw failed("it reports " + condition);
-              }
-            }
-          }
-        });
+  private void reportsShortTexts(Trial trial) throws Exception {
+    for (Report.Entry entry : adverseEntries(trial)) {
+      Report.requireShort("reason", entry.reason());
+      Report.requireShort("message", entry.message());
+    }
   }
 
-  static boolean isTooLong(String text) {
-    return text.getBytes(UTF_8).length > MAX_TEXT_BYTES;
+  private void reportsCamelCase(Trial trial) throws Exception {
+    for (Report.Entry entry : adverseEntries(trial)) {
+      if (!entry.reason().matches("[A-Z][A-Za-z0-9]*")) {
+        throw failed("it reports " + entry + ", but a reason is one word such as PathDown");
+      }
+    }
+  }
+
+  private List<Report.Entry> adverseEntries(Trial trial) throws Exception {
+    return adverseReports(trial).stream().flatMap(report -> report.entries().stream()).toList();
   }
 
   private void reportsTheSame(Trial trial) throws Exception {
@@ -140,15 +153,27 @@ final class ReportRules {
     List<Report> reports = trial.reports(call, volumeId);
     if (isHealthy(reports)) {
       throw call == HealthCall.NODE
-          ? skipped("the node does not report the fault")
+          ? whyNotOnTheNode(trial, volumeId)
           : inconclusive("the fault is not reported");
     }
     return reports;
   }
 
+  private static RuleEndedException whyNotOnTheNode(Trial trial, String volumeId)
+      throws RuleEndedException {
+    for (HealthCall other : List.of(HealthCall.GET, HealthCall.LIST)) {
+      if (trial.offers(other) && !isHealthy(trial.reports(other, volumeId))) {
+        return seenOnlyBy(other);
+      }
+    }
+    return unseen();
+  }
+
   static void requireHealthy(List<Report> reports, String reason) throws RuleEndedException {
-    if (!isHealthy(reports)) {
-      throw failed("it reports " + reports + ", but " + reason);
+    for (Report report : reports) {
+      if (!report.isHealthy()) {
+        throw failed("it reports " + report + ", but " + reason + ", so the list must be empty");
+      }
     }
   }
 

@@ -1,8 +1,10 @@
 package io.github.csihealth.testkit.conformance;
 
 import static io.github.csihealth.testkit.conformance.RuleEndedException.inconclusive;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.notSetUp;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.skipped;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.Message;
 import io.github.csihealth.csi.RedactedText;
 import io.github.csihealth.csi.v1.ControllerGetCapabilitiesRequest;
@@ -18,18 +20,13 @@ import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * One rule being tried on a driver. All volumes and faults that it makes are removed at the end.
@@ -38,12 +35,15 @@ final class Trial {
 
   static final String UNKNOWN_VOLUME = "csi-health-conformance-no-such-volume";
 
-  static final int MAX_PAGES = 10_000;
-
   /** Removes or ends something that the trial made. */
   interface Undo {
     void run() throws Exception;
   }
+
+  /**
+   * @param isExcused see {@link RuleEndedException#isExcused}
+   */
+  record Outcome(RuleResult result, boolean isExcused) {}
 
   private final DriverConformance driver;
   private final Caller caller;
@@ -55,32 +55,37 @@ final class Trial {
     this.caller = new Caller(driver);
   }
 
-  static RuleResult of(Rule rule, DriverConformance driver) {
+  static Outcome of(Rule rule, DriverConformance driver) {
     long start = System.nanoTime();
     var trial = new Trial(driver);
     Verdict verdict = Verdict.PASS;
     String detail = "";
+    boolean isExcused = false;
     try {
       trial.check(rule);
     } catch (RuleEndedException e) {
       boolean isWarning = e.verdict() == Verdict.FAIL && !rule.isRequired();
       verdict = isWarning ? Verdict.WARN : e.verdict();
       detail = String.valueOf(e.getMessage());
+      isExcused = e.isExcused();
     } catch (Exception e) {
       verdict = Verdict.INCONCLUSIVE;
       detail = "could not be tried: " + e;
     }
     List<String> left = trial.undoAll();
     if (!left.isEmpty()) {
+      isExcused |= verdict == Verdict.PASS || verdict == Verdict.WARN;
       verdict = verdict == Verdict.FAIL ? verdict : Verdict.INCONCLUSIVE;
       detail += (detail.isEmpty() ? "" : "; ") + "could not clean up: " + String.join(", ", left);
     }
-    return new RuleResult(
-        rule.name(),
-        rule.source(),
-        verdict,
-        RedactedText.withoutValues(trial.secrets()).apply(detail),
-        Duration.ofNanos(System.nanoTime() - start));
+    var result =
+        new RuleResult(
+            rule.name(),
+            rule.source(),
+            verdict,
+            RedactedText.withoutValues(trial.secrets()).apply(detail),
+            Duration.ofNanos(System.nanoTime() - start));
+    return new Outcome(result, isExcused);
   }
 
   private void check(Rule rule) throws Exception {
@@ -122,26 +127,18 @@ final class Trial {
         || nodeCapabilities().stream().anyMatch(rpc -> capability.equals(rpc.getType()));
   }
 
-  Set<ControllerServiceCapability.RPC> controllerCapabilities() throws RuleEndedException {
-    var answer =
-        ask(
+  List<ControllerServiceCapability.RPC> controllerCapabilities() throws RuleEndedException {
+    return ask(
             CsiMethods.CONTROLLER_GET_CAPABILITIES,
-            ControllerGetCapabilitiesRequest.getDefaultInstance());
-    return answer.code() == Status.Code.UNIMPLEMENTED
-        ? Set.of()
-        : answer.orInconclusive().getCapabilitiesList().stream()
-            .map(capability -> capability.getRpc())
-            .collect(Collectors.toSet());
+            ControllerGetCapabilitiesRequest.getDefaultInstance())
+        .map(response -> Lists.transform(response.getCapabilitiesList(), each -> each.getRpc()))
+        .orIfUnimplemented(List.of());
   }
 
-  Set<NodeServiceCapability.RPC> nodeCapabilities() throws RuleEndedException {
-    var answer =
-        ask(CsiMethods.NODE_GET_CAPABILITIES, NodeGetCapabilitiesRequest.getDefaultInstance());
-    return answer.code() == Status.Code.UNIMPLEMENTED
-        ? Set.of()
-        : answer.orInconclusive().getCapabilitiesList().stream()
-            .map(capability -> capability.getRpc())
-            .collect(Collectors.toSet());
+  List<NodeServiceCapability.RPC> nodeCapabilities() throws RuleEndedException {
+    return ask(CsiMethods.NODE_GET_CAPABILITIES, NodeGetCapabilitiesRequest.getDefaultInstance())
+        .map(response -> Lists.transform(response.getCapabilitiesList(), each -> each.getRpc()))
+        .orIfUnimplemented(List.of());
   }
 
   boolean offers(HealthCall call) throws RuleEndedException {
@@ -221,20 +218,7 @@ final class Trial {
 
   /** The pages of a list up to its end, or until it is clear that it has none. */
   List<ControllerListVolumeHealthResponse> pages(int maxEntries) throws RuleEndedException {
-    return pages(token -> askList(maxEntries, token), page -> page.getNextToken());
-  }
-
-  static <P> List<P> pages(Function<String, Answer<P>> call, Function<P, String> nextToken)
-      throws RuleEndedException {
-    var pages = new ArrayList<P>();
-    Set<String> tokens = new HashSet<>();
-    String token = "";
-    do {
-      var page = call.apply(token).withoutSecrets();
-      pages.add(page);
-      token = nextToken.apply(page);
-    } while (!token.isEmpty() && tokens.add(token) && pages.size() < MAX_PAGES);
-    return pages;
+    return Paging.all(token -> askList(maxEntries, token), page -> page.getNextToken());
   }
 
   /** What is listed of a volume, with and without a limit of entries. */
@@ -253,12 +237,11 @@ final class Trial {
   /** What a call reports about a volume, or about the storage backends. */
   List<Report> reports(HealthCall call, String volumeId) throws RuleEndedException {
     return switch (call) {
-      case LIST -> listed(volumeId).stream().map(health -> Report.of(call, health)).toList();
+      case LIST -> listed(volumeId).stream().map(health -> Report.of(health)).toList();
       case STORAGE -> List.of(Report.of(askStorage().withoutSecrets()));
       case GET, NODE ->
           List.of(
               Report.of(
-                  call,
                   askAbout(call, volumeId)
                       .withoutSecrets()
                       .orElseThrow(() -> inconclusive(call + " sets no volume_health"))));
@@ -321,7 +304,7 @@ final class Trial {
   Fault degrade(HealthCall call, String volumeId) throws RuleEndedException {
     FaultInjector faults = driver.faults;
     if (faults == null) {
-      throw inconclusive("needs a fault: give a FaultInjector (--inject)");
+      throw notSetUp("needs a fault: give a FaultInjector (--inject)");
     }
     if (call == HealthCall.STORAGE) {
       inject(faults::degradeStorage);
@@ -337,6 +320,8 @@ final class Trial {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw inconclusive("interrupted");
+    } catch (UnsupportedOperationException e) {
+      throw notSetUp("the FaultInjector failed: " + e.getMessage());
     } catch (Exception e) {
       throw inconclusive("the FaultInjector failed: " + e.getMessage());
     }

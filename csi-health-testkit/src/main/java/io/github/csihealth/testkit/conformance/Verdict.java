@@ -4,7 +4,7 @@ package io.github.csihealth.testkit.conformance;
 public enum Verdict {
   PASS,
 
-  /** The driver breaks an optional rule. */
+  /** The driver breaks an optional rule, or only another of its RPCs reports the injected fault. */
   WARN,
 
   /** The driver breaks a required rule. */

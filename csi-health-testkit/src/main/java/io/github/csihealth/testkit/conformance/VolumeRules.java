@@ -66,9 +66,16 @@ final class VolumeRules {
         trial
             .askAbout(call, volumeId)
             .orInconclusive()
-            .orElseThrow(() -> failed("volume_health is not set"));
+            .orElseThrow(
+                () ->
+                    failed(
+                        "volume_health is not set; a healthy volume needs one with its volume_id and no conditions"));
     if (!health.getVolumeId().equals(volumeId)) {
-      throw failed("it returned volume " + health.getVolumeId() + " instead of " + volumeId);
+      throw failed(
+          "it returned volume_id "
+              + Report.quote(health.getVolumeId())
+              + " instead of "
+              + Report.quote(volumeId));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.conformance;
 
 import static io.github.csihealth.testkit.conformance.RuleEndedException.inconclusive;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.notSetUp;
 
 import com.google.protobuf.Message;
 import io.github.csihealth.csi.v1.ControllerGrpc;
@@ -67,7 +68,7 @@ final class Volumes {
       return volumeId;
     }
     if (!existing.isEmpty()) {
-      throw inconclusive("needs more than " + used + " existing volumes (--volume-id)");
+      throw notSetUp("needs more than " + used + " existing volumes (--volume-id)");
     }
     if (!trial.offers(ControllerServiceCapability.RPC.Type.CREATE_DELETE_VOLUME)) {
       throw inconclusive(
@@ -104,9 +105,11 @@ final class Volumes {
       Status.Code code = answer.status().getCode();
       if (call == HealthCall.NODE
           && (code == Status.Code.NOT_FOUND || code == Status.Code.FAILED_PRECONDITION)) {
-        throw inconclusive(
+        String detail =
             "volume %s is not published on the driver's node (%s): give volumes that are (--volume-id)"
-                .formatted(volume.getKey(), answer));
+                .formatted(volume.getKey(), answer);
+        // Without a controller, no rule about volumes could be checked.
+        throw trial.controllerCapabilities().isEmpty() ? inconclusive(detail) : notSetUp(detail);
       }
       if (code == Status.Code.NOT_FOUND) {
         throw inconclusive(

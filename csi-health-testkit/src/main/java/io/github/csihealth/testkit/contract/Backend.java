@@ -2,6 +2,8 @@ package io.github.csihealth.testkit.contract;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
@@ -17,7 +19,9 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The true health of volumes, served by CSI and as a vendor API, with one fault at a time. */
 final class Backend {
@@ -35,8 +39,20 @@ final class Backend {
     NOT_FOUND,
     /** The next list omits all volumes, and Get fails until the list after it. */
     GAP,
-    IN_GAP
+    IN_GAP,
+    HEALTHY_LISTED,
+    /** Each volume is on two pages. */
+    REPEATED,
+    /** The second page of the next few lists is ABORTED, however often it is requested. */
+    TOKENS_EXPIRE
   }
+
+  private static final String EXPIRED = "expired-";
+  private static final String AGAIN = " again";
+  private static final int EXPIRED_LISTS = 3;
+
+  /** After so many, an expired token works, or a stepped controller would never return. */
+  private static final int MAX_ABORTS = 50;
 
   final FakeDriver driver;
   private final Map<String, List<VolumeHealthCondition>> volumes = new TreeMap<>();
@@ -44,13 +60,20 @@ final class Backend {
   private boolean offersList;
   private final Multiset<String> polls = HashMultiset.create();
   private boolean isVendorApiUsed;
+  private int listsInMode;
+  private final Multiset<String> aborts = HashMultiset.create();
+
+  /** Since {@link #resetPolls}, the calls that do not count as polls. */
+  private final Set<String> otherCalls = new TreeSet<>();
+
+  final Hang hang = new Hang();
 
   Backend(String driverName) {
     driver =
         FakeDriver.start()
             .named(driverName)
-            .answer(CsiMethods.LIST_VOLUME_HEALTH, this::list)
-            .answer(CsiMethods.GET_VOLUME_HEALTH, this::get);
+            .answer(CsiMethods.LIST_VOLUME_HEALTH, request -> list(hang.before(request)))
+            .answer(CsiMethods.GET_VOLUME_HEALTH, request -> get(hang.before(request)));
     reset();
   }
 
@@ -59,7 +82,10 @@ final class Backend {
     volumes.put(IDLE_VOLUME, List.of());
     mode = Mode.NORMAL;
     offersList = true;
-    driver.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH, RPC.Type.LIST_VOLUME_HEALTH);
+    aborts.clear();
+    hang.disarm();
+    driver.controllerCapabilities(
+        RPC.Type.CREATE_DELETE_VOLUME, RPC.Type.GET_VOLUME_HEALTH, RPC.Type.LIST_VOLUME_HEALTH);
   }
 
   synchronized void removeList() {
@@ -77,10 +103,20 @@ final class Backend {
 
   synchronized void set(Mode next) {
     mode = next;
+    listsInMode = 0;
   }
 
   synchronized void resetPolls() {
     polls.clear();
+    otherCalls.clear();
+  }
+
+  synchronized Set<String> otherCalls() {
+    return ImmutableSet.copyOf(otherCalls);
+  }
+
+  synchronized boolean repeatsExpiredToken() {
+    return aborts.entrySet().stream().anyMatch(token -> token.getCount() > MAX_ABORTS);
   }
 
   synchronized int polls() {
@@ -97,6 +133,10 @@ final class Backend {
     if (mode == Mode.UNAVAILABLE) {
       throw new IOException("the vendor API is unavailable");
     }
+    if (mode == Mode.GAP) {
+      mode = Mode.NORMAL;
+      return ImmutableMap.copyOf(Maps.filterValues(volumes, List::isEmpty));
+    }
     return ImmutableMap.copyOf(volumes);
   }
 
@@ -105,6 +145,11 @@ final class Backend {
     String handle = request.getVolumeId();
     if (handle.equals(IDLE_VOLUME)) {
       polls.add("get");
+    } else {
+      otherCalls.add(
+          "ControllerGetVolumeHealth, but not for the healthy volume "
+              + IDLE_VOLUME
+              + " of PVC default/idle");
     }
     failIf(mode == Mode.UNAVAILABLE || mode == Mode.IN_GAP, Status.UNAVAILABLE);
     failIf(mode == Mode.NOT_FOUND || !volumes.containsKey(handle), Status.NOT_FOUND);
@@ -113,6 +158,9 @@ final class Backend {
 
   private synchronized ControllerListVolumeHealthResponse list(
       ControllerListVolumeHealthRequest request) {
+    if (!offersList) {
+      otherCalls.add("ControllerListVolumeHealth, which the driver does not offer");
+    }
     failIf(!offersList, Status.UNIMPLEMENTED);
     String token = request.getStartingToken();
     if (token.isEmpty()) {
@@ -121,14 +169,21 @@ final class Backend {
           switch (mode) {
             case GAP -> Mode.IN_GAP;
             case IN_GAP -> Mode.NORMAL;
+            case TOKENS_EXPIRE -> ++listsInMode > EXPIRED_LISTS ? Mode.NORMAL : mode;
             default -> mode;
           };
+    } else {
+      otherCalls.add("ControllerListVolumeHealth, but only for further pages");
     }
     failIf(mode == Mode.UNAVAILABLE || mode == Mode.NOT_FOUND, Status.UNAVAILABLE);
     if (mode == Mode.IN_GAP) {
       return FakeDriver.page("");
     }
-    // A token is the last handle of its page. These two sort before all handles.
+    // A token is the last handle of its page, or one of these, which sort before all handles.
+    if (token.isEmpty() && mode == Mode.TOKENS_EXPIRE) {
+      return FakeDriver.page(EXPIRED + aborts.size() + "-" + listsInMode);
+    }
+    failIf(token.startsWith(EXPIRED) && aborts.add(token, 1) < MAX_ABORTS, Status.ABORTED);
     if (token.isEmpty() && (mode == Mode.PAGED || mode == Mode.LAST_PAGE_FAILS)) {
       return FakeDriver.page(
           "page-2",
@@ -141,10 +196,14 @@ final class Backend {
     failIf(mode == Mode.LAST_PAGE_FAILS, Status.INTERNAL);
     List<VolumeHealth> rest =
         volumes.keySet().stream()
-            .filter(handle -> handle.compareTo(token) > 0)
+            .filter(handle -> handle.compareTo(token) > 0 || token.equals(handle + AGAIN))
             .map(this::health)
-            .filter(health -> health.getHealthStatusesCount() > 0)
+            .filter(health -> health.getHealthStatusesCount() > 0 || mode == Mode.HEALTHY_LISTED)
             .toList();
+    if (mode == Mode.REPEATED && !rest.isEmpty()) {
+      String first = rest.get(0).getVolumeId();
+      return FakeDriver.page(token.endsWith(AGAIN) ? first : first + AGAIN, rest.get(0));
+    }
     int size =
         request.getMaxEntries() > 0 ? Math.min(request.getMaxEntries(), rest.size()) : rest.size();
     return FakeDriver.page(
@@ -158,7 +217,7 @@ final class Backend {
       int status =
           condition.isKnown()
               ? VolumeHealthErrorType.valueOf(condition.status().name()).getNumber()
-              : 99;
+              : condition.equals(Step.UNKNOWN_CONDITION) ? 99 : 0;
       health.addHealthStatuses(FakeDriver.entry(status, condition.reason(), condition.message()));
     }
     return health.build();
@@ -166,7 +225,7 @@ final class Backend {
 
   private static void failIf(boolean fails, Status status) {
     if (fails) {
-      throw status.asRuntimeException();
+      throw status.withDescription("injected by the contract").asRuntimeException();
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.contract;
 
+import com.google.common.base.Ascii;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -12,9 +13,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +27,22 @@ import org.jspecify.annotations.Nullable;
  * a vendor API.
  */
 public final class ContractEnvironment {
+  private static final int MAX_REJECTIONS = 5;
+
   final InMemoryApiServer server = InMemoryApiServer.start();
   final Backend backend;
   private final Path kubeconfig =
       Files.writeString(Files.createTempFile("kubeconfig", ""), server.kubeconfig());
+
+  /** What the server has rejected in this history, the latest last. */
+  private final Set<String> rejections = new LinkedHashSet<>();
+
+  /** The rules about reads whose situation the controller has met. */
+  final Set<ContractRule> met = ConcurrentHashMap.newKeySet();
+
+  /** Whether the controller has ever changed the health of a PVC. */
+  volatile boolean hasStoredHealth;
+
   private volatile @Nullable Instant simulatedTime;
   private volatile boolean isClockRead;
 
@@ -48,6 +65,11 @@ public final class ContractEnvironment {
     return backend.driver.name();
   }
 
+  /** The CSI driver's address for a flag such as {@code --csi-address}, as {@code unix:///path}. */
+  public String driverAddress() {
+    return "unix://" + driverEndpoint().path();
+  }
+
   /** The socket of the CSI driver. */
   public UnixEndpoint driverEndpoint() {
     return backend.driver.endpoint();
@@ -61,7 +83,7 @@ public final class ContractEnvironment {
   /**
    * The conditions of every volume by its handle, for a controller without CSI. Call it from your
    * stub of the vendor API; each call counts as a poll. Serve the status {@code UNKNOWN} as a state
-   * that your controller does not know.
+   * that your controller does not know. Now and then a call omits volumes, as listings do.
    *
    * @throws IOException while the vendor API is to fail
    */
@@ -90,6 +112,31 @@ public final class ContractEnvironment {
 
   void advance(Duration time) {
     simulatedTime = now().plus(time);
+  }
+
+  /** Forgets the requests, but not the rejections. */
+  void beginStep() {
+    rejections.addAll(server.rejections());
+    server.clearRequests();
+    server.clearFaults();
+  }
+
+  void endHistory() {
+    server.clearRequests();
+    rejections.clear();
+    backend.reset();
+    server.setVolumeHealthEnabled(true);
+    server.setUnusualReads(false);
+  }
+
+  String describeRejections() {
+    rejections.addAll(server.rejections());
+    return rejections.isEmpty()
+        ? ""
+        : rejections.stream()
+            .skip(Math.max(0, rejections.size() - MAX_REJECTIONS))
+            .map(rejection -> "\n  " + Ascii.truncate(rejection, 600, "..."))
+            .collect(Collectors.joining("", "\nThe API server has rejected:", ""));
   }
 
   void close() throws IOException {

@@ -24,9 +24,10 @@ public enum ContractRule {
   /** An error, also in the middle of a list, leaves the stored conditions in place. */
   FAILED_RPCS_CLEAR_NOTHING(Source.RECONCILIATION),
   /** A list ends only with an empty {@code next_token}. */
-  ALL_PAGES_ARE_READ("CSI v1.13, ControllerListVolumeHealth"),
+  ALL_PAGES_ARE_READ(Source.LISTS),
   /**
    * A recovery needs two consecutive complete lists without the volume, or a healthy Get response.
+   * That also holds for the listing of a vendor API.
    */
   ONE_ABSENCE_IS_NO_RECOVERY(Source.RECONCILIATION),
   /** A driver that only has {@code GET_VOLUME_HEALTH} is called for each volume. */
@@ -39,7 +40,7 @@ public enum ContractRule {
   ONLY_THE_BOUND_PVC_GETS_HEALTH("Kubernetes API, PersistentVolume spec.claimRef and spec.csi"),
   /** A PVC that is recreated under its name ends up with the health of its own volume. */
   RECREATED_PVCS_GET_THEIR_OWN_HEALTH("Kubernetes API, metadata.uid"),
-  /** Health is stored despite a conflict, a server error or a lost response. */
+  /** Health is stored despite a conflict, throttling, a server error or a lost response. */
   FAILED_WRITES_ARE_RETRIED(Source.IMPLIED),
   /** Health is stored while calls or writes for other volumes keep failing. */
   FAILURES_BLOCK_NO_OTHER_VOLUME(Source.IMPLIED),
@@ -62,11 +63,41 @@ public enum ContractRule {
   /** Optional: an invalid reason, a duplicate or a long message does not hide a fault. */
   INVALID_REPORTS_ARE_REPAIRED(Source.SDK),
   /** Optional: a write in flight cannot land on a recreated PVC, not even briefly. */
-  WRITES_HAVE_A_PRECONDITION(Source.SDK);
+  WRITES_HAVE_A_PRECONDITION(Source.SDK),
+
+  /** PVs without {@code spec.csi} or a claim, and PVCs without a PV, disturb nothing. */
+  OTHER_OBJECTS_ARE_TOLERATED(
+      "Kubernetes API, optional fields of PersistentVolumeSpec and PersistentVolumeClaimSpec"),
+
+  /** PVCs with one name in several namespaces each get their own health. */
+  NAMESPACES_ARE_DISTINCT("Kubernetes API conventions, Metadata"),
+
+  /** If several PVs have one volume handle, each bound PVC gets its health. */
+  SHARED_VOLUMES_REACH_EACH_PVC(
+      "Kubernetes API validation, which lets PVs share a spec.csi.volumeHandle"),
+
+  /** A PVC that was first seen Pending gets health once it is bound. */
+  LATE_BINDINGS_ARE_FOLLOWED("Kubernetes documentation, Persistent Volumes: Binding"),
+
+  /** A volume that a list has on two pages is stored once. */
+  REPEATED_ENTRIES_ARE_TOLERATED(Source.LISTS),
+
+  /** An RPC that hangs ends by its deadline or is abandoned, and clears nothing. */
+  HUNG_RPCS_TIME_OUT("CSI v1.13, Timeouts"),
+
+  /** A watch that ends is reopened, 410 Gone leads to a new list, and bookmarks are no objects. */
+  WATCHES_ARE_RESUMED("Kubernetes API concepts, Efficient detection of changes"),
+
+  /** A list with a {@code limit} ends only with an empty {@code continue}, which can expire. */
+  ALL_API_PAGES_ARE_READ("Kubernetes API, ListOptions limit and continue"),
+
+  /** Health is stored although a get, list or watch has failed. */
+  FAILED_READS_ARE_RETRIED("Kubernetes API conventions, HTTP Status codes");
 
   private static final class Source {
     static final String RECONCILIATION = "KEP-1432, Reconciliation contract";
     static final String IMPLIED = "implied by " + RECONCILIATION;
+    static final String LISTS = "CSI v1.13, ControllerListVolumeHealth";
     static final String TYPES = "KEP-1432, VolumeHealthStatus";
     static final String SDK = "a choice of the CSI health SDK";
   }

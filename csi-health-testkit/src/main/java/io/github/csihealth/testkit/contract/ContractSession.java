@@ -1,16 +1,20 @@
 package io.github.csihealth.testkit.contract;
 
+import static io.github.csihealth.testkit.contract.ContractRule.ALL_API_PAGES_ARE_READ;
+import static io.github.csihealth.testkit.contract.ContractRule.FAILED_READS_ARE_RETRIED;
 import static io.github.csihealth.testkit.contract.ContractRule.NEW_MESSAGES_ARE_STORED;
 import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
+import static io.github.csihealth.testkit.contract.ContractRule.WATCHES_ARE_RESUMED;
 
 import com.google.common.collect.Iterables;
 import io.github.csihealth.testkit.contract.Step.Kind;
+import io.github.csihealth.testkit.contract.Violation.Symptom;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
 /**
@@ -22,7 +26,8 @@ final class ContractSession {
   private final ContractOptions options;
   private final ContractEnvironment environment;
   private final ControllerRunner controller;
-  private @Nullable Violation failedStart;
+  private boolean isHopeless;
+  private boolean hasPassedAStep;
   private int histories;
   private int stepsBegun;
 
@@ -48,19 +53,25 @@ final class ContractSession {
     } catch (Violation violation) {
       Failure cause = causeOf(violation, history);
       Assumptions.assumeTrue(
-          options.rules.contains(cause.violation.rule),
+          isHopeless || options.rules.contains(cause.violation.rule),
           "it depends on the disabled rule " + cause.violation.rule);
       throw cause.history.failure(cause.violation, "History");
     }
     Assumptions.assumeTrue(
         rule != NEW_MESSAGES_ARE_STORED || environment.isTimeSimulated(),
         "it needs a stepped controller on the environment's clock");
+    Assumptions.assumeTrue(
+        environment.met.contains(rule)
+            || !Set.of(WATCHES_ARE_RESUMED, ALL_API_PAGES_ARE_READ, FAILED_READS_ARE_RETRIED)
+                .contains(rule),
+        "the controller makes no such request");
   }
 
   private void assumeApplicable(ContractRule rule) {
     switch (rule) {
       case ALL_PAGES_ARE_READ,
-          ONE_ABSENCE_IS_NO_RECOVERY,
+          REPEATED_ENTRIES_ARE_TOLERATED,
+          HUNG_RPCS_TIME_OUT,
           DRIVERS_WITHOUT_LIST_ARE_POLLED,
           INVALID_REPORTS_ARE_REPAIRED,
           NEW_MESSAGES_ARE_STORED ->
@@ -86,6 +97,7 @@ final class ContractSession {
                 kind ->
                     kind == Kind.REPORT
                         || (isPlayable(kind)
+                            && !kind.isSlow()
                             && options.rules.contains(kind.rule)
                             && (controller.isStepped() || !kind.restarts())))
             .toList();
@@ -99,6 +111,9 @@ final class ContractSession {
         passed++;
       } catch (Violation violation) {
         Failure cause = causeOf(violation, history);
+        if (isHopeless) {
+          throw cause.history.failure(cause.violation, "History");
+        }
         if (options.rules.contains(cause.violation.rule)) {
           throw cause.history.shrink(cause.violation, options.seed + i, this::play);
         }
@@ -113,7 +128,7 @@ final class ContractSession {
    */
   private Failure causeOf(Violation violation, History history) throws Exception {
     History played = playedPartOf(history);
-    if (violation.isMissingWrite && Iterables.getLast(played.steps()).kind() != Kind.REPORT) {
+    if (violation.isMissingWrite() && Iterables.getLast(played.steps()).kind() != Kind.REPORT) {
       var steps = new ArrayList<>(played.steps());
       Step last = steps.remove(steps.size() - 1);
       steps.add(new Step(Kind.REPORT, last.pvc(), last.report()));
@@ -121,29 +136,44 @@ final class ContractSession {
       try {
         play(undisturbed);
       } catch (Violation basic) {
-        if (basic.isMissingWrite) {
-          return new Failure(basic, playedPartOf(undisturbed));
+        if (basic.isMissingWrite()) {
+          return stopIfHopeless(new Failure(basic, playedPartOf(undisturbed)));
         }
       }
     }
-    return new Failure(violation, played);
+    return stopIfHopeless(new Failure(violation, played));
+  }
+
+  /** Each further test would wait for its timeout, and fail for the same reason. */
+  private Failure stopIfHopeless(Failure failure) {
+    Violation violation = failure.violation;
+    isHopeless =
+        violation.symptom == Symptom.STANDSTILL
+            ? !hasPassedAStep
+                && failure.history.steps().stream().allMatch(step -> step.kind() == Kind.REPORT)
+            : violation.isMissingWrite()
+                && violation.rule == REPORTS_ARE_STORED
+                && !environment.hasStoredHealth;
+    return failure;
   }
 
   private History playedPartOf(History history) {
     return new History(history.steps().subList(0, stepsBegun));
   }
 
-  /** A controller that never polls fails all tests, but is waited for only once. */
   private void start() throws Exception {
-    if (failedStart != null) {
-      throw failedStart;
-    }
+    Assumptions.assumeFalse(
+        isHopeless, "the controller cannot work at all; see the test that failed");
     try {
       controller.start(REPORTS_ARE_STORED);
     } catch (Violation violation) {
-      failedStart = violation;
-      throw violation;
+      isHopeless = true;
+      throw withEvidence(violation);
     }
+  }
+
+  private Violation withEvidence(Violation violation) throws IOException {
+    return violation.plus(environment.describeRejections() + controller.lastWords());
   }
 
   private void play(History history) throws Exception {
@@ -151,19 +181,21 @@ final class ContractSession {
     boolean isReusable = false;
     stepsBegun = 0;
     try {
-      start();
+      controller.start(REPORTS_ARE_STORED);
       for (Step step : history.steps()) {
         stepsBegun++;
         new StepPlayer(environment, controller, claims, step, options).play();
+        hasPassedAStep = true;
       }
       isReusable = !controller.isStepped() && environment.backend.offersList();
+    } catch (Violation violation) {
+      throw withEvidence(violation);
     } finally {
       if (!isReusable) {
         controller.stop();
       }
       claims.deleteAll();
-      environment.backend.reset();
-      environment.server.setVolumeHealthEnabled(true);
+      environment.endHistory();
     }
   }
 

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * JUnit tests of KEP-1432's reconciliation contract for your controller: one for each {@link
- * ContractRule}, and random histories. They observe only RPCs and API requests.
+ * ContractRule}, and random histories. They observe only RPCs and API requests. If the controller
+ * cannot work at all, one test fails and the others are skipped.
  *
  * <pre>{@code
  * class MyControllerTest extends ControllerContract {

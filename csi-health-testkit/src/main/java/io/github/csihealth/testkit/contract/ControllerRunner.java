@@ -1,9 +1,14 @@
 package io.github.csihealth.testkit.contract;
 
 import com.google.common.base.Stopwatch;
+import io.github.csihealth.testkit.contract.Violation.Symptom;
+import io.github.csihealth.testkit.driver.RecordedCall;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,11 +20,15 @@ final class ControllerRunner {
   /** Their intervals grow to more than two hours in all, which outlasts any sensible backoff. */
   private static final int MAX_SIMULATED_POLLS = 20;
 
+  /** How long a controller may go on to poll after it has failed to get its Lease. */
+  private static final Duration WITHOUT_LEASE = Duration.ofSeconds(5);
+
   private final ContractEnvironment environment;
   private final Callable<ControllerUnderTest> starter;
   private final Duration timeout;
   private @Nullable ControllerUnderTest controller;
   private boolean hasWatched;
+  private boolean hasPolled;
 
   ControllerRunner(
       ContractEnvironment environment, Callable<ControllerUnderTest> starter, Duration timeout) {
@@ -33,15 +42,55 @@ final class ControllerRunner {
     if (controller == null) {
       environment.backend.resetPolls();
       controller = Objects.requireNonNull(starter.call(), "start returned null");
-      rule.require(
-          await(
-              rule,
-              () -> environment.backend.polls() > 0,
-              timeout.multipliedBy(isStepped() ? 1 : 4)),
-          () ->
-              "the controller never polled the driver or vendorHealth(). Does it use the environment's addresses and driver name?"
-                  + lastException());
+      var sinceRejection = Stopwatch.createUnstarted();
+      await(
+          rule,
+          () -> {
+            if (!sinceRejection.isRunning() && hasSentProtobuf("leases")) {
+              sinceRejection.start();
+            }
+            return environment.backend.polls() > 0
+                || sinceRejection.elapsed().compareTo(WITHOUT_LEASE) > 0;
+          },
+          timeout.multipliedBy(isStepped() ? 1 : 4));
+      requirePoll(
+          rule,
+          hasPolled
+              ? "the controller did not poll after its restart"
+              : "the controller never polled the driver or vendorHealth(). Does it use the environment's addresses and driver name?");
+      hasPolled = true;
     }
+  }
+
+  private void requirePoll(ContractRule rule, String ifSilent) {
+    if (environment.backend.polls() == 0) {
+      Set<String> calls = environment.backend.otherCalls();
+      throw new Violation(
+          rule,
+          calls.isEmpty()
+              ? ifSilent + lastCalls()
+              : "the controller does not poll all volumes. It calls "
+                  + String.join("; and ", calls),
+          Symptom.STANDSTILL);
+    }
+  }
+
+  private String lastCalls() {
+    List<String> methods =
+        environment.backend.driver.recordedCalls().stream()
+            .map(RecordedCall::method)
+            .distinct()
+            .toList();
+    return hasPolled || methods.isEmpty()
+        ? ""
+        : "\nIt has only called " + String.join(", ", methods);
+  }
+
+  private boolean hasSentProtobuf(String resource) {
+    return environment.server.requests().stream()
+        .anyMatch(
+            request ->
+                request.resource().equals(resource) && request.contentType().endsWith("protobuf"));
   }
 
   void stop() throws Exception {
@@ -56,18 +105,18 @@ final class ControllerRunner {
     return controller != null && controller.isStepped();
   }
 
-  String lastException() {
-    return controller == null ? "" : controller.lastException();
+  String lastWords() throws IOException {
+    return controller == null ? "" : controller.lastWords();
   }
 
   /** Lets this many polls begin. */
   void polls(ContractRule rule, int count) throws Exception {
     for (int i = 0; i < count; i++) {
-      rule.require(
-          poll(rule, timeout),
-          () ->
-              "the controller stopped polling. In real time, it should poll several times a second"
-                  + lastException());
+      poll(rule, timeout);
+      requirePoll(
+          rule,
+          "the controller has polled, but not again within %s. In real time, it should poll several times a second"
+              .formatted(timeout));
     }
   }
 
@@ -89,13 +138,17 @@ final class ControllerRunner {
     return await(rule, condition, timeout);
   }
 
-  private boolean await(ContractRule rule, BooleanSupplier condition, Duration limit)
-      throws Exception {
+  boolean await(ContractRule rule, BooleanSupplier condition, Duration limit) throws Exception {
     ControllerUnderTest running = Objects.requireNonNull(controller);
     var elapsed = Stopwatch.createStarted();
     for (int round = 0; !condition.getAsBoolean(); round++) {
       Optional<String> exit = running.exit();
-      rule.require(exit.isEmpty(), () -> "the controller exited: " + exit.orElseThrow());
+      if (exit.isPresent()) {
+        throw new Violation(rule, "the controller exited: " + exit.get(), Symptom.STANDSTILL);
+      }
+      if (hasSentProtobuf(TestClaim.RESOURCE)) {
+        throw new Violation(rule, "the controller writes PVCs as protobuf", Symptom.STANDSTILL);
+      }
       // An informer needs real time, even in a stepped controller.
       hasWatched =
           hasWatched

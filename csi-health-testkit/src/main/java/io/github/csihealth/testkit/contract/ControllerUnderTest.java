@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,7 @@ public final class ControllerUnderTest {
   /** Says why the controller has ended, if it has. */
   private final Callable<Optional<String>> exit;
 
+  private @Nullable Path output;
   private String lastException = "";
 
   private ControllerUnderTest(
@@ -93,8 +95,8 @@ public final class ControllerUnderTest {
   }
 
   /**
-   * Starts a controller in any language. If it exits early, the failure shows the end of its
-   * output.
+   * Starts a controller in any language. A failure shows the end of its output. In the command,
+   * {@code unix:/path} becomes {@code unix:///path}, the form that csi-lib-utils accepts too.
    *
    * @throws IOException if the command cannot be started
    */
@@ -102,17 +104,23 @@ public final class ControllerUnderTest {
     Path output = Files.createTempFile("controller", ".log");
     output.toFile().deleteOnExit();
     Process process =
-        new ProcessBuilder(command)
+        new ProcessBuilder(
+                Stream.of(command)
+                    .map(word -> word.replaceAll("\\bunix:/(?!/)", "unix:///"))
+                    .toList())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
-    return new ControllerUnderTest(
-        null,
-        () -> stop(process),
-        () ->
-            process.isAlive()
-                ? Optional.empty()
-                : Optional.of("it exited with code " + process.exitValue() + ":\n" + tail(output)));
+    var controller =
+        new ControllerUnderTest(
+            null,
+            () -> stop(process),
+            () ->
+                process.isAlive()
+                    ? Optional.empty()
+                    : Optional.of("it exited with code " + process.exitValue()));
+    controller.output = output;
+    return controller;
   }
 
   private static String tail(Path output) throws IOException {
@@ -151,8 +159,12 @@ public final class ControllerUnderTest {
     return exit.call();
   }
 
-  String lastException() {
-    return lastException;
+  /** What the controller itself has to say about a failure. */
+  String lastWords() throws IOException {
+    String text = output == null ? "" : tail(output).strip();
+    return text.isEmpty()
+        ? lastException
+        : "\nThe controller's output ends with:\n" + text.indent(2).stripTrailing();
   }
 
   void close() throws Exception {

@@ -23,13 +23,16 @@ final class Scenarios {
           case REPORTS_ARE_STORED ->
               List.of(
                   step(Kind.REPORT, several),
-                  new Step(Kind.REPORT, "b", List.of(Iterables.getLast(options.conditions))));
+                  new Step(Kind.REPORT, "b", List.of(Iterables.getLast(options.conditions))),
+                  new Step(
+                      Kind.REPORT, "c", History.withMessage(one, "Pfad \"C:\\ä\" is 100% <down>")));
           case REPORTS_REPLACE_CONDITIONS ->
               Stream.concat(
                       Stream.of(step(Kind.REPORT, several)),
                       options.conditions.stream().map(each -> step(Kind.REPORT, List.of(each))))
                   .toList();
-          case RECOVERY_CLEARS_CONDITIONS -> List.of(fails, step(Kind.REPORT, none), fails);
+          case RECOVERY_CLEARS_CONDITIONS ->
+              List.of(fails, step(Kind.REPORT, none), fails, step(Kind.HEALTHY_LISTED, none));
           case UNCHANGED_HEALTH_IS_NOT_WRITTEN -> List.of(fails, fails);
           case ORDER_IS_NO_CHANGE ->
               List.of(step(Kind.REPORT, several), step(Kind.REPORT, Lists.reverse(several)));
@@ -46,7 +49,9 @@ final class Scenarios {
                   fails,
                   step(Kind.OUTAGE, one),
                   step(Kind.NOT_FOUND, one),
-                  step(Kind.BROKEN_LIST, one));
+                  step(Kind.BROKEN_LIST, one),
+                  step(Kind.EXPIRED_TOKEN, one),
+                  step(Kind.REPORT, other));
           case ALL_PAGES_ARE_READ -> List.of(step(Kind.PAGED, one));
           case ONE_ABSENCE_IS_NO_RECOVERY ->
               List.of(fails, step(Kind.GAP, one), step(Kind.GAP, one));
@@ -66,7 +71,8 @@ final class Scenarios {
               List.of(
                   step(Kind.CONFLICT, one),
                   step(Kind.LOST_RESPONSE, other),
-                  step(Kind.SERVER_ERROR, none));
+                  step(Kind.SERVER_ERROR, none),
+                  step(Kind.THROTTLED, one));
           case FAILURES_BLOCK_NO_OTHER_VOLUME ->
               List.of(
                   step(Kind.BROKEN_NEIGHBORS, one),
@@ -83,6 +89,19 @@ final class Scenarios {
           case MESSAGES_ARE_RATE_LIMITED -> List.of(fails, step(Kind.CHATTER, one));
           case INVALID_REPORTS_ARE_REPAIRED -> List.of(step(Kind.INVALID, one));
           case WRITES_HAVE_A_PRECONDITION -> List.of(step(Kind.RECREATE_IN_WRITE, one));
+          case OTHER_OBJECTS_ARE_TOLERATED -> List.of(step(Kind.OTHER_OBJECTS, one));
+          case NAMESPACES_ARE_DISTINCT ->
+              List.of(fails, step(Kind.NAMESAKES, other), step(Kind.REPORT, none));
+          case SHARED_VOLUMES_REACH_EACH_PVC -> List.of(step(Kind.SHARED, one));
+          case LATE_BINDINGS_ARE_FOLLOWED -> List.of(step(Kind.LATE_BINDING, one));
+          case REPEATED_ENTRIES_ARE_TOLERATED -> List.of(step(Kind.REPEATED, several));
+          case HUNG_RPCS_TIME_OUT ->
+              List.of(
+                  fails, step(Kind.HANG, one), step(Kind.GET_ONLY, one), step(Kind.HANG, other));
+          case WATCHES_ARE_RESUMED ->
+              List.of(fails, step(Kind.WATCH_ENDS, other), step(Kind.WATCH_EXPIRES, one));
+          case ALL_API_PAGES_ARE_READ -> List.of(step(Kind.SHORT_PAGES, one));
+          case FAILED_READS_ARE_RETRIED -> List.of(fails, step(Kind.READS_FAIL, other));
         });
   }
 

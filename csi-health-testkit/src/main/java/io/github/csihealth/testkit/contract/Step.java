@@ -1,21 +1,31 @@
 package io.github.csihealth.testkit.contract;
 
+import static io.github.csihealth.testkit.contract.ContractRule.ALL_API_PAGES_ARE_READ;
 import static io.github.csihealth.testkit.contract.ContractRule.ALL_PAGES_ARE_READ;
 import static io.github.csihealth.testkit.contract.ContractRule.DRIVERS_WITHOUT_LIST_ARE_POLLED;
 import static io.github.csihealth.testkit.contract.ContractRule.DROPPED_WRITES_SLOW_DOWN;
+import static io.github.csihealth.testkit.contract.ContractRule.FAILED_READS_ARE_RETRIED;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_RPCS_CLEAR_NOTHING;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_WRITES_ARE_RETRIED;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILURES_BLOCK_NO_OTHER_VOLUME;
+import static io.github.csihealth.testkit.contract.ContractRule.HUNG_RPCS_TIME_OUT;
 import static io.github.csihealth.testkit.contract.ContractRule.INVALID_REPORTS_ARE_REPAIRED;
+import static io.github.csihealth.testkit.contract.ContractRule.LATE_BINDINGS_ARE_FOLLOWED;
 import static io.github.csihealth.testkit.contract.ContractRule.MESSAGES_ARE_RATE_LIMITED;
+import static io.github.csihealth.testkit.contract.ContractRule.NAMESPACES_ARE_DISTINCT;
 import static io.github.csihealth.testkit.contract.ContractRule.ONE_ABSENCE_IS_NO_RECOVERY;
 import static io.github.csihealth.testkit.contract.ContractRule.ONLY_THE_BOUND_PVC_GETS_HEALTH;
 import static io.github.csihealth.testkit.contract.ContractRule.OTHER_FIELDS_ARE_KEPT;
+import static io.github.csihealth.testkit.contract.ContractRule.OTHER_OBJECTS_ARE_TOLERATED;
+import static io.github.csihealth.testkit.contract.ContractRule.RECOVERY_CLEARS_CONDITIONS;
 import static io.github.csihealth.testkit.contract.ContractRule.RECREATED_PVCS_GET_THEIR_OWN_HEALTH;
+import static io.github.csihealth.testkit.contract.ContractRule.REPEATED_ENTRIES_ARE_TOLERATED;
 import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
+import static io.github.csihealth.testkit.contract.ContractRule.SHARED_VOLUMES_REACH_EACH_PVC;
 import static io.github.csihealth.testkit.contract.ContractRule.STORED_HEALTH_IS_THE_BASELINE;
 import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_IS_NOT_HEALTHY;
 import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_STATUSES_ARE_TOLERATED;
+import static io.github.csihealth.testkit.contract.ContractRule.WATCHES_ARE_RESUMED;
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -45,7 +55,7 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
     BROKEN_LIST(FAILED_RPCS_CLEAR_NOTHING, "the last page of a few lists fails"),
     GAP(
         ONE_ABSENCE_IS_NO_RECOVERY,
-        "one complete list omits the volumes, and Get fails; the next lists are normal"),
+        "one complete list omits the unhealthy volumes, and Get fails; the next lists are normal"),
     GET_ONLY(
         DRIVERS_WITHOUT_LIST_ARE_POLLED,
         "the controller restarts on a driver without LIST_VOLUME_HEALTH, which reports %2$s for PVC %1$s"),
@@ -86,7 +96,43 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
     CHATTER(MESSAGES_ARE_RATE_LIMITED, "the messages for PVC %s change with each of 8 polls"),
     INVALID(
         INVALID_REPORTS_ARE_REPAIRED,
-        "the driver reports the reason path-down twice, with a long message, for PVC %s");
+        "the driver reports the reason path-down twice, with a long message, for PVC %s"),
+    HEALTHY_LISTED(
+        RECOVERY_CLEARS_CONDITIONS,
+        "lists include healthy volumes, and the driver reports %2$s for PVC %1$s"),
+    EXPIRED_TOKEN(
+        FAILED_RPCS_CLEAR_NOTHING,
+        "the next_token of three lists expires, so their second page fails with ABORTED"),
+    THROTTLED(
+        FAILED_WRITES_ARE_RETRIED,
+        "the driver reports %2$s for PVC %1$s, and the write gets 429 with Retry-After"),
+    OTHER_OBJECTS(
+        OTHER_OBJECTS_ARE_TOLERATED,
+        "an NFS PV, PVs without a PVC and PVCs without a PV appear, and the driver reports %2$s for PVC %1$s"),
+    NAMESAKES(
+        NAMESPACES_ARE_DISTINCT, "two other namespaces get a PVC %s, one with %s and one healthy"),
+    SHARED(
+        SHARED_VOLUMES_REACH_EACH_PVC,
+        "a Released PV and another bound one have the volume of PVC %s, which has %s"),
+    LATE_BINDING(
+        LATE_BINDINGS_ARE_FOLLOWED,
+        "PVC %s is recreated Pending, and a few polls later is bound to a volume with %s"),
+    REPEATED(
+        REPEATED_ENTRIES_ARE_TOLERATED,
+        "lists have each volume on two pages, and the driver reports %2$s for PVC %1$s"),
+    HANG(HUNG_RPCS_TIME_OUT, "one RPC hangs; then the driver reports %2$s for PVC %1$s"),
+    WATCH_ENDS(
+        WATCHES_ARE_RESUMED,
+        "watches get bookmarks and end; meanwhile PVC %s is recreated on a volume with %s"),
+    WATCH_EXPIRES(
+        WATCHES_ARE_RESUMED,
+        "watches end, PVC %s is recreated on a volume with %s, and resuming gets 410 Gone"),
+    SHORT_PAGES(
+        ALL_API_PAGES_ARE_READ,
+        "the controller restarts; API lists have short and empty pages, and one continue token expires; the driver reports %2$s for PVC %1$s"),
+    READS_FAIL(
+        FAILED_READS_ARE_RETRIED,
+        "watches end, and the next read of PVCs and of PVs gets 503; PVC %s is recreated on a volume with %s");
 
     final ContractRule rule;
     private final String text;
@@ -100,8 +146,24 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
       return this == RESTART || this == GET_ONLY || this == GATE;
     }
 
+    /** Whether a correct controller may need seconds of real time for it. */
+    boolean isSlow() {
+      return Set.of(THROTTLED, HANG, WATCH_ENDS, WATCH_EXPIRES, SHORT_PAGES, READS_FAIL)
+          .contains(this);
+    }
+
     boolean needsCsi() {
-      return Set.of(PAGED, NOT_FOUND, BROKEN_LIST, GAP, GET_ONLY, INVALID).contains(this);
+      return Set.of(
+              PAGED,
+              NOT_FOUND,
+              BROKEN_LIST,
+              GET_ONLY,
+              INVALID,
+              HEALTHY_LISTED,
+              EXPIRED_TOKEN,
+              REPEATED,
+              HANG)
+          .contains(this);
     }
   }
 

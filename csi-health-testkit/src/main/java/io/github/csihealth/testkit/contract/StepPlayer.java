@@ -5,15 +5,18 @@ import static io.github.csihealth.testkit.contract.ContractRule.ORDER_IS_NO_CHAN
 import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
 import static io.github.csihealth.testkit.contract.ContractRule.WRITES_HAVE_A_PRECONDITION;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.contract.Backend.Mode;
 import io.github.csihealth.testkit.contract.Step.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -74,20 +77,21 @@ final class StepPlayer {
               step.pvc(),
               step.report(),
               new VolumeHealthStatus(step.report(), Instant.now().minus(Duration.ofHours(1))));
-      case PAGED -> {
-        environment.backend.set(Mode.PAGED);
-        claim().report(step.report());
-      }
+      case PAGED -> reportIn(Mode.PAGED);
+      case REPEATED -> reportIn(Mode.REPEATED);
+      case HEALTHY_LISTED -> reportIn(Mode.HEALTHY_LISTED);
+      case EXPIRED_TOKEN -> expireTokens();
+      case HANG -> hang();
       case OUTAGE -> failPolls(Mode.UNAVAILABLE);
       case NOT_FOUND -> failPolls(Mode.NOT_FOUND);
       case BROKEN_LIST -> failPolls(Mode.LAST_PAGE_FAILS);
-      case GAP -> failPolls(Mode.GAP);
+      case GAP -> omitVolumes();
       case RESTART, GET_ONLY -> restart();
       case UNKNOWN -> reportUnknown();
       case MIXED -> reportMixed();
       case INVALID -> reportInvalid();
       case LOOKALIKES -> claims.addLookalikes(claim());
-      case RECREATE -> claims.recreate(step.pvc(), step.report(), VolumeHealthStatus.ABSENT);
+      case RECREATE -> recreate();
       case RECREATE_IN_WRITE -> duringWrite(this::recreateHealthy);
       case RESIZE -> duringWrite(claim()::resize);
       case CONFLICT -> failWrite(Fault.status(409, "Conflict"));
@@ -97,7 +101,133 @@ final class StepPlayer {
       case ERASE -> claim().erase();
       case GATE -> disableGate();
       case CHATTER -> chatter();
+      case THROTTLED -> failWrite(Fault.status(429, "TooManyRequests").withRetryAfter(1));
+      case OTHER_OBJECTS -> reportBesideOtherObjects();
+      case NAMESAKES -> claims.addNamesakes(claim(), step.report());
+      case SHARED -> shareVolume();
+      case LATE_BINDING -> bindLate();
+      case WATCH_ENDS -> recreateUnwatched(() -> {});
+      case WATCH_EXPIRES -> recreateUnwatched(environment.server::expireWatches);
+      case SHORT_PAGES -> shortenPages();
+      case READS_FAIL -> failReads();
     }
+  }
+
+  private void recreate() {
+    claims.recreate(step.pvc(), step.report(), VolumeHealthStatus.ABSENT);
+  }
+
+  private void reportIn(Mode mode) {
+    environment.backend.set(mode);
+    claim().report(step.report());
+  }
+
+  private void omitVolumes() throws Exception {
+    if (environment.backend.isVendorApiUsed()) { // The absence itself may be stored as a fault.
+      claims.tolerateOtherFaults();
+    }
+    failPolls(Mode.GAP);
+  }
+
+  private void expireTokens() throws Exception {
+    failPolls(Mode.TOKENS_EXPIRE);
+    rule.require(
+        !environment.backend.repeatsExpiredToken(),
+        () ->
+            "the controller keeps sending a starting_token that got ABORTED; it must list from the start");
+  }
+
+  private void hang() throws Exception {
+    Hang hang = environment.backend.hang;
+    hang.arm(options.timeout);
+    controller.await(
+        rule,
+        () -> hang.state().compareTo(Hang.State.HANGING) > 0,
+        options.timeout.multipliedBy(3));
+    rule.require(
+        hang.state() == Hang.State.GIVEN_UP,
+        () ->
+            "an RPC has no deadline, and the controller waited %s for it. Set a deadline"
+                .formatted(options.timeout));
+    controller.failingPolls(rule);
+    claim().report(step.report());
+  }
+
+  private void reportBesideOtherObjects() throws Exception {
+    claims.addOtherObjects(options.conditions.subList(0, 1));
+    controller.polls(rule, 2);
+    claim().report(step.report());
+  }
+
+  private void shareVolume() throws Exception {
+    claim().report(step.report());
+    TestClaim twin = claims.addTwin(claim());
+    awaitTruth();
+    claims.remove(twin);
+  }
+
+  private void bindLate() throws Exception {
+    TestClaim pending = claims.recreatePending(step.pvc());
+    controller.polls(rule, 2);
+    pending.report(step.report());
+    pending.bind();
+  }
+
+  /** A new PVC, unlike a new report, causes no write from a cache that is behind. */
+  private void recreateUnwatched(Runnable meanwhile) throws Exception {
+    environment.server.setUnusualReads(true);
+    claim().resize(); // Causes a bookmark.
+    controller.polls(rule, 2);
+    var isDone = new CountDownLatch(1);
+    claims.before(
+        request -> isRead(request) && request.verb().equals("watch"),
+        () -> {
+          environment.met.add(rule);
+          Uninterruptibles.awaitUninterruptibly(isDone);
+        });
+    try {
+      environment.server.setUnusualReads(false);
+      environment.server.closeWatches();
+      recreate();
+      meanwhile.run();
+    } finally {
+      isDone.countDown();
+    }
+  }
+
+  private void shortenPages() throws Exception {
+    environment.server.setUnusualReads(true);
+    Predicate<ApiRequest> isContinued =
+        request -> isRead(request) && request.query().matches("(.*&)?continue=[^&].*");
+    claims.before(
+        request ->
+            isRead(request)
+                && request.verb().equals("list")
+                && request.query().matches("(.*&)?limit=[1-9].*"),
+        () -> environment.met.add(rule));
+    restart();
+    awaitTruth();
+    awaitSilence();
+    // Only now, since a controller may exit if its first list fails.
+    environment.server.failNext(1, isContinued, Fault.status(410, "Expired"));
+    environment.server.expireWatches();
+    recreate();
+  }
+
+  private void failReads() {
+    claims.before(StepPlayer::isRead, () -> environment.met.add(rule));
+    for (String resource : List.of(TestClaim.RESOURCE, TestClaim.VOLUMES)) {
+      environment.server.failNext(
+          1,
+          request -> isRead(request) && request.resource().equals(resource),
+          Fault.status(503, "ServiceUnavailable"));
+    }
+    environment.server.closeWatches();
+    recreate();
+  }
+
+  private static boolean isRead(ApiRequest request) {
+    return request.method().equals("GET") && request.resource().startsWith("persistentvolume");
   }
 
   private void failPolls(Mode mode) throws Exception {
@@ -118,9 +248,11 @@ final class StepPlayer {
   private void reportUnknown() throws Exception {
     boolean wasHealthy = claim().truth().isEmpty();
     claim().tolerate(stored -> wasHealthy || !stored.isHealthy());
-    claim().serve(List.of(Step.UNKNOWN_CONDITION));
-    controller.polls(rule, 4);
-    claims.check();
+    for (var unknown : List.of(Step.UNKNOWN_CONDITION, Step.UNKNOWN_CONDITION.with("NotSet", ""))) {
+      claim().serve(List.of(unknown)); // As a future number, and as 0.
+      controller.polls(rule, 4);
+      claims.check();
+    }
     claim().serve(claim().truth());
   }
 
@@ -209,6 +341,7 @@ final class StepPlayer {
   }
 
   private void awaitTruth(ContractRule blamed, boolean withNewMessages) throws Exception {
+    environment.backend.resetPolls();
     if (!controller.await(blamed, () -> claims.outdated(withNewMessages).isEmpty())) {
       throw missingWrite(blamed, claims.outdated(withNewMessages).orElseGet(this::claim));
     }
@@ -232,6 +365,13 @@ final class StepPlayer {
   }
 
   private Violation missingWrite(ContractRule blamed, TestClaim claim) {
-    return new Violation(blamed, claim.describe(claim.stored()) + controller.lastException(), true);
+    return new Violation(
+        blamed, claim.describe(claim.stored()) + pace(), Violation.Symptom.MISSING_WRITE);
+  }
+
+  private String pace() {
+    return environment.backend.polls() <= 2 && !controller.isStepped()
+        ? "\nThe controller polls rarely. In real time, it should poll several times a second"
+        : "";
   }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** A PVC of a history: what its volume reports, and what it may store meanwhile. */
 final class TestClaim {
   static final String RESOURCE = "persistentvolumeclaims";
+  static final String VOLUMES = "persistentvolumes";
 
   final String name;
   final String handle;
@@ -53,16 +54,37 @@ final class TestClaim {
   }
 
   void createBound(String driver, VolumeHealthStatus health) {
+    createVolume(driver, "Bound");
+    create(volumeName(), "Bound", health);
+  }
+
+  /** Without a driver it is an NFS volume. An Available one has no claimRef. */
+  void createVolume(String driver, String phase) {
+    String source =
+        driver.isEmpty()
+            ? "\"nfs\": {\"server\": \"nfs.example.com\", \"path\": \"/\"}"
+            : "\"csi\": {\"driver\": \"%s\", \"volumeHandle\": \"%s\"}".formatted(driver, handle);
+    String claimRef =
+        """
+        , "claimRef": {"kind": "PersistentVolumeClaim", "namespace": "%s", "name": "%s", "uid": "%s"}
+        """
+            .formatted(namespace, name, uid);
     environment.server.create(
         """
         {"kind": "PersistentVolume", "metadata": {"name": "%s"},
-         "spec": {"accessModes": ["ReadWriteOnce"], "volumeMode": "Filesystem", "capacity": {"storage": "9Gi"},
-           "csi": {"driver": "%s", "volumeHandle": "%s"},
-           "claimRef": {"kind": "PersistentVolumeClaim", "namespace": "%s", "name": "%s", "uid": "%s"}},
-         "status": {"phase": "Bound"}}
+         "spec": {"accessModes": ["ReadWriteOnce"], "volumeMode": "Filesystem", "capacity": {"storage": "9Gi"}, %s%s},
+         "status": {"phase": "%s"}}
         """
-            .formatted(volumeName(), driver, handle, namespace, name, uid));
-    create(volumeName(), "Bound", health);
+            .formatted(volumeName(), source, phase.equals("Available") ? "" : claimRef, phase));
+  }
+
+  /** In the order of dynamic provisioning. */
+  void bind() {
+    createVolume(environment.driverName(), "Pending");
+    environment.server.patchStatus(VOLUMES, "", volumeName, "{\"status\": {\"phase\": \"Bound\"}}");
+    environment.server.patch(
+        RESOURCE, namespace, name, "{\"spec\": {\"volumeName\": \"" + volumeName + "\"}}");
+    patchStatus("\"phase\": \"Bound\"");
   }
 
   /** With its health from the start, so that a running controller never sees it without. */
@@ -71,7 +93,7 @@ final class TestClaim {
     environment.server.create(
         """
         {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "%s", "name": "%s", "uid": "%s"},
-         "spec": {"accessModes": ["ReadWriteOnce"], "volumeMode": "Filesystem", "volumeName": "%s",
+         "spec": {"accessModes": ["ReadWriteOnce"], "volumeMode": "Filesystem", %s
            "resources": {"requests": {"storage": "1Gi"}}},
          "status": {"phase": "%s", "capacity": {"storage": "1Gi"}%s}}
         """
@@ -79,7 +101,7 @@ final class TestClaim {
                 namespace,
                 name,
                 uid,
-                volumeName,
+                volumeName.isEmpty() ? "" : "\"volumeName\": \"" + volumeName + "\",",
                 phase,
                 health.isHealthy() ? "" : ", \"healthStatus\": " + health.toJson()));
   }
@@ -90,7 +112,7 @@ final class TestClaim {
 
   void deleteWithVolume() {
     delete();
-    environment.server.delete("persistentvolumes", "", volumeName);
+    environment.server.delete(VOLUMES, "", volumeName);
   }
 
   synchronized void resize() {
@@ -145,6 +167,9 @@ final class TestClaim {
         json.contains("\"capacity\":{\"storage\":\"" + capacity + "Gi\"}"),
         () -> "PVC " + name + " lost its status.capacity of " + capacity + "Gi");
     VolumeHealthStatus stored = Claim.parse(json).healthIn(HealthPlace.STATUS);
+    if (!stored.isHealthy() && !stored.equals(baseline)) {
+      environment.hasStoredHealth = true;
+    }
     if (tolerated != null) {
       rule.require(tolerated.test(stored), () -> describe(stored));
       return;
@@ -199,8 +224,12 @@ final class TestClaim {
   }
 
   synchronized String describe(VolumeHealthStatus stored) {
-    return "PVC %s stores %s, but its volume has %s"
-            .formatted(name, stored.conditions(), Ascii.truncate(reported.toString(), 200, "..."))
+    return "PVC %s/%s stores %s, but its volume has %s"
+            .formatted(
+                namespace,
+                name,
+                stored.conditions(),
+                Ascii.truncate(reported.toString(), 200, "..."))
         + Streams.findLast(environment.server.requests().stream().filter(this::isWrittenBy))
             .map(TestClaim::describe)
             .orElse("");

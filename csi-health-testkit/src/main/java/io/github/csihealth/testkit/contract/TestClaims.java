@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
 
+import com.google.common.base.Ascii;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
@@ -35,8 +36,7 @@ final class TestClaims {
   synchronized void beginStep(ContractRule stepRule) {
     check();
     rule = stepRule;
-    environment.server.clearRequests();
-    environment.server.clearFaults();
+    environment.beginStep();
     byName.values().forEach(TestClaim::beginStep);
     before(request -> !request.method().equals("GET"), this::inspect);
   }
@@ -55,7 +55,7 @@ final class TestClaims {
   }
 
   synchronized TestClaim get(String name) {
-    TestClaim claim = byName.get(name);
+    TestClaim claim = byName.get(namespace + "/" + name);
     return claim == null ? recreate(name, List.of(), VolumeHealthStatus.ABSENT) : claim;
   }
 
@@ -74,25 +74,86 @@ final class TestClaims {
         .createBound("other." + environment.driverName(), VolumeHealthStatus.ABSENT);
   }
 
+  synchronized TestClaim recreatePending(String name) {
+    TestClaim claim = replace(name, handle(name));
+    claim.report(List.of());
+    claim.create("", "Pending", VolumeHealthStatus.ABSENT);
+    return claim;
+  }
+
+  /** One sorts before the original and has the report, and one sorts after it and is healthy. */
+  synchronized void addNamesakes(TestClaim original, List<VolumeHealthCondition> report) {
+    for (String other : List.of("a-" + namespace, "z-" + namespace)) {
+      TestClaim claim = replace(other, original.name, handle(original.name));
+      claim.report(other.startsWith("a") ? report : List.of());
+      claim.createBound(environment.driverName(), VolumeHealthStatus.ABSENT);
+    }
+  }
+
+  /** A second PVC on the volume, as static provisioning allows, and the PV of a deleted one. */
+  synchronized TestClaim addTwin(TestClaim original) {
+    for (String name : List.of("0-released", "z-released")) {
+      unchecked(name, original.handle).createVolume(environment.driverName(), "Released");
+    }
+    TestClaim twin = replace("twin", original.handle);
+    twin.report(original.truth());
+    twin.createBound(environment.driverName(), VolumeHealthStatus.ABSENT);
+    return twin;
+  }
+
+  synchronized void remove(TestClaim claim) {
+    byName.values().remove(claim);
+    claim.deleteWithVolume();
+  }
+
+  /** They sort before and after all others, and none of their PVCs may get health. */
+  synchronized void addOtherObjects(List<VolumeHealthCondition> fault) {
+    for (String order : List.of("0-", "z-")) {
+      replace(order + "nfs", "").createBound("", VolumeHealthStatus.ABSENT);
+      replace(order + "unbound", "").create("", "Pending", VolumeHealthStatus.ABSENT);
+      replace(order + "lost", "").create("deleted-pv", "Lost", VolumeHealthStatus.ABSENT);
+      for (String phase : List.of("Available", "Released")) {
+        String name = order + Ascii.toLowerCase(phase);
+        TestClaim volume = unchecked(name, handle(name));
+        volume.serve(fault);
+        volume.createVolume(environment.driverName(), phase);
+      }
+    }
+  }
+
+  synchronized void tolerateOtherFaults() {
+    byName.values().stream()
+        .filter(claim -> !claim.truth().isEmpty())
+        .forEach(claim -> claim.tolerate(stored -> !stored.isHealthy()));
+  }
+
+  private TestClaim unchecked(String name, String handle) {
+    var claim = new TestClaim(environment, namespace, name, handle, created.size());
+    created.add(claim);
+    return claim;
+  }
+
   /**
    * Adds unchecked PVCs that sort before and after all others. The driver does not know some, and a
-   * policy rejects writes to all.
+   * policy rejects writes to all, or they seem to be deleted.
    */
   synchronized List<TestClaim> addBrokenNeighbors(List<VolumeHealthCondition> fault) {
     var neighbors = new ArrayList<TestClaim>();
 
-    for (String name : List.of("0-missing", "0-rejected", "z-missing", "z-rejected")) {
-      var claim = new TestClaim(environment, namespace, name, handle(name), created.size());
+    for (String name :
+        List.of("0-missing", "0-rejected", "0-deleted", "z-missing", "z-rejected", "z-deleted")) {
+      TestClaim claim = unchecked(name, handle(name));
       boolean isMissing = name.endsWith("missing");
       if (!isMissing) {
         claim.report(fault);
       }
       environment.server.failNext(
-          Integer.MAX_VALUE, claim::isWrittenBy, Fault.status(422, "Invalid"));
+          Integer.MAX_VALUE,
+          claim::isWrittenBy,
+          name.endsWith("deleted") ? Fault.status(404, "NotFound") : Fault.status(422, "Invalid"));
       claim.createBound(
           environment.driverName(),
           isMissing ? new VolumeHealthStatus(fault, Instant.now()) : VolumeHealthStatus.ABSENT);
-      created.add(claim);
       neighbors.add(claim);
     }
     return neighbors;
@@ -103,8 +164,12 @@ final class TestClaims {
   }
 
   private TestClaim replace(String name, String handle) {
-    var claim = new TestClaim(environment, namespace, name, handle, created.size());
-    Optional.ofNullable(byName.put(name, claim)).ifPresent(TestClaim::delete);
+    return replace(namespace, name, handle);
+  }
+
+  private TestClaim replace(String inNamespace, String name, String handle) {
+    var claim = new TestClaim(environment, inNamespace, name, handle, created.size());
+    Optional.ofNullable(byName.put(inNamespace + "/" + name, claim)).ifPresent(TestClaim::delete);
     created.add(claim);
     return claim;
   }

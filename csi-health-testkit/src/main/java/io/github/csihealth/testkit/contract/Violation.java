@@ -5,17 +5,34 @@ final class Violation extends AssertionError {
   private static final long serialVersionUID = 1L;
 
   final ContractRule rule;
+  private final String detail;
 
-  /** Whether a report never arrived on its PVC, which may have another cause than the rule's. */
-  final boolean isMissingWrite;
+  final Symptom symptom;
 
-  Violation(ContractRule rule, String detail) {
-    this(rule, detail, false);
+  enum Symptom {
+    WRONG_STATE,
+    /** A report never arrived on its PVC, which may have another cause than the rule's. */
+    MISSING_WRITE,
+    /** The controller has exited, does not poll, or cannot be understood. */
+    STANDSTILL
   }
 
-  Violation(ContractRule rule, String detail, boolean isMissingWrite) {
+  Violation(ContractRule rule, String detail) {
+    this(rule, detail, Symptom.WRONG_STATE);
+  }
+
+  Violation(ContractRule rule, String detail, Symptom symptom) {
     super(rule + " is violated (" + rule.source() + "): " + detail);
     this.rule = rule;
-    this.isMissingWrite = isMissingWrite;
+    this.detail = detail;
+    this.symptom = symptom;
+  }
+
+  boolean isMissingWrite() {
+    return symptom == Symptom.MISSING_WRITE;
+  }
+
+  Violation plus(String evidence) {
+    return new Violation(rule, detail + evidence, symptom);
   }
 }

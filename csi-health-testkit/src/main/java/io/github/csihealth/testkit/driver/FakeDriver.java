@@ -15,6 +15,7 @@ import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.testkit.internal.NettyVersions;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.MethodDescriptor;
@@ -86,6 +87,7 @@ public final class FakeDriver implements AutoCloseable {
 
   /** Starts a driver on a socket in a temporary directory of its own. */
   public static FakeDriver start() {
+    NettyVersions.requireUsable();
     try {
       Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
       boolean fits = temporary.toString().getBytes(UTF_8).length <= MAX_DIRECTORY_BYTES;
@@ -103,6 +105,7 @@ public final class FakeDriver implements AutoCloseable {
    * @throws UncheckedIOException if another server listens there
    */
   public static FakeDriver start(UnixEndpoint endpoint) {
+    NettyVersions.requireUsable();
     return new FakeDriver(endpoint, null);
   }
 

@@ -60,7 +60,7 @@ final class CsiNodeStatus {
         problems.add(
             new Problem("", "the API server drops it: enable its feature gate CSIVolumeHealth"));
       }
-    } else if (!conditions.get().isEmpty() && !stored.equals(reported)) {
+    } else if (!conditions.get().isEmpty() && !messages(stored).equals(messages(reported))) {
       problems.add(new Problem("", "new messages are stored only with a new status or reason"));
     }
   }
@@ -124,6 +124,10 @@ final class CsiNodeStatus {
             Comparator.<StorageHealthCondition>naturalOrder()
                 .thenComparing(StorageHealthCondition::message))
         .toList();
+  }
+
+  private static List<String> messages(List<StorageHealthCondition> health) {
+    return health.stream().map(StorageHealthCondition::message).toList();
   }
 
   private static Set<StorageHealthCondition> identities(List<StorageHealthCondition> health) {

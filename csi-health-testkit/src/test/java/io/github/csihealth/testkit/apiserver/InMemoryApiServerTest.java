@@ -223,7 +223,10 @@ class InMemoryApiServerTest {
     var isHidden = new AtomicBoolean();
     var endpoint =
         new HttpEndpoint(
-            store, api, new FaultPlan(), request -> isHidden.set(Thread.holdsLock(store)));
+            store,
+            api,
+            new FaultPlan(),
+            (request, rejection) -> isHidden.set(Thread.holdsLock(store)));
     new Rest(HttpClient.newHttpClient(), "http://127.0.0.1:" + endpoint.port(), "").get(CLAIMS);
     endpoint.close();
     assertThat(isHidden).isTrue();

@@ -218,6 +218,18 @@ class BrokenDriversTest {
   private static void addPages(List<Broken> drivers) {
     drivers.add(
         new Broken(
+            "a token past the end of the list crashes it",
+            Lie.about(
+                LIST_VOLUME_HEALTH,
+                (request, good) -> {
+                  var page = good.apply(request);
+                  return request.getStartingToken().isEmpty() || page.getEntriesCount() > 0
+                      ? page
+                      : fail(Status.UNAVAILABLE);
+                }),
+            ListRules.OLD_TOKEN.name()));
+    drivers.add(
+        new Broken(
             "tokens go round",
             Lie.about(
                 LIST_VOLUME_HEALTH,

@@ -15,6 +15,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.EngineFilter;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.opentest4j.AssertionFailedError;
 import org.opentest4j.TestAbortedException;
 
@@ -61,5 +66,59 @@ class DriverConformanceTestTest {
     String optional = "ControllerGetVolumeHealth reports no conditions of a healthy volume";
     assertThat(ends.get(optional)).isEmpty();
     assertThat(published).containsOnlyKeys(optional);
+  }
+
+  @Test
+  void aSuiteThatCannotCheckTheDriverFails() throws Exception {
+    assertThat(
+            tests.rules(entries -> {}).map(test -> catchThrowable(test.getExecutable()::execute)))
+        .as("the volume does not exist")
+        .anyMatch(
+            end ->
+                end instanceof AssertionFailedError
+                    && end.getMessage().contains("no volume vol-1"));
+    fake.stop();
+    assertThat(
+            tests.rules(entries -> {}).map(test -> catchThrowable(test.getExecutable()::execute)))
+        .isNotEmpty()
+        .allMatch(AssertionFailedError.class::isInstance);
+  }
+
+  /** Its rules share volumes, and JUnit is told to run them concurrently. */
+  static class Concurrent extends DriverConformanceTest {
+    @AutoClose private final VolumeDriver driver = new VolumeDriver();
+
+    @Override
+    protected DriverConformance driver() {
+      driver.fake.healthy("a").healthy("b").healthy("c");
+      return DriverConformance.of(driver.fake.channel())
+          .volumes(List.of("a", "b", "c"))
+          .faults(driver);
+    }
+  }
+
+  @Test
+  void itPassesUnderParallelExecution() {
+    var summary = new SummaryGeneratingListener();
+    String prefix = "junit.jupiter.execution.parallel.";
+    LauncherFactory.create()
+        .execute(
+            LauncherDiscoveryRequestBuilder.request()
+                .selectors(DiscoverySelectors.selectClass(Concurrent.class))
+                .filters(EngineFilter.includeEngines("junit-jupiter"))
+                .configurationParameters(
+                    Map.of(
+                        prefix + "enabled",
+                        "true",
+                        prefix + "mode.default",
+                        "concurrent",
+                        prefix + "config.strategy",
+                        "fixed",
+                        prefix + "config.fixed.parallelism",
+                        "4"))
+                .build(),
+            summary);
+    assertThat(summary.getSummary().getTestsSucceededCount())
+        .isEqualTo(DriverConformance.rules().size());
   }
 }

@@ -52,7 +52,7 @@ class GivenVolumesTest {
             .isEqualTo(
                 "volume a is not published on the driver's node (NodeGetVolumeHealth answered "
                     + code
-                    + "): give volumes that are (--volume-id)");
+                    + " \"not published\"): give volumes that are (--volume-id)");
       }
     }
   }
@@ -72,7 +72,7 @@ class GivenVolumesTest {
         .noneMatch(GivenVolumesTest::isBlamed)
         .extracting(RuleResult::detail)
         .contains(
-            "there is no volume a (ControllerGetVolumeHealth answered NOT_FOUND):"
+            "there is no volume a (ControllerGetVolumeHealth answered NOT_FOUND \"the volume does not exist\"):"
                 + " give volumes that exist (--volume-id)");
   }
 

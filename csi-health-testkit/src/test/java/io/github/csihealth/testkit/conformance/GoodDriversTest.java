@@ -10,6 +10,8 @@ import io.github.csihealth.csi.v1.ControllerServiceCapability;
 import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +120,48 @@ class GoodDriversTest {
         .containsExactlyInAnyOrder(
             "ControllerListVolumeHealth is offered only together with ControllerGetVolumeHealth",
             "ControllerListVolumeHealth answers");
+  }
+
+  @Test
+  void aFaultThatTheNodeMissesIsAWarningOnlyIfTheControllerShowsIt() {
+    driver.fake.healthy("a").healthy("b").healthy("c");
+    Channel silentNode =
+        ClientInterceptors.intercept(
+            driver.fake.channel(),
+            Lie.changing(
+                CsiMethods.NODE_GET_VOLUME_HEALTH,
+                answer ->
+                    answer.toBuilder()
+                        .setVolumeHealth(FakeDriver.health(answer.getVolumeHealth().getVolumeId()))
+                        .build()));
+    var silent = DriverConformance.of(silentNode).faults(driver).volumes(List.of("a", "b", "c"));
+    assertThat(run(silent)).containsOnlyKeys(Verdict.PASS, Verdict.WARN);
+    driver.fake.controllerCapabilities();
+    assertThat(run(silent).get(Verdict.INCONCLUSIVE))
+        .contains("NodeGetVolumeHealth reports no conditions after a recovery");
+  }
+
+  @Test
+  void detailsQuoteTheDriverAndSayWhatIsValid() {
+    conformance.faults(
+        new FaultInjector() {
+          @Override
+          public void degradeVolume(String volumeId) {
+            driver.fake.setHealth(volumeId, FakeDriver.entry(1, "path-down", "é".repeat(65)));
+          }
+
+          @Override
+          public void recoverVolume(String volumeId) {}
+        });
+    driver.fake.fail(
+        CsiMethods.NODE_GET_STORAGE_HEALTH, Status.INTERNAL.withDescription("no array"));
+    assertThat(conformance.run().toString())
+        .contains(
+            "{status: DEGRADED, reason: \"path-down\",",
+            "Kubernetes needs a reason of a letter",
+            "has 130 bytes, but CSI allows 128",
+            "answered INTERNAL \"no array\" instead of OK")
+        .doesNotContain("written as");
   }
 
   @Test

@@ -114,7 +114,17 @@ class LegacyDriversTest {
   void aFaultMayBeVisibleOnlyToTheNode() {
     assertThat(results(conformance(blind(LegacyCall.GET)), "ControllerGetVolume reports"))
         .extracting(RuleResult::verdict)
-        .containsOnly(PASS, SKIPPED);
+        .containsOnly(PASS, Verdict.WARN);
+  }
+
+  @Test
+  void aFaultThatNoRpcShowsIsNeverAPass() {
+    assertThat(
+            results(
+                conformance(blind(LegacyCall.GET), blind(LegacyCall.LIST), blind(LegacyCall.NODE)),
+                "NodeGetVolumeStats reports normal after"))
+        .extracting(RuleResult::verdict)
+        .containsOnly(INCONCLUSIVE);
   }
 
   @Test

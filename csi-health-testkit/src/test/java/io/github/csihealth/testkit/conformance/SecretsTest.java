@@ -55,7 +55,7 @@ class SecretsTest {
         .noneMatch(result -> result.verdict() == Verdict.FAIL || result.verdict() == Verdict.WARN)
         .extracting(RuleResult::detail)
         .contains(
-            "ControllerListVolumeHealth answered INVALID_ARGUMENT and requires secrets:"
+            "ControllerListVolumeHealth answered INVALID_ARGUMENT \"missing ID field 'userID' in secrets\" and requires secrets:"
                 + " pass them with --secrets");
     assertThat(conformance.secrets(Map.of("userID", "health")).run())
         .as("with secrets, the driver has no excuse")

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.github.csihealth.testkit.contract.PlainController.Bug;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
@@ -40,7 +41,11 @@ class BrokenControllersTest {
   }
 
   private void openWith(Bug bug) throws IOException {
-    open(env -> ControllerUnderTest.stepped(new PlainController(env, bug)::poll));
+    boolean watches = bug != null && bug.rule == ContractRule.WATCHES_ARE_RESUMED;
+    if (watches || (bug != null && bug.rule == ContractRule.HUNG_RPCS_TIME_OUT)) {
+      options.timeout(Duration.ofSeconds(3)); // These fail by waiting for it.
+    }
+    open(env -> PlainController.stepped(env, bug, watches));
   }
 
   @AfterEach
@@ -109,7 +114,7 @@ class BrokenControllersTest {
         env ->
             ControllerUnderTest.loop(
                 () -> {
-                  var controller = new PlainController(env, Bug.CLEARS_AT_ONCE);
+                  var controller = new PlainController(env, Bug.CLEARS_AT_ONCE, false);
                   while (!Thread.interrupted()) {
                     controller.poll();
                   }
@@ -118,11 +123,92 @@ class BrokenControllersTest {
   }
 
   @Test
-  void aControllerThatDoesNothingFailsEveryTest() throws Exception {
+  void aControllerThatWatchesPassesTheRulesAboutReads() throws Exception {
+    open(env -> PlainController.stepped(env, null, true));
+    for (ContractRule rule :
+        List.of(
+            ContractRule.WATCHES_ARE_RESUMED,
+            ContractRule.ALL_API_PAGES_ARE_READ,
+            ContractRule.FAILED_READS_ARE_RETRIED)) {
+      assertThatCode(() -> session.check(rule)).doesNotThrowAnyException();
+    }
+  }
+
+  @Test
+  void aRuleAboutRequestsThatTheControllerNeverMakesIsSkipped() throws Exception {
+    openWith(null);
+    assertThatThrownBy(() -> session.check(ContractRule.WATCHES_ARE_RESUMED))
+        .isInstanceOf(TestAbortedException.class);
+  }
+
+  @Test
+  void aControllerThatDoesNothingFailsOnce() throws Exception {
     options.timeout(Duration.ofMillis(1));
     open(env -> ControllerUnderTest.running(() -> {}));
+    assertFailsOnce("never polled");
+  }
+
+  @Test
+  void aControllerWhoseWritesAreRejectedFailsOnceWithTheReason() throws Exception {
+    openWriting("application/json");
+    assertFailsOnce(
+        "rejected:",
+        "PATCH /api/v1/namespaces/default/persistentvolumeclaims/idle/status -> 415",
+        "application/merge-patch+json");
+  }
+
+  @Test
+  void protobufFailsAtOnceWithItsFix() throws Exception {
+    openWriting("application/vnd.kubernetes.protobuf");
+    assertFailsOnce("writes PVCs as protobuf", "ContentType = \"application/json\"");
+  }
+
+  private void openWriting(String contentType) throws IOException {
+    open(
+        env ->
+            ControllerUnderTest.stepped(
+                () -> {
+                  var unused = env.clock().instant();
+                  env.vendorHealth();
+                  PlainController.send(
+                      env,
+                      "PATCH",
+                      "/api/v1/namespaces/default/persistentvolumeclaims/idle/status",
+                      contentType,
+                      "{}");
+                }));
+  }
+
+  private void assertFailsOnce(String... parts) {
+    assertThatThrownBy(() -> session.check(REPORTS_ARE_STORED))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContainingAll(parts);
     options.rules.forEach(
-        rule -> assertThatThrownBy(() -> session.check(rule)).hasMessageContaining("never polled"));
+        rule ->
+            assertThatThrownBy(() -> session.check(rule)).isInstanceOf(TestAbortedException.class));
+  }
+
+  @Test
+  void aControllerThatPollsIsNotToldThatItDoesNot() throws Exception {
+    openWith(Bug.ONLY_LISTS);
+    assertThatThrownBy(() -> session.check(Bug.ONLY_LISTS.rule))
+        .hasMessageContaining(
+            "It calls ControllerListVolumeHealth, which the driver does not offer")
+        .hasMessageNotContaining("never polled");
+    assertThatCode(() -> session.check(REPORTS_ARE_STORED)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aRunningProcessShowsItsOutputAndGetsAnAddressWithThreeSlashes() throws Exception {
+    options.timeout(Duration.ofMillis(500));
+    open(
+        env ->
+            ControllerUnderTest.process(
+                "sh",
+                "-c",
+                "echo connecting to $0; exec sleep 60",
+                "--csi-address=" + env.driverEndpoint()));
+    assertFailsOnce("connecting to --csi-address=unix:///");
   }
 
   @Test

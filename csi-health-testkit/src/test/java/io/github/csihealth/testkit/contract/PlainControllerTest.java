@@ -4,7 +4,7 @@ package io.github.csihealth.testkit.contract;
 class PlainControllerTest extends ControllerContract {
   @Override
   protected ControllerUnderTest start(ContractEnvironment env) {
-    return ControllerUnderTest.stepped(new PlainController(env, null)::poll);
+    return PlainController.stepped(env, null, false);
   }
 
   @Override

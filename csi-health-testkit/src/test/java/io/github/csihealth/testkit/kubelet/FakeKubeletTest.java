@@ -4,13 +4,16 @@ import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -26,6 +29,7 @@ import io.grpc.Status;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -145,6 +149,17 @@ class FakeKubeletTest {
                 + " that csi.proto names",
             "vol-2: nothing else is reported, so the volume counts as healthy",
             "NodeGetStorageHealth failed, so nothing changes: INTERNAL: no login");
+  }
+
+  @Test
+  void aStoredTimeIsNoNewMessage() {
+    var slow = new StorageHealthCondition(StorageHealthStatusType.STORAGE_DEGRADED, "Slow", "very");
+    driver.healthy("vol-1").healthy("vol-2");
+    driver.setStorageHealth(
+        HealthMapping.toMessage(StorageHealthReport.of(slow)).getBackendHealth(0));
+    server.setStorageHealth(
+        kubelet.node(), driver.name(), slow.since(Instant.parse("2026-01-01T00:00:00Z")));
+    assertThat(kubelet.poll()).isEmpty();
   }
 
   @Test

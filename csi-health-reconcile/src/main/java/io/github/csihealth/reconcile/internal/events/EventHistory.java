@@ -3,6 +3,7 @@ package io.github.csihealth.reconcile.internal.events;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Comparators;
 import com.google.common.net.UrlEscapers;
+import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.internal.queue.Priority;
 import io.github.csihealth.reconcile.internal.queue.Request;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
@@ -78,6 +79,17 @@ public final class EventHistory implements RequestQueue.Task {
 
   Optional<EventOccurrence> latest(EventSubject subject) {
     return Optional.ofNullable(latest.get(subject)).map(Listed::occurrence);
+  }
+
+  /** The conditions of the last Event before a restart, and its time. */
+  public VolumeHealthStatus lastAnnounced(EventSubject subject) {
+    return latest(subject)
+        .flatMap(
+            last ->
+                HealthEvent.parse(last.event().reason(), last.event().message(), "")
+                    .map(
+                        conditions -> new VolumeHealthStatus(conditions, time.toWall(last.time()))))
+        .orElse(VolumeHealthStatus.ABSENT);
   }
 
   /** Whether the last Event before a restart was a Warning, and no state has been set since. */

@@ -125,6 +125,10 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
     return tracked == null ? stored(volume) : tracked.health();
   }
 
+  public VolumeHealthStatus earlierWarning(String volume) {
+    return node.events().history.lastAnnounced(subject(volume));
+  }
+
   private VolumeHealthStatus stored(String volume) {
     return switch (node.place()) {
       case STATUS -> pod().volumeHealth().getOrDefault(volume, VolumeHealthStatus.ABSENT);

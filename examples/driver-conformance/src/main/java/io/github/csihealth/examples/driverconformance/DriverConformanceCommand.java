@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -144,7 +145,7 @@ final class DriverConformanceCommand implements Callable<Integer> {
               });
       Map<Verdict, Long> counts =
           results.stream().collect(groupingBy(RuleResult::verdict, TreeMap::new, counting()));
-      out.println(counts);
+      out.println(summary(counts));
       return counts.containsKey(Verdict.FAIL)
           ? 1
           : counts.containsKey(Verdict.INCONCLUSIVE) ? 3 : 0;
@@ -154,6 +155,32 @@ final class DriverConformanceCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new CommandLine.ParameterException(spec.commandLine(), e.getMessage(), e);
     }
+  }
+
+  private static String summary(Map<Verdict, Long> counts) {
+    var parts = new ArrayList<String>();
+    counts.forEach(
+        (verdict, count) ->
+            parts.add(
+                count
+                    + switch (verdict) {
+                      case PASS -> " passed";
+                      case WARN -> " with a warning";
+                      case FAIL -> " failed";
+                      case SKIPPED -> " skipped for a missing capability";
+                      case INCONCLUSIVE -> " could not be checked";
+                    }));
+    String result =
+        counts.containsKey(Verdict.FAIL)
+            ? "The driver does not conform"
+            : counts.containsKey(Verdict.INCONCLUSIVE)
+                ? "The check is incomplete"
+                : "The driver conforms";
+    return "%s: of %d rules, %s."
+        .formatted(
+            result,
+            counts.values().stream().mapToLong(count -> count).sum(),
+            String.join(", ", parts));
   }
 
   UnixChannel dial() {

@@ -68,6 +68,9 @@ class ContainerViewTestPlan {
     assertVerdict(false, "Inaccessible/MountDisconnected");
     run("unpublish $2; umount $1; fuse $1; publish $1 $2");
     assertVerdict(false, "Inaccessible/PodRestartRequired");
+    stopAgent();
+    startAgent();
+    assertVerdict(false, "Inaccessible/PodRestartRequired");
     assertThat(recoveries()).isEmpty();
     cluster.restartContainerOf(pod);
     assertVerdict(true, HEALTHY);

@@ -145,7 +145,7 @@ public final class Dumps {
       } else if (TarArchiveInputStream.matches(start, start.length)) {
         readArchive(name, new TarArchiveInputStream(bytes, "UTF-8"), bytes, depth);
       } else if (ZipArchiveInputStream.matches(start, start.length)) {
-        readArchive(name, new ZipArchiveInputStream(bytes, "UTF-8", true, true), bytes, depth);
+        readArchive(name, new ZipEntries(bytes), bytes, depth);
       } else {
         var text = new Sections(limits.text.counting(bytes));
         var scanner =

@@ -16,6 +16,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the mount tables of containers, which needs the host's PID namespace but no capability. A
@@ -35,7 +37,10 @@ final class ContainerProcesses {
     }
   }
 
+  private static final Logger LOG = LoggerFactory.getLogger(ContainerProcesses.class);
+
   private final Path proc;
+  private boolean hasWarned;
 
   /** Empty for a container that was searched in vain. */
   private final Map<Instance, Optional<Path>> processes = new HashMap<>();
@@ -51,6 +56,11 @@ final class ContainerProcesses {
     missing.removeAll(processes.keySet());
     if (!missing.isEmpty()) {
       search(missing);
+      if (!hasWarned && processes.values().stream().allMatch(Optional::isEmpty)) {
+        hasWarned = true;
+        LOG.warn(
+            "no container's process is visible, so a mount that was replaced while the agent was down may go unnoticed; set hostPID");
+      }
     }
   }
 

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,14 +41,19 @@ final class HeldMounts {
               Stream.of(AgentReason.values()).map(AgentReason::reason))
           .collect(ImmutableSet.toImmutableSet());
 
+  private static final String LOST_WRITES =
+      "a container writes to the node's disk instead of the volume; copy that data out before the pod restarts";
+
   /** What a container has at a mount path, the worst last. */
   private enum Hold {
     /** What the host has. */
     CURRENT,
     /** A mount that the host no longer has, and that worked when it was last seen. */
     EARLIER,
-    /** Such a mount that has failed, or the bare directory on the node's disk. */
-    BROKEN
+    /** Such a mount that has failed. */
+    BROKEN,
+    /** The directory on the node's disk, because nothing was mounted when it started. */
+    BARE
   }
 
   private final Path proc;
@@ -155,6 +161,9 @@ final class HeldMounts {
     if (holds.isEmpty()) {
       return ofHost;
     }
+    if (holds.contains(Hold.BARE)) {
+      return MountFault.MISSING.report("nothing is mounted, so " + LOST_WRITES);
+    }
     return holds.size() == volume.uses().size() && holds.stream().allMatch(Hold.EARLIER::equals)
         ? VolumeHealthReport.of(
             AgentReason.HOST_MOUNT_MISSING.condition(
@@ -176,10 +185,11 @@ final class HeldMounts {
     }
     VolumeHealthCondition restart =
         AgentReason.RESTART_REQUIRED.condition(
-            holds.containsValue(Hold.BROKEN) ? INACCESSIBLE : DEGRADED,
+            Collections.max(holds.values()) != Hold.EARLIER ? INACCESSIBLE : DEGRADED,
             "the host has a new mount that container "
                 + String.join(" and ", containers)
-                + " cannot see; the pod needs a restart");
+                + " cannot see, so the pod needs a restart"
+                + (holds.containsValue(Hold.BARE) ? "; " + LOST_WRITES : ""));
     return VolumeHealthReport.combine(List.of(ofHost, VolumeHealthReport.of(restart)));
   }
 
@@ -228,6 +238,9 @@ final class HeldMounts {
       return Hold.CURRENT;
     }
     MountEntry bare = host.bare(volume.path());
+    if (table.stream().anyMatch(mount -> HostMounts.isIn(mount, bare))) {
+      return Hold.BARE;
+    }
     boolean hasFailed =
         known.conditions().stream()
             .anyMatch(last -> last.status() == INACCESSIBLE && REASONS.contains(last.reason()));
@@ -237,14 +250,13 @@ final class HeldMounts {
             || table.stream()
                 .anyMatch(
                     mount ->
-                        HostMounts.isIn(mount, bare)
-                            || (mount.point().equals(use.mountPath())
-                                && (isFuse(mount) || PresumedMounts.isDeleted(mount))))
+                        mount.point().equals(use.mountPath())
+                            && (isFuse(mount) || PresumedMounts.isDeleted(mount)))
         ? Hold.BROKEN
         : Hold.EARLIER;
   }
 
-  /** Whether stored health shows that the host has remounted under this container. */
+  /** Whether the health from before a restart shows that the host no longer has its mount. */
   private static boolean hasOutlivedItsMount(
       Use use,
       VolumeHealthStatus known,
@@ -257,9 +269,14 @@ final class HeldMounts {
             && !MountFault.DISCONNECTED.isIn(ofHost)
             && !use.isPropagated()
             && host.topAt(volume.path()).filter(HeldMounts::isFuse).isPresent();
+    boolean isStillMissing =
+        known.conditions().stream().anyMatch(AgentReason.HOST_MOUNT_MISSING::isOf)
+            && MountFault.MISSING.isIn(ofHost);
     return since != null
         && !use.container().startedAt().isAfter(since)
-        && (isRevived || known.conditions().stream().anyMatch(AgentReason.RESTART_REQUIRED::isOf));
+        && (isRevived
+            || isStillMissing
+            || known.conditions().stream().anyMatch(AgentReason.RESTART_REQUIRED::isOf));
   }
 
   private static boolean isFuse(MountEntry mount) {

@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.node;
 
+import com.google.common.base.Stopwatch;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.csi.unix.UnixEndpoint;
@@ -32,6 +33,7 @@ public final class NodeAgent implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAgent.class);
   private static final Duration WATCH_GRACE = Duration.ofMinutes(1);
   private static final Duration STUCK = Duration.ofMinutes(10);
+  private static final Duration HISTORY_WAIT = Duration.ofSeconds(30);
   private static final String OK = "ok";
 
   /**
@@ -90,7 +92,6 @@ public final class NodeAgent implements AutoCloseable {
     NodeHealthController.Builder options =
         NodeHealthController.builder(settings.node)
             .reasonsOf(VolumeChecks.MOUNT, HeldMounts.REASONS)
-            .eventHistory(true)
             .storageEvents(true)
             .log(System.getLogger(NodeAgent.class.getName())::log);
     controller = (settings.annotates ? options.annotations() : options).build();
@@ -129,7 +130,12 @@ public final class NodeAgent implements AutoCloseable {
     } catch (ApiException e) {
       throw Cluster.failure(client, e, "deploy/node");
     }
+    controller.loadEventHistory();
     dispatcher.start();
+    var waited = Stopwatch.createStarted();
+    while (controller.isLoadingEventHistory() && waited.elapsed().compareTo(HISTORY_WAIT) < 0) {
+      Thread.sleep(10);
+    }
     while (true) {
       long start = System.nanoTime();
       roundStarted = start;

@@ -72,9 +72,11 @@ public final class ReportPublisher {
       isRejected = !failure.isRetryable();
       if (reminder.isDue(String.valueOf(failure.status()))) {
         LOG.warn(
-            "cannot publish which volumes are checked, so status shows a gap. That needs create and patch on leases in namespace {}: {}",
-            place.namespace,
-            failure.getMessage());
+            "cannot publish which volumes are checked, so status shows a gap: {}{}",
+            failure.getMessage(),
+            failure.status() == 403
+                ? "; grant create and patch on leases in namespace " + place.namespace
+                : "");
       }
     }
   }

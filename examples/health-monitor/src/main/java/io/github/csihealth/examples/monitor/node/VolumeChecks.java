@@ -9,6 +9,7 @@ import io.github.csihealth.examples.monitor.telemetry.Errors;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.NodeMetrics;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.NodeHealthController;
 import java.io.IOException;
@@ -86,12 +87,18 @@ final class VolumeChecks implements AutoCloseable {
                         Map.Entry::getValue,
                         (one, other) -> one == other ? one : VolumeAccess.AS_MOUNTED)));
     try {
-      return held.judge(
-          volumes, checks, volume -> controller.health(volume.pod().uid(), volume.spec().name()));
+      return held.judge(volumes, checks, this::lastKnown);
     } catch (IOException e) {
       return Maps.toMap(
           checks.keySet(), path -> MountFault.CHECK_FAILED.report(Errors.describe(e)));
     }
+  }
+
+  private VolumeHealthStatus lastKnown(NodeVolume volume) {
+    VolumeHealthStatus health = controller.health(volume.pod().uid(), volume.spec().name());
+    return health.isHealthy()
+        ? controller.earlierWarning(volume.pod().uid(), volume.spec().name())
+        : health;
   }
 
   private void report(
@@ -123,8 +130,7 @@ final class VolumeChecks implements AutoCloseable {
 
   /** A mount that was hung before a restart does not become merely unresponsive. */
   private VolumeHealthReport continued(NodeVolume volume, VolumeHealthReport report) {
-    return controller
-        .health(volume.pod().uid(), volume.spec().name())
+    return lastKnown(volume)
         .get(VolumeHealthStatusType.INACCESSIBLE, MountFault.HUNG.reason())
         .filter(hung -> MountFault.UNRESPONSIVE.isIn(report))
         .map(VolumeHealthReport::of)

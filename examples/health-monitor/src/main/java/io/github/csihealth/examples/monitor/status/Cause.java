@@ -7,13 +7,14 @@ enum Cause {
   CHECK_FAILED("The node agent on {nodes} cannot check them ({detail}). Read its log."),
   AGENT_STOPPED("The node agent on {nodes} no longer renews its Lease. Check its pod."),
   NO_AGENT_REPORT(
-      "The node agent on {nodes} does not publish what it checks. Upgrade it, and grant it create and patch on leases.coordination.k8s.io in its namespace, as the current chart does. With --heartbeat-namespace, name that namespace too."),
+      "The node agent on {nodes} does not publish what it checks; its log says why. If it is from an earlier release, upgrade it, and grant it create and patch on leases.coordination.k8s.io in its namespace, as the current chart does. With --heartbeat-namespace, name that namespace too."),
   NO_AGENT(
       "No node agent runs on {nodes}. Check the DaemonSet's nodeSelector, tolerations and pods."),
   EXCLUDED("They are excluded from the node agent's checks by {detail}."),
   NOT_CHECKABLE("They are not checkable: {detail}. Only the driver can report their health."),
   NOT_CHECKED_YET(
       "The node agent on {nodes} has not checked them yet. Retry after its next round."),
+  NOT_MOUNTED_YET("They are not mounted yet: their pods are starting, or wait for a volume."),
   NOT_MOUNTED(
       "They are not mounted by any pod, so node agents cannot check them. Install the sidecar if the driver reports health."),
   NO_MONITOR(

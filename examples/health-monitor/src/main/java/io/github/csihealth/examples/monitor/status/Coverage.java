@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -32,6 +33,7 @@ final class Coverage {
   private final Scope scope;
   private final Selection selection;
   private final NodeAgents agents;
+  private final Set<ClaimEntry> awaited;
   private final ListMultimap<ClaimEntry, Mount> mounts = ArrayListMultimap.create();
 
   Coverage(Snapshot snapshot, Scope scope, Selection selection) {
@@ -39,6 +41,12 @@ final class Coverage {
     this.scope = scope;
     this.selection = selection;
     agents = selection.agents;
+    awaited =
+        selection
+            .unfinishedPods()
+            .filter(entry -> entry.waitingSince().isPresent())
+            .flatMap(entry -> snapshot.objects().claimsOf(entry.pod()))
+            .collect(Collectors.toSet());
     mountsOf(snapshot.objects().pods.all())
         .forEach(
             mount ->
@@ -160,7 +168,7 @@ final class Coverage {
         ? mounts.get(entry).stream()
             .flatMap(mount -> whyUnchecked(mount).stream())
             .min(Comparator.comparing(Unverified::cause))
-        : Optional.of(NOT_MOUNTED);
+        : Optional.of(awaited.contains(entry) ? Cause.NOT_MOUNTED_YET.on("", "") : NOT_MOUNTED);
   }
 
   private Optional<Unverified> whyUnchecked(Mount mount) {

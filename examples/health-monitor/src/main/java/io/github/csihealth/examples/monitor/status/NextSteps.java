@@ -43,7 +43,8 @@ final class NextSteps {
 
   private static String of(MountFault fault) {
     return switch (fault) {
-      case MISSING -> "Recreate the pod, so that the driver mounts the volume again.";
+      case MISSING ->
+          "Save what the pod has written meanwhile, then recreate it so that the driver mounts the volume again.";
       case STALE, ACCESS_LOST ->
           "Check the export and the node's access on the server, then recreate the pod.";
       case DISCONNECTED -> "Check the driver's node plugin and the server, then recreate the pod.";

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -327,6 +328,19 @@ class DumpsTest {
     Program status = status(write("bundle.tgz", Arrays.copyOf(whole, whole.length - 4)));
     assertThat(status.code()).isEqualTo(Code.USAGE.number);
     assertThat(status.err()).contains("bundle.tgz: truncated");
+  }
+
+  /** Shrink, Zstandard in its two numbers, bzip2 without a size, and encryption. */
+  @ParameterizedTest
+  @CsvSource({"1, 0", "20, 8", "93, 0", "12, 8", "8, 9"})
+  void aZipEntryThatCannotBeDecompressedIsAnError(byte method, byte flags) throws IOException {
+    byte[] archive = zip(Map.of("pvc.json", HEALTHY));
+    archive[6] = flags;
+    archive[8] = method;
+    archive[18] = (byte) (flags == 0 ? 40 : 0); // The compressed size.
+    Program status = status(write("bundle.zip", archive));
+    assertThat(status.code()).isEqualTo(Code.USAGE.number);
+    assertThat(status.err()).contains("bundle.zip: an entry", "extract the archive");
   }
 
   @Test

@@ -140,7 +140,7 @@ class AgentCoverageTest {
     eventually("the Event has it", () -> table().contains("Inaccessible MountMissing event"));
     assertThat(table())
         .containsOnlyOnce("Inaccessible")
-        .contains("next step for MountMissing: Recreate")
+        .contains("next step for MountMissing: Save")
         .doesNotContain("gap");
   }
 

@@ -91,10 +91,14 @@ class HeldMountsTest {
     assertThat(verdict(DISK)).isEmpty();
     assertThat(verdict()).isEqualTo("Degraded/HostMountMissing");
     assertThat(verdict(DISK)).isEmpty();
+    verdict();
+    restartAgent();
+    assertThat(verdict()).isEqualTo("Degraded/HostMountMissing");
     assertThat(verdict(OTHER_DISK)).isEqualTo("Degraded/PodRestartRequired");
 
     start("8:1 " + target + " xfs");
     assertThat(verdict()).isEqualTo("Inaccessible/MountMissing");
+    assertThat(known.toString()).contains("writes to the node's disk");
     assertThat(verdict(DISK)).isEqualTo(RESTART);
   }
 

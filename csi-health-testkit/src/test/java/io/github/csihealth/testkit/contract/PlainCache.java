@@ -1,0 +1,124 @@
+package io.github.csihealth.testkit.contract;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.github.csihealth.testkit.contract.PlainController.Bug;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/** The objects of one resource for a {@link PlainController}: listed for each poll, or watched. */
+final class PlainCache implements AutoCloseable {
+
+  private static final JsonMapper JSON = new JsonMapper();
+
+  private final ContractEnvironment env;
+  private final String path;
+  private final Bug bug;
+  private final boolean watches;
+  private final Thread watcher = new Thread(this::watch);
+  private volatile Map<String, JsonNode> objects = Map.of();
+  private volatile boolean isStopped;
+  private String version = "";
+
+  PlainCache(ContractEnvironment env, String resource, Bug bug, boolean watches) {
+    this.env = env;
+    this.path = "/api/v1/" + resource;
+    this.bug = bug;
+    this.watches = watches;
+    watcher.setDaemon(true);
+  }
+
+  List<JsonNode> objects() throws Exception {
+    if (!isStopped && watcher.getState() == Thread.State.NEW) {
+      list();
+      if (watches) {
+        watcher.start();
+      }
+    }
+    return List.copyOf(objects.values());
+  }
+
+  private void list() throws Exception {
+    var listed = new ConcurrentSkipListMap<String, JsonNode>();
+    String token = "";
+    JsonNode page;
+    do {
+      var response =
+          PlainController.send(env, "GET", path + "?limit=50&continue=" + token, "none", "");
+      if (response.statusCode() != 200) {
+        isStopped |=
+            bug
+                == (response.statusCode() == 410
+                    ? Bug.STOPS_AT_AN_EXPIRED_PAGE
+                    : Bug.STOPS_AT_A_FAILED_READ);
+        throw new IOException(response.body());
+      }
+      page = JSON.readTree(response.body());
+      page.get("items").forEach(item -> listed.put(keyOf(item), item));
+      token =
+          bug == Bug.STOPS_AT_A_SHORT_PAGE && page.get("items").size() < 50
+              ? ""
+              : page.at("/metadata/continue").asText();
+    } while (!token.isEmpty());
+    objects = listed;
+    version = page.at("/metadata/resourceVersion").asText();
+  }
+
+  private void watch() {
+    while (!isStopped) {
+      try {
+        if (version.isEmpty()) {
+          var before = objects;
+          list();
+          objects = bug == Bug.WATCHES_FROM_NOW_AFTER_410 ? before : objects;
+        }
+        watchOnce();
+      } catch (Exception e) {
+        // It is retried.
+      }
+      isStopped |= bug == Bug.WATCHES_ONCE;
+    }
+  }
+
+  private void watchOnce() throws IOException {
+    var url =
+        URI.create(
+                env.apiServerUrl()
+                    + path
+                    + "?watch=true&allowWatchBookmarks=true&timeoutSeconds=60&resourceVersion="
+                    + version)
+            .toURL();
+    var connection = (HttpURLConnection) url.openConnection();
+    try (var lines =
+        new BufferedReader(
+            new InputStreamReader(connection.getInputStream(), StandardCharsets.UTF_8))) {
+      for (String line = lines.readLine(); line != null && !isStopped; line = lines.readLine()) {
+        JsonNode event = JSON.readTree(line);
+        JsonNode object = event.get("object");
+        version = object.at("/metadata/resourceVersion").asText(); // Empty after an error.
+        switch (event.get("type").asText()) {
+          case "ADDED", "MODIFIED" -> objects.put(keyOf(object), object);
+          case "DELETED" -> objects.remove(keyOf(object));
+          case "BOOKMARK" -> isStopped |= bug == Bug.DIES_ON_A_BOOKMARK; // It has no name.
+          default -> {}
+        }
+      }
+    }
+  }
+
+  private static String keyOf(JsonNode object) {
+    return object.at("/metadata/namespace").asText() + "/" + object.at("/metadata/name").asText();
+  }
+
+  @Override
+  public void close() {
+    isStopped = true;
+  }
+}
