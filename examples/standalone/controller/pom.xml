@@ -22,6 +22,14 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- The version that fabric8 brings. Otherwise the testkit's would replace it, also at runtime. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>4.2.18.Final</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
