@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Streams;
 import io.github.csihealth.model.Pod;
+import io.github.csihealth.testkit.internal.VolumeObjects;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,16 +47,15 @@ record FakeWorkloads(InMemoryApiServer server) {
 
   private String provision(ObjectNode claim) {
     String name = "pvc-" + Json.metadata(claim, "uid");
-    ObjectNode volume = Json.object().put("kind", "PersistentVolume");
-    volume.putObject("metadata").put("name", name);
-    volume.putObject("status").put("phase", "Bound");
-    ObjectNode spec = volume.putObject("spec").put("persistentVolumeReclaimPolicy", "Delete");
+    ObjectNode volume =
+        new VolumeObjects(
+                Json.metadata(claim, "namespace"),
+                Json.metadata(claim, "name"),
+                Json.metadata(claim, "uid"))
+            .volume(name, FakeCluster.DRIVER, name, "Bound");
+    ObjectNode spec = volume.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete");
     spec.set("accessModes", claim.path("spec").get("accessModes"));
     spec.set("capacity", claim.at("/spec/resources").get("requests"));
-    spec.putObject("csi").put("driver", FakeCluster.DRIVER).put("volumeHandle", name);
-    ObjectNode reference = spec.putObject("claimRef");
-    List.of("namespace", "name", "uid")
-        .forEach(field -> reference.put(field, Json.metadata(claim, field)));
     server.create(Json.write(volume));
     return name;
   }

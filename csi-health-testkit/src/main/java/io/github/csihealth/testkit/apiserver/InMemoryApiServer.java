@@ -10,7 +10,9 @@ import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.internal.NettyVersions;
+import io.github.csihealth.testkit.internal.VolumeObjects;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -246,34 +248,9 @@ public final class InMemoryApiServer implements AutoCloseable {
       String namespace, String claimName, String driver, String volumeHandle) {
     String claimUid = UUID.randomUUID().toString();
     String volumeName = "pvc-" + claimUid;
-    create(
-        """
-        {"kind": "PersistentVolumeClaim",
-         "metadata": {"namespace": %s, "name": %s, "uid": "%s"},
-         "spec": {"accessModes": ["ReadWriteOnce"], "volumeMode": "Filesystem",
-           "resources": {"requests": {"storage": "1Gi"}}, "volumeName": "%s"},
-         "status": {"phase": "Bound", "accessModes": ["ReadWriteOnce"],
-           "capacity": {"storage": "1Gi"}}}
-        """
-            .formatted(Json.quote(namespace), Json.quote(claimName), claimUid, volumeName));
-    create(
-        """
-        {"kind": "PersistentVolume",
-         "metadata": {"name": "%s"},
-         "spec": {"accessModes": ["ReadWriteOnce"], "volumeMode": "Filesystem",
-           "capacity": {"storage": "1Gi"},
-           "csi": {"driver": %s, "volumeHandle": %s},
-           "claimRef": {"kind": "PersistentVolumeClaim", "apiVersion": "v1",
-             "namespace": %s, "name": %s, "uid": "%s"}},
-         "status": {"phase": "Bound"}}
-        """
-            .formatted(
-                volumeName,
-                Json.quote(driver),
-                Json.quote(volumeHandle),
-                Json.quote(namespace),
-                Json.quote(claimName),
-                claimUid));
+    var objects = new VolumeObjects(namespace, claimName, claimUid);
+    create(objects.claim(volumeName, "Bound", VolumeHealthStatus.ABSENT).toString());
+    create(objects.volume(volumeName, driver, volumeHandle, "Bound").toString());
     return new BoundClaim(claimName, claimUid, volumeName);
   }
 

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.internal.VolumeObjects;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BiFunction;
@@ -16,20 +17,11 @@ final class Manifests {
   private Manifests() {}
 
   static String claim(int number, VolumeHealthStatus health) {
-    return """
-        {"apiVersion": "v1", "kind": "PersistentVolumeClaim",
-         "metadata": {"namespace": "shop", "name": "data-%d", "uid": "%s", "resourceVersion": "1"},
-         "spec": {"accessModes": ["ReadWriteOnce"], "volumeName": "pv-%d",
-           "resources": {"requests": {"storage": "1Gi"}}},
-         "status": {"phase": "Bound"%s}}
-        """
-        .formatted(
-            number,
-            new UUID(1, number),
-            number,
-            health.equals(VolumeHealthStatus.ABSENT)
-                ? ""
-                : ", \"healthStatus\": " + health.toJson());
+    var claim =
+        new VolumeObjects("shop", "data-" + number, new UUID(1, number).toString())
+            .claim("pv-" + number, "Bound", health);
+    claim.withObject("/metadata").put("resourceVersion", "1");
+    return claim.toString();
   }
 
   static String pod(int number, List<VolumeHealthStatus> volumes, KubernetesVersion version) {

@@ -9,6 +9,7 @@ import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.internal.VolumeObjects;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -24,7 +25,7 @@ final class TestClaim {
   final String handle;
   private final ContractEnvironment environment;
   private final String namespace;
-  private final String uid = UUID.randomUUID().toString();
+  private final VolumeObjects objects;
   private final String volumeName;
   private int capacity = 1;
   private List<VolumeHealthCondition> truth = List.of();
@@ -46,6 +47,7 @@ final class TestClaim {
     this.namespace = namespace;
     this.name = name;
     this.handle = handle;
+    objects = new VolumeObjects(namespace, name, UUID.randomUUID().toString());
     stepStart = environment.now();
   }
 
@@ -58,24 +60,8 @@ final class TestClaim {
     create(volumeName(), "Bound", health);
   }
 
-  /** Without a driver it is an NFS volume. An Available one has no claimRef. */
   void createVolume(String driver, String phase) {
-    String source =
-        driver.isEmpty()
-            ? "\"nfs\": {\"server\": \"nfs.example.com\", \"path\": \"/\"}"
-            : "\"csi\": {\"driver\": \"%s\", \"volumeHandle\": \"%s\"}".formatted(driver, handle);
-    String claimRef =
-        """
-        , "claimRef": {"kind": "PersistentVolumeClaim", "namespace": "%s", "name": "%s", "uid": "%s"}
-        """
-            .formatted(namespace, name, uid);
-    environment.server.create(
-        """
-        {"kind": "PersistentVolume", "metadata": {"name": "%s"},
-         "spec": {"accessModes": ["ReadWriteOnce"], "volumeMode": "Filesystem", "capacity": {"storage": "9Gi"}, %s%s},
-         "status": {"phase": "%s"}}
-        """
-            .formatted(volumeName(), source, phase.equals("Available") ? "" : claimRef, phase));
+    environment.server.create(objects.volume(volumeName, driver, handle, phase).toString());
   }
 
   /** In the order of dynamic provisioning. */
@@ -90,20 +76,7 @@ final class TestClaim {
   /** With its health from the start, so that a running controller never sees it without. */
   synchronized void create(String volumeName, String phase, VolumeHealthStatus health) {
     baseline = health;
-    environment.server.create(
-        """
-        {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "%s", "name": "%s", "uid": "%s"},
-         "spec": {"accessModes": ["ReadWriteOnce"], "volumeMode": "Filesystem", %s
-           "resources": {"requests": {"storage": "1Gi"}}},
-         "status": {"phase": "%s", "capacity": {"storage": "1Gi"}%s}}
-        """
-            .formatted(
-                namespace,
-                name,
-                uid,
-                volumeName.isEmpty() ? "" : "\"volumeName\": \"" + volumeName + "\",",
-                phase,
-                health.isHealthy() ? "" : ", \"healthStatus\": " + health.toJson()));
+    environment.server.create(objects.claim(volumeName, phase, health).toString());
   }
 
   void delete() {
@@ -232,7 +205,10 @@ final class TestClaim {
                 Ascii.truncate(reported.toString(), 200, "..."))
         + Streams.findLast(environment.server.requests().stream().filter(this::isWrittenBy))
             .map(TestClaim::describe)
-            .orElse("");
+            .orElse(
+                environment.hasStoredHealth
+                    ? ""
+                    : "\nThe controller has not tried to write it. Does it use env.driverName(), and see all namespaces?");
   }
 
   private static String describe(ApiRequest write) {

@@ -71,6 +71,14 @@ final class HostMounts {
         && (mount.directory() + "/").startsWith(directory.directory() + "/");
   }
 
+  static boolean isFuse(MountEntry mount) {
+    return mount.type().startsWith("fuse");
+  }
+
+  static boolean isDeleted(MountEntry mount) {
+    return mount.directory().endsWith("//deleted");
+  }
+
   private Path resolve(Path path) {
     return resolved.resolve(kubelet.relativize(path));
   }

@@ -91,7 +91,7 @@ public final class NodeAgent implements AutoCloseable {
     this.settings = settings;
     NodeHealthController.Builder options =
         NodeHealthController.builder(settings.node)
-            .reasonsOf(VolumeChecks.MOUNT, HeldMounts.REASONS)
+            .reasonsOf(VolumeChecks.MOUNT, PodView.REASONS)
             .storageEvents(true)
             .log(System.getLogger(NodeAgent.class.getName())::log);
     controller = (settings.annotates ? options.annotations() : options).build();

@@ -16,8 +16,6 @@ import java.util.Set;
  */
 final class PresumedMounts {
 
-  private static final String DELETED = "//deleted";
-
   private final Map<Use, MountEntry> held = new HashMap<>();
   private final Set<Path> everMounted = new HashSet<>();
 
@@ -56,16 +54,12 @@ final class PresumedMounts {
         own.fileSystem().equals(top.fileSystem())
             && !own.equals(bare)
             && !top.equals(bare)
-            && !isDeleted(own);
+            && !HostMounts.isDeleted(own);
     boolean isCovered = own.equals(bare) || host.stackAt(path).stream().anyMatch(own::showsSameAs);
     MountEntry now = isSameMount || (use.isPropagated() && isCovered) ? top : own;
     held.put(use, now);
     return List.of(
         new MountEntry(
             use.mountPath(), now.fileSystem(), now.type(), now.directory(), top.isReadOnly()));
-  }
-
-  static boolean isDeleted(MountEntry mount) {
-    return mount.directory().endsWith(DELETED);
   }
 }
