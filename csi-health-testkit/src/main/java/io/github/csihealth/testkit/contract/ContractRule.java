@@ -23,7 +23,7 @@ public enum ContractRule {
 
   /** An error, also in the middle of a list, leaves the stored conditions in place. */
   FAILED_RPCS_CLEAR_NOTHING(Source.RECONCILIATION),
-  /** A list ends only with an empty {@code next_token}. */
+  /** A list ends only with an empty {@code next_token}, and starts over after ABORTED. */
   ALL_PAGES_ARE_READ(Source.LISTS),
   /**
    * A recovery needs two consecutive complete lists without the volume, or a healthy Get response.
@@ -50,7 +50,7 @@ public enum ContractRule {
   STORED_HEALTH_IS_THE_BASELINE(Source.RECONCILIATION),
   /**
    * While the feature gate is disabled, at most every second poll causes a write. Writes resume
-   * afterwards.
+   * afterwards, which is checked only on a simulated clock: others are restarted.
    */
   DROPPED_WRITES_SLOW_DOWN("KEP-1432, Feature gate"),
   /**
@@ -60,7 +60,10 @@ public enum ContractRule {
   NEW_MESSAGES_ARE_STORED(Source.SDK),
   /** Optional: messages that change with each poll cause few writes. */
   MESSAGES_ARE_RATE_LIMITED(Source.SDK),
-  /** Optional: an invalid reason, a duplicate or a long message does not hide a fault. */
+  /**
+   * Optional: an invalid reason, a duplicate, a long message or too many conditions do not hide a
+   * fault.
+   */
   INVALID_REPORTS_ARE_REPAIRED(Source.SDK),
   /** Optional: a write in flight cannot land on a recreated PVC, not even briefly. */
   WRITES_HAVE_A_PRECONDITION(Source.SDK),

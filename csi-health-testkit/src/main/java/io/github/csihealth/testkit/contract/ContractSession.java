@@ -128,14 +128,19 @@ final class ContractSession {
    */
   private Failure causeOf(Violation violation, History history) throws Exception {
     History played = playedPartOf(history);
-    if (violation.isMissingWrite() && Iterables.getLast(played.steps()).kind() != Kind.REPORT) {
+    // It has no step if the controller did not start.
+    Step last = Iterables.getLast(played.steps(), new Step(Kind.REPORT, "", List.of()));
+    boolean recreates = last.kind().undisturbed() == Kind.RECREATE;
+    if (recreates || (violation.isMissingWrite() && last.kind() != Kind.REPORT)) {
       var steps = new ArrayList<>(played.steps());
-      Step last = steps.remove(steps.size() - 1);
-      steps.add(new Step(Kind.REPORT, last.pvc(), last.report()));
+      steps.set(steps.size() - 1, new Step(last.kind().undisturbed(), last.pvc(), last.report()));
       var undisturbed = new History(steps);
       try {
         play(undisturbed);
       } catch (Violation basic) {
+        if (recreates) {
+          return causeOf(basic, undisturbed);
+        }
         if (basic.isMissingWrite()) {
           return stopIfHopeless(new Failure(basic, playedPartOf(undisturbed)));
         }

@@ -50,9 +50,10 @@ final class Scenarios {
                   step(Kind.OUTAGE, one),
                   step(Kind.NOT_FOUND, one),
                   step(Kind.BROKEN_LIST, one),
-                  step(Kind.EXPIRED_TOKEN, one),
-                  step(Kind.REPORT, other));
-          case ALL_PAGES_ARE_READ -> List.of(step(Kind.PAGED, one));
+                  step(Kind.EXPIRED_TOKEN, one));
+          case ALL_PAGES_ARE_READ ->
+              List.of(
+                  step(Kind.PAGED, one), step(Kind.EXPIRED_TOKEN, one), step(Kind.REPORT, other));
           case ONE_ABSENCE_IS_NO_RECOVERY ->
               List.of(fails, step(Kind.GAP, one), step(Kind.GAP, one));
           case DRIVERS_WITHOUT_LIST_ARE_POLLED ->

@@ -92,11 +92,11 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
         "the controller restarts, and the driver then reports %2$s for PVC %1$s"),
     GATE(
         DROPPED_WRITES_SLOW_DOWN,
-        "the feature gate is disabled for 20 polls, in which the driver reports %2$s for PVC %1$s"),
+        "the feature gate is disabled for 20 polls, in which the driver reports %2$s for PVC %1$s, and then enabled"),
     CHATTER(MESSAGES_ARE_RATE_LIMITED, "the messages for PVC %s change with each of 8 polls"),
     INVALID(
         INVALID_REPORTS_ARE_REPAIRED,
-        "the driver reports the reason path-down twice, with a long message, for PVC %s"),
+        "the driver reports the reason path-down twice, with a long message, and 16 milder conditions for PVC %s"),
     HEALTHY_LISTED(
         RECOVERY_CLEARS_CONDITIONS,
         "lists include healthy volumes, and the driver reports %2$s for PVC %1$s"),
@@ -144,6 +144,13 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
 
     boolean restarts() {
       return this == RESTART || this == GET_ONLY || this == GATE;
+    }
+
+    /** What remains of it without the disturbance that its rule is about. */
+    Kind undisturbed() {
+      return Set.of(LATE_BINDING, WATCH_ENDS, WATCH_EXPIRES, SHORT_PAGES, READS_FAIL).contains(this)
+          ? RECREATE
+          : REPORT;
     }
 
     /** Whether a correct controller may need seconds of real time for it. */

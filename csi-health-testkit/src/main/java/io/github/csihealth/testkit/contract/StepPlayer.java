@@ -15,6 +15,7 @@ import io.github.csihealth.testkit.contract.Backend.Mode;
 import io.github.csihealth.testkit.contract.Step.Kind;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -131,7 +132,7 @@ final class StepPlayer {
 
   private void expireTokens() throws Exception {
     failPolls(Mode.TOKENS_EXPIRE);
-    rule.require(
+    ContractRule.ALL_PAGES_ARE_READ.require(
         !environment.backend.repeatsExpiredToken(),
         () ->
             "the controller keeps sending a starting_token that got ABORTED; it must list from the start");
@@ -267,7 +268,11 @@ final class StepPlayer {
     var invalid =
         new VolumeHealthCondition(
             VolumeHealthStatusType.INACCESSIBLE, "path-down", "€".repeat(400));
-    serveUntil(List.of(invalid, invalid), stored -> stored.has(invalid.status()));
+    var report = new ArrayList<>(List.of(invalid, invalid));
+    for (int i = 0; i < 16; i++) {
+      report.add(new VolumeHealthCondition(VolumeHealthStatusType.DEGRADED, "Slow" + i, ""));
+    }
+    serveUntil(report, stored -> stored.has(invalid.status()));
     claim().serve(claim().truth());
   }
 

@@ -203,12 +203,15 @@ final class TestClaim {
                 name,
                 stored.conditions(),
                 Ascii.truncate(reported.toString(), 200, "..."))
+        + (reported.isEmpty() && !environment.backend.isVendorApiUsed()
+            ? ". Lists may omit a healthy volume"
+            : "")
         + Streams.findLast(environment.server.requests().stream().filter(this::isWrittenBy))
             .map(TestClaim::describe)
             .orElse(
                 environment.hasStoredHealth
                     ? ""
-                    : "\nThe controller has not tried to write it. Does it use env.driverName(), and see all namespaces?");
+                    : "\nThe controller has not tried to write it. Does it use env.driverName() and the PV's spec.csi.volumeHandle, and see all namespaces?");
   }
 
   private static String describe(ApiRequest write) {
@@ -218,6 +221,9 @@ final class TestClaim {
         + write
         + " "
         + Ascii.truncate(write.body(), 400, "...")
+        + (write.subresource().isEmpty()
+            ? "\nHealth is stored only through the subresource /status"
+            : "")
         + (hasDraftName
             ? "\nThe API server drops the KEP's field \"conditions\": it shipped as \"healthConditions\""
             : "");

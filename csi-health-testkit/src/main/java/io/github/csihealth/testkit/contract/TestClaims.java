@@ -83,7 +83,8 @@ final class TestClaims {
 
   /** One sorts before the original and has the report, and one sorts after it and is healthy. */
   synchronized void addNamesakes(TestClaim original, List<VolumeHealthCondition> report) {
-    for (String other : List.of("a-" + namespace, "z-" + namespace)) {
+    for (String other :
+        List.of("a" + created.size() + "-" + namespace, "z" + created.size() + "-" + namespace)) {
       TestClaim claim = replace(other, original.name, handle(original.name));
       claim.report(other.startsWith("a") ? report : List.of());
       claim.createBound(environment.driverName(), VolumeHealthStatus.ABSENT);
@@ -160,7 +161,7 @@ final class TestClaims {
   }
 
   private String handle(String name) {
-    return "vol-" + namespace + "-" + name + "-" + created.size();
+    return "vol-" + namespace + "-" + name + "-" + created.size() + "-Ab";
   }
 
   private TestClaim replace(String name, String handle) {

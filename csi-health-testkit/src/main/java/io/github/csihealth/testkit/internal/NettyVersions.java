@@ -55,7 +55,7 @@ public final class NettyVersions {
     var jarByVersion = new TreeMap<String, String>();
     versionByJar.forEach((jar, version) -> jarByVersion.putIfAbsent(version, jar + " " + version));
     return Optional.of(
-        "The class path mixes versions of Netty (%s). If adding csi-health-testkit caused this, your runtime class path mixes them too. To fix both, import io.netty:netty-bom in <dependencyManagement>, with the version that your project has without the testkit, probably %s. With Gradle, use enforcedPlatform."
+        "The class path mixes versions of Netty (%s). If adding csi-health-testkit caused this, your runtime class path mixes them too. To fix both, import io.netty:netty-bom in <dependencyManagement>, with the version that your project has without the testkit, probably %s. Pin com.fasterxml.jackson:jackson-bom in the same way. With Gradle, use enforcedPlatform."
             .formatted(String.join(", ", jarByVersion.values()), jarByVersion.firstKey()));
   }
 

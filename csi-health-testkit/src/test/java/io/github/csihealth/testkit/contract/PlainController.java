@@ -34,6 +34,7 @@ import static io.github.csihealth.testkit.contract.ContractRule.WATCHES_ARE_RESU
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Ascii;
 import com.google.common.base.Preconditions;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
@@ -92,10 +93,11 @@ final class PlainController implements AutoCloseable {
     CLEARS_ONLY_ITS_OWN(STORED_HEALTH_IS_THE_BASELINE),
     IGNORES_GATE(DROPPED_WRITES_SLOW_DOWN),
     GIVES_UP_ON_GATE(DROPPED_WRITES_SLOW_DOWN),
+    LOWERS_THE_HANDLE(REPORTS_ARE_STORED),
     DOES_NOT_ESCAPE(REPORTS_ARE_STORED),
     IGNORES_HEALTHY_ENTRIES(RECOVERY_CLEARS_CONDITIONS),
     ABORTED_IS_THE_END(FAILED_RPCS_CLEAR_NOTHING),
-    RETRIES_THE_TOKEN(FAILED_RPCS_CLEAR_NOTHING),
+    RETRIES_THE_TOKEN(ALL_PAGES_ARE_READ),
     DROPS_STATUS_ZERO(UNKNOWN_IS_NOT_HEALTHY),
     GIVES_UP_ON_429(FAILED_WRITES_ARE_RETRIED),
     STOPS_AT_404(FAILURES_BLOCK_NO_OTHER_VOLUME),
@@ -198,7 +200,9 @@ final class PlainController implements AutoCloseable {
             && volume.at("/spec/claimRef/" + key).equals(claim.at("/metadata/" + key))
             && (bug == Bug.IGNORES_DRIVER
                 || volume.at("/spec/csi/driver").asText().equals(env.driverName()))) {
-          VolumeHealth health = health(volume.at("/spec/csi/volumeHandle").asText(), listed);
+          String handle = volume.at("/spec/csi/volumeHandle").asText();
+          VolumeHealth health =
+              health(bug == Bug.LOWERS_THE_HANDLE ? Ascii.toLowerCase(handle) : handle, listed);
           if (health != null && !now.isBefore(pausedUntil)) {
             reconcile(claim, health);
           }
