@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.node;
 
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
 import io.github.csihealth.csi.mount.MountEntry;
 import io.github.csihealth.examples.monitor.node.PodMounts.Container;
@@ -43,14 +44,17 @@ final class ContainerProcesses {
   private boolean hasWarned;
 
   /** Empty for a container that was searched in vain. */
-  private final Map<Instance, Optional<Path>> processes = new HashMap<>();
+  private final Map<Instance, Optional<ProcessMounts>> processes = new HashMap<>();
+
+  private Map<Container, Optional<List<MountEntry>>> ofThisRound = Map.of();
 
   ContainerProcesses(Path proc) {
     this.proc = proc;
   }
 
-  /** Searches the containers that are new, and forgets those that are gone. */
-  void startRound(Set<Instance> running) {
+  /** Searches the containers that are new, forgets those that are gone, and reads the tables. */
+  void startRound(Map<Container, Instance> byContainer) {
+    Set<Instance> running = Set.copyOf(byContainer.values());
     processes.keySet().retainAll(running);
     var missing = new HashSet<>(running);
     missing.removeAll(processes.keySet());
@@ -62,11 +66,16 @@ final class ContainerProcesses {
             "no container's process is visible, so a mount that was replaced while the agent was down may go unnoticed; set hostPID");
       }
     }
+    ofThisRound = Map.copyOf(Maps.transformValues(byContainer, this::readOrSearch));
   }
 
   /** Empty if no process of the container is visible. */
-  Optional<List<MountEntry>> mountsOf(Instance instance) {
-    Optional<Path> known = processes.getOrDefault(instance, Optional.empty());
+  Optional<List<MountEntry>> mountsOf(Container container) {
+    return ofThisRound.getOrDefault(container, Optional.empty());
+  }
+
+  private Optional<List<MountEntry>> readOrSearch(Instance instance) {
+    Optional<ProcessMounts> known = processes.getOrDefault(instance, Optional.empty());
     Optional<List<MountEntry>> table = known.map(ContainerProcesses::read).filter(instance::has);
     if (known.isPresent() && table.isEmpty()) { // That process has exited, but others may run.
       search(new HashSet<>(Set.of(instance)));
@@ -83,9 +92,10 @@ final class ContainerProcesses {
     var namespaces = new HashSet<String>();
     for (Path process : all()) {
       if (!missing.isEmpty() && namespaces.add(firstMountOf(process))) {
-        List<MountEntry> table = read(process);
+        var mounts = new ProcessMounts(process);
+        List<MountEntry> table = read(mounts);
         for (Instance found : missing.stream().filter(each -> each.has(table)).toList()) {
-          processes.put(found, Optional.of(process));
+          processes.put(found, Optional.of(mounts));
           missing.remove(found);
         }
       }
@@ -111,9 +121,9 @@ final class ContainerProcesses {
     }
   }
 
-  private static List<MountEntry> read(Path process) {
+  private static List<MountEntry> read(ProcessMounts mounts) {
     try {
-      return MountEntry.readAll(process);
+      return mounts.read();
     } catch (IOException e) {
       return List.of(); // It has exited.
     }

@@ -3,10 +3,10 @@ package io.github.csihealth.examples.monitor.node;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 
-import com.google.common.collect.ImmutableSet;
 import io.github.csihealth.csi.mount.MountEntry;
 import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.examples.monitor.node.ContainerProcesses.Instance;
+import io.github.csihealth.examples.monitor.node.PodMounts.Container;
 import io.github.csihealth.examples.monitor.node.PodMounts.Use;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -28,13 +28,13 @@ import java.util.stream.Stream;
  */
 final class HeldMounts {
 
-  private final Path proc;
+  private final ProcessMounts own;
   private final Path kubelet;
   private final ContainerProcesses processes;
   private final PresumedMounts presumed = new PresumedMounts();
 
   HeldMounts(Path proc, Path kubelet) {
-    this.proc = proc;
+    own = new ProcessMounts(proc.resolve("self"));
     this.kubelet = kubelet;
     processes = new ContainerProcesses(proc);
   }
@@ -51,11 +51,16 @@ final class HeldMounts {
       Map<Path, VolumeHealthReport> checks,
       Function<NodeVolume, VolumeHealthStatus> health)
       throws IOException {
-    var host = new HostMounts(proc, kubelet);
-    processes.startRound(
-        volumes.stream()
-            .flatMap(volume -> running(volume).map(use -> instanceOf(volume, use, host)))
-            .collect(ImmutableSet.toImmutableSet()));
+    var host = new HostMounts(own.read(), kubelet);
+    var instances = new HashMap<Container, Instance>();
+    for (NodeVolume volume : volumes) {
+      running(volume)
+          .forEach(
+              use ->
+                  instances.computeIfAbsent(
+                      use.container(), unused -> instanceOf(volume, use, host)));
+    }
+    processes.startRound(instances);
     presumed.retain(volumes);
     var reports = new HashMap<Path, VolumeHealthReport>();
     for (NodeVolume volume : volumes) {
@@ -78,12 +83,14 @@ final class HeldMounts {
     for (Use use : running(volume).filter(any -> isMounted || isMissing).toList()) {
       // A raw block volume is a device file in the container, and no mount.
       Optional<List<MountEntry>> seen =
-          processes
-              .mountsOf(instanceOf(volume, use, host))
-              .filter(table -> !use.mountPath().isEmpty());
+          processes.mountsOf(use.container()).filter(table -> !use.mountPath().isEmpty());
       isOnHost |= seen.isPresent();
-      boolean isOutdated = hasOutlivedItsMount(use, known, ofHost, volume, host);
-      tables.put(use, seen.orElseGet(() -> presumed.mountsOf(volume, use, host, isOutdated)));
+      tables.put(
+          use,
+          seen.orElseGet(
+              () ->
+                  presumed.mountsOf(
+                      volume, use, host, hasOutlivedItsMount(use, known, ofHost, volume, host))));
     }
     if (isMissing && !isOnHost && volume.mounts().mayRunInAGuest()) {
       String message =

@@ -16,10 +16,10 @@ final class HostMounts {
   private final Path resolved;
   private final ImmutableListMultimap<String, MountEntry> byPoint;
 
-  HostMounts(Path proc, Path kubelet) throws IOException {
+  HostMounts(List<MountEntry> mounts, Path kubelet) throws IOException {
     this.kubelet = kubelet;
     resolved = kubelet.toRealPath();
-    byPoint = Multimaps.index(MountEntry.readAll(proc.resolve("self")), MountEntry::point);
+    byPoint = Multimaps.index(mounts, MountEntry::point);
   }
 
   /** The mounts on a path, the top one last. */
@@ -80,6 +80,6 @@ final class HostMounts {
   }
 
   private Path resolve(Path path) {
-    return resolved.resolve(kubelet.relativize(path));
+    return resolved.equals(kubelet) ? path : resolved.resolve(kubelet.relativize(path));
   }
 }

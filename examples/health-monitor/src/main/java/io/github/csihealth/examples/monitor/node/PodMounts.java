@@ -26,7 +26,8 @@ record PodMounts(List<Use> uses, Set<String> readOnlySources, String runtimeClas
    * @param id of its running instance; empty if there is none
    * @param terminationLog where the kubelet mounts a file that names the container
    */
-  record Container(String name, String id, Instant startedAt, String terminationLog) {
+  record Container(
+      String podUid, String name, String id, Instant startedAt, String terminationLog) {
 
     boolean isRunning() {
       return !id.isEmpty();
@@ -55,7 +56,7 @@ record PodMounts(List<Use> uses, Set<String> readOnlySources, String runtimeClas
       for (JsonNode spec : pod.at("/spec/" + kind + "s")) {
         JsonNode status = statusOf(spec, pod.at("/status/" + kind + "Statuses"));
         if (status.at("/state/terminated/exitCode").asInt(1) != 0) {
-          addUses(spec, containerOf(spec, status), uses);
+          addUses(spec, containerOf(pod, spec, status), uses);
         }
       }
     }
@@ -78,9 +79,10 @@ record PodMounts(List<Use> uses, Set<String> readOnlySources, String runtimeClas
         .orElse(statuses.path(-1));
   }
 
-  private static Container containerOf(JsonNode spec, JsonNode status) {
+  private static Container containerOf(JsonNode pod, JsonNode spec, JsonNode status) {
     JsonNode running = status.at("/state/running");
     return new Container(
+        pod.at("/metadata/uid").asText(),
         spec.path("name").asText(),
         running.isObject() ? status.path("containerID").asText() : "",
         timeOf(running.path("startedAt")),

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +45,7 @@ public final class ReportPublisher {
   private final Duration validity;
   private final Reminder reminder = new Reminder(Duration.ofHours(1));
   private final Stopwatch sinceAttempt = Stopwatch.createUnstarted();
-  private String published = "";
+  private @Nullable NodeReport published;
   private boolean isRejected;
 
   ReportPublisher(KubernetesApi api, Place place, String node, Duration interval) {
@@ -55,20 +56,19 @@ public final class ReportPublisher {
   }
 
   void publish(NodeReport report) throws InterruptedException {
-    String json = report.toJson();
     Duration pause =
-        isRejected ? AFTER_REJECTION : json.equals(published) ? RENEWAL : Duration.ZERO;
+        isRejected ? AFTER_REJECTION : report.equals(published) ? RENEWAL : Duration.ZERO;
     if (sinceAttempt.isRunning() && sinceAttempt.elapsed().compareTo(pause) < 0) {
       return;
     }
     sinceAttempt.reset().start();
     try {
-      write(lease(json, node));
-      published = json;
+      write(lease(report, node));
+      published = report;
       isRejected = false;
     } catch (IOException | RuntimeException e) {
       ApiException failure = ApiException.of(e);
-      published = "";
+      published = null;
       isRejected = !failure.isRetryable();
       if (reminder.isDue(String.valueOf(failure.status()))) {
         LOG.warn(
@@ -84,7 +84,7 @@ public final class ReportPublisher {
   /** Stops vouching now, instead of when the Lease expires. */
   void release() {
     try {
-      if (!published.isEmpty()) {
+      if (published != null) {
         patch(lease(published, ""));
       }
     } catch (IOException | RuntimeException e) {
@@ -116,14 +116,14 @@ public final class ReportPublisher {
     return "/apis/coordination.k8s.io/v1/namespaces/" + place.namespace + "/leases";
   }
 
-  private String lease(String report, String holder) {
+  private String lease(NodeReport report, String holder) {
     ObjectNode lease =
         JsonNodeFactory.instance
             .objectNode()
             .put("apiVersion", "coordination.k8s.io/v1")
             .put("kind", "Lease");
     ObjectNode metadata = lease.putObject("metadata").put("name", NodeReport.LEASE_PREFIX + node);
-    metadata.putObject("annotations").put(NodeReport.ANNOTATION, report);
+    metadata.putObject("annotations").put(NodeReport.ANNOTATION, report.toJson());
     if (!place.podName.isEmpty() && !place.podUid.isEmpty()) {
       metadata
           .putArray("ownerReferences")
