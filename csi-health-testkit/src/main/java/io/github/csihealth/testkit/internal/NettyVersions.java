@@ -21,8 +21,10 @@ import java.util.stream.Collectors;
  */
 public final class NettyVersions {
 
+  /** Not netty-codec: beside a whole Netty 4.2, gRPC works with that of 4.1. */
   private static final String NEEDED_BY_GRPC =
-      "netty-(buffer|common|transport|handler|codec|codec-base|codec-http2?)";
+      "netty-(buffer|common|transport|handler|codec-base|codec-http2?)";
+
   private static final Supplier<Map<String, String>> BY_JAR =
       Suppliers.memoize(NettyVersions::read);
   private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
