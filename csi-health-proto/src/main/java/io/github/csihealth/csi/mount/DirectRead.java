@@ -1,10 +1,14 @@
 package io.github.csihealth.csi.mount;
 
+import static java.util.Objects.requireNonNullElseGet;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Reads one block of a device past the page cache, which would hide a dead device. */
 final class DirectRead {
@@ -15,14 +19,21 @@ final class DirectRead {
    */
   private static final int BLOCK = 64 << 10;
 
-  /** Shared, because its content is never used. */
-  private static final ByteBuffer SINK =
-      ByteBuffer.allocateDirect(2 * BLOCK).alignedSlice(BLOCK).limit(BLOCK);
+  /**
+   * The buffers that no read is using. They are reused because only a garbage collection frees a
+   * direct buffer, so there are as many as there were concurrent reads.
+   */
+  private static final Queue<ByteBuffer> IDLE_BUFFERS = new ConcurrentLinkedQueue<>();
 
   /**
    * Where ext4 has a copy of its superblock, which is always provisioned and hardly ever written.
    */
   private static final long QUIET_OFFSET = 128 << 20;
+
+  /** The system call, as in {@link FileChannel#read(ByteBuffer, long)}. */
+  interface Source {
+    void read(ByteBuffer buffer, long position) throws IOException;
+  }
 
   private DirectRead() {}
 
@@ -42,13 +53,13 @@ final class DirectRead {
     try (FileChannel channel = FileChannel.open(file, direct())) {
       long position = Math.max(0, Math.min(offset, (channel.size() / BLOCK - 1) * BLOCK));
       try {
-        read(channel, position);
+        readBlock(channel::read, position);
         return device;
       } catch (IOException e) {
         if (position == 0 || SystemError.of(e) != SystemError.IO) {
           throw e;
         }
-        read(channel, 0);
+        readBlock(channel::read, 0);
         return device.loss() == MountFault.MEMBER_FAILED
             ? device
             : device.losing(MountFault.MEMBER_FAILED, problem("part of " + device.name(), e));
@@ -62,13 +73,25 @@ final class DirectRead {
     }
   }
 
-  private static void read(FileChannel channel, long position) throws IOException {
+  /**
+   * Reads into a buffer that no other read gets until this one has returned, however long it hangs.
+   * The kernel verifies checksums in that buffer, so data from another read would look like a
+   * damaged disk, which a RAID then expels.
+   */
+  static void readBlock(Source source, long position) throws IOException {
+    ByteBuffer buffer = requireNonNullElseGet(IDLE_BUFFERS.poll(), DirectRead::newBuffer);
     try {
-      channel.read(SINK.duplicate(), position);
+      source.read(buffer.duplicate(), position);
     } catch (IOException e) {
       // The error may have been that of a write-back.
-      channel.read(SINK.duplicate(), position);
+      source.read(buffer.duplicate(), position);
+    } finally {
+      IDLE_BUFFERS.add(buffer);
     }
+  }
+
+  private static ByteBuffer newBuffer() {
+    return ByteBuffer.allocateDirect(2 * BLOCK).alignedSlice(BLOCK).limit(BLOCK);
   }
 
   private static String problem(String what, IOException error) {
