@@ -1,6 +1,6 @@
 # The package of the health monitor, with Java. After "mvn package":
 #   docker build -t health-monitor examples/health-monitor
-FROM docker.io/library/eclipse-temurin:25.0.5_8-jre-noble
+FROM docker.io/library/eclipse-temurin:25.0.5.1_2-jre-noble
 ARG VERSION=unknown
 LABEL org.opencontainers.image.title="health-monitor" \
   org.opencontainers.image.description="Tells the health of a CSI driver's volumes, and writes it to their claims" \

@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FreshnessTest {
   private final ControllerRig rig = new ControllerRig("data", "other");
@@ -143,10 +145,18 @@ class FreshnessTest {
         .contains("get, create and update on leases");
   }
 
-  @Test
-  void damageIsNeverFreshOrAbsent() {
-    rig.api.lease.withObject("/metadata/annotations").put("csihealth.github.io/claims-except", "?");
+  @ParameterizedTest
+  @ValueSource(strings = {"?", "A", "=", "====", "AA==AA", "AAAA===", "AA A", "AAA\u20ac", "AA-_"})
+  void damageIsNeverFreshOrAbsent(String filter) {
+    rig.api
+        .lease
+        .withObject("/metadata/annotations")
+        .put("csihealth.github.io/claims-except", filter);
     assertThat(rig.freshness("data")).isEqualTo(STALE);
+  }
+
+  @Test
+  void anErrorResponseIsNoListOfLeases() {
     assertThatThrownBy(() -> Heartbeat.parseList("{\"kind\": \"Status\", \"metadata\": {}}"))
         .hasMessageContaining("not a Status");
   }

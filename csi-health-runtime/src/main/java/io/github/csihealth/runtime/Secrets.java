@@ -10,10 +10,10 @@ import com.google.common.base.Utf8;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.escape.Escaper;
+import com.google.common.io.BaseEncoding;
 import com.google.common.net.UrlEscapers;
 import io.github.csihealth.reconcile.ApiAnswer;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -94,7 +94,7 @@ final class Secrets {
   private static Map<String, String> decode(JsonNode secret) {
     var values = new HashMap<String, String>();
     for (Map.Entry<String, JsonNode> entry : secret.path("data").properties()) {
-      byte[] bytes = Base64.getDecoder().decode(entry.getValue().asText());
+      byte[] bytes = BaseEncoding.base64().decode(entry.getValue().asText());
       checkArgument(Utf8.isWellFormed(bytes));
       values.put(entry.getKey(), new String(bytes, UTF_8));
     }

@@ -1,11 +1,13 @@
 package io.github.csihealth.reconcile.internal.claims;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
+import com.google.common.io.BaseEncoding;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.internal.queue.ResourceVersions;
@@ -14,7 +16,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
-import java.util.Base64;
 import java.util.BitSet;
 import java.util.Locale;
 import java.util.stream.IntStream;
@@ -53,11 +54,18 @@ public record HeartbeatLease(
           driver,
           Instant.parse(lease.at("/spec/renewTime").asText()),
           annotations.path(UP_TO).asText(),
-          BitSet.valueOf(Base64.getDecoder().decode(annotations.required(EXCEPT).asText())),
+          decodeFilter(annotations.required(EXCEPT).asText()),
           contact);
     } catch (DateTimeException | IllegalArgumentException e) {
       return new HeartbeatLease(namespace, driver, Instant.EPOCH, "", new BitSet(), contact);
     }
+  }
+
+  /** Guava ignores surplus padding, so a damaged filter could read as one without exceptions. */
+  private static BitSet decodeFilter(String text) {
+    byte[] bytes = BaseEncoding.base64().decode(text);
+    checkArgument(BaseEncoding.base64().encode(bytes).equals(text));
+    return BitSet.valueOf(bytes);
   }
 
   public boolean covers(Claim claim) {
@@ -99,7 +107,7 @@ public record HeartbeatLease(
         .putObject("annotations")
         .put(DRIVER, driver)
         .put(UP_TO, upToVersion)
-        .put(EXCEPT, Base64.getEncoder().encodeToString(exceptions.toByteArray()));
+        .put(EXCEPT, BaseEncoding.base64().encode(exceptions.toByteArray()));
     contact.writeTo(metadata.withObjectProperty("annotations"));
     lease
         .putObject("spec")

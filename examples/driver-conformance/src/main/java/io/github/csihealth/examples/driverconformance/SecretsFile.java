@@ -2,6 +2,7 @@ package io.github.csihealth.examples.driverconformance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.io.BaseEncoding;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,7 +10,6 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -127,7 +127,7 @@ final class SecretsFile {
 
   private static String decoded(Node node) {
     try {
-      byte[] bytes = Base64.getDecoder().decode(text(node).replaceAll("\\s", ""));
+      byte[] bytes = BaseEncoding.base64().decode(text(node).replaceAll("\\s", ""));
       return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (IllegalArgumentException | CharacterCodingException e) {
       throw new IllegalArgumentException(

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
+import com.google.common.io.BaseEncoding;
 import io.fabric8.kubernetes.api.model.AuthProviderConfig;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
@@ -23,7 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +76,7 @@ record OidcLogin(Path file, String user) {
   /** Long ago for what is not a JWT. */
   private static Instant expiry(String token) {
     try {
-      byte[] claims = Base64.getUrlDecoder().decode(Splitter.on('.').splitToList(token).get(1));
+      byte[] claims = BaseEncoding.base64Url().decode(Splitter.on('.').splitToList(token).get(1));
       long seconds = Kubeconfig.parse(new String(claims, UTF_8)).path("exp").asLong();
       return Instant.ofEpochSecond(seconds).minus(CLOCK_SKEW);
     } catch (RuntimeException e) {
@@ -147,7 +147,7 @@ record OidcLogin(Path file, String user) {
   private String authorityFromFile(String path) throws IOException {
     return path.isEmpty()
         ? ""
-        : Base64.getEncoder().encodeToString(Files.readAllBytes(file.resolveSibling(path)));
+        : BaseEncoding.base64().encode(Files.readAllBytes(file.resolveSibling(path)));
   }
 
   private ExitException cannotRefresh(String cause) {

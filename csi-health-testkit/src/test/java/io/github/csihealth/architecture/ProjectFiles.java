@@ -1,0 +1,33 @@
+package io.github.csihealth.architecture;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The files of this repository, for tests that read them. */
+public final class ProjectFiles {
+
+  public static final Path ROOT = Path.of("..");
+
+  private ProjectFiles() {}
+
+  /** The files at any depth, except for build output, which other modules may be changing. */
+  public static List<Path> under(Path directory) throws IOException {
+    var files = new ArrayList<Path>();
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+      for (Path entry : entries) {
+        if (!Files.isDirectory(entry, NOFOLLOW_LINKS)) {
+          files.add(entry);
+        } else if (!entry.endsWith("target") && !entry.endsWith(".git")) {
+          files.addAll(under(entry));
+        }
+      }
+    }
+    return files;
+  }
+}
