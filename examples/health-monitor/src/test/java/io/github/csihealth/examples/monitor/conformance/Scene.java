@@ -38,7 +38,6 @@ final class Scene {
 
   static final String NAMESPACE = "shop";
   static final String CLAIMS = "persistentvolumeclaims";
-  static final String VOLUMES = "persistentvolumes";
 
   private static final JsonMapper JSON = new JsonMapper();
   private static final Supplier<Scene> SHARED = Suppliers.memoize(Scene::newShared);
@@ -146,28 +145,6 @@ final class Scene {
     return api.boundClaim(NAMESPACE, claim, driver.name(), claim);
   }
 
-  /**
-   * Creates a PVC that stores Degraded/DiskSlow from its first version on. A running monitor could
-   * overwrite a later {@link #seed} before its watch shows it.
-   */
-  void bindWithStoredHealth(String claim, Instant since, VolumeHealthEntry reported) {
-    report(claim, reported);
-    api.create(
-        """
-        {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "%1$s", "name": "%2$s", "uid": "%2$s"},
-         "spec": {"volumeName": "%2$s"}, "status": {"phase": "Bound", "healthStatus": {"lastTransitionTime": "%3$s",
-           "healthConditions": [{"status": "Degraded", "reason": "DiskSlow", "message": "500 ms"}]}}}
-        """
-            .formatted(NAMESPACE, claim, since));
-    api.create(
-        """
-        {"kind": "PersistentVolume", "metadata": {"name": "%2$s"}, "status": {"phase": "Bound"},
-         "spec": {"csi": {"driver": "%3$s", "volumeHandle": "%2$s"},
-           "claimRef": {"namespace": "%1$s", "name": "%2$s", "uid": "%2$s"}}}
-        """
-            .formatted(NAMESPACE, claim, driver.name()));
-  }
-
   ObjectNode object(String resource, String name) {
     return (ObjectNode) parse(api.get(resource, NAMESPACE, name).orElse("{}"));
   }
@@ -191,15 +168,6 @@ final class Scene {
         .map(item -> item.path("status").asText() + "/" + item.path("reason").asText())
         .sorted()
         .toList();
-  }
-
-  /** The message of the condition of this reason. */
-  String message(String claim, String reason) {
-    return StreamSupport.stream(health(claim).path("healthConditions").spliterator(), false)
-        .filter(item -> item.path("reason").asText().equals(reason))
-        .map(item -> item.path("message").asText())
-        .findFirst()
-        .orElseThrow();
   }
 
   /** The lastTransitionTime that a claim stores. */
