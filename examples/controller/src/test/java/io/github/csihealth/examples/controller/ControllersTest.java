@@ -3,10 +3,8 @@ package io.github.csihealth.examples.controller;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.unix.UnixEndpoint;
-import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.testkit.contract.ContractEnvironment;
 import io.javaoperatorsdk.operator.Operator;
-import io.kubernetes.client.util.Config;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Nested;
@@ -14,34 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** All controllers keep the contract. */
+/** The controllers that do more than start a {@code HealthMonitor} keep the contract. */
 class ControllersTest {
-  private static void await(HealthMonitor monitor) throws Exception {
-    try (monitor) {
-      monitor.awaitTermination();
-    }
-  }
-
-  @Nested
-  @Execution(ExecutionMode.CONCURRENT)
-  class WithFabric8 extends VendorContract {
-    @Override
-    void run(ContractEnvironment env, KubernetesClient client, VendorApi vendor) throws Exception {
-      await(Fabric8Controller.start(client, vendor, INTERVAL));
-    }
-  }
-
-  @Nested
-  @Execution(ExecutionMode.CONCURRENT)
-  class WithTheOfficialClient extends VendorContract {
-    @Override
-    void run(ContractEnvironment env, KubernetesClient client, VendorApi vendor) throws Exception {
-      await(
-          OfficialClientController.start(
-              Config.fromConfig(env.kubeconfig().toString()), vendor, INTERVAL));
-    }
-  }
-
   @Nested
   @Execution(ExecutionMode.CONCURRENT)
   class OperatorSdk extends VendorContract {
@@ -68,8 +40,9 @@ class ControllersTest {
       try (var driver =
               SelfMonitoringDriver.serve(
                   UnixEndpoint.parse(folder.resolve("csi.sock").toString()), vendor);
-          var self = UnixChannel.dial(driver.endpoint())) {
-        await(SelfMonitoringDriver.monitor(self.channel(), client, "storage", INTERVAL));
+          var self = UnixChannel.dial(driver.endpoint());
+          var monitor = SelfMonitoringDriver.monitor(self.channel(), client, "storage", INTERVAL)) {
+        monitor.awaitTermination();
       }
     }
   }
