@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Ticker;
 import com.google.common.collect.Comparators;
 import io.github.csihealth.reconcile.ApiAnswer;
 import java.io.IOException;
@@ -44,6 +45,7 @@ final class LeaderElector implements AutoCloseable {
   private final String namespace;
   private final String name;
   private final LeaderElection times;
+  private final Ticker ticker;
   private final Log log;
   private final Runnable lost;
   private final Candidate candidate;
@@ -52,8 +54,8 @@ final class LeaderElector implements AutoCloseable {
       Executors.newCachedThreadPool(Threads.daemons("leader-election"));
   private final AtomicBoolean hasEnded = new AtomicBoolean();
 
-  /** The renew deadline, by {@link System#nanoTime}. */
-  private final AtomicLong deadline = new AtomicLong(System.nanoTime());
+  /** The renew deadline, by the ticker. */
+  private final AtomicLong deadline;
 
   /** Whether the Lease may name this replica, even if no response said so. */
   private volatile boolean mayBeHolder;
@@ -72,6 +74,7 @@ final class LeaderElector implements AutoCloseable {
       LeaderElection election,
       String leaseName,
       Candidate candidate,
+      Ticker ticker,
       Log log,
       Runnable lost) {
     this.candidate = candidate;
@@ -80,6 +83,8 @@ final class LeaderElector implements AutoCloseable {
     this.namespace = election.namespace;
     this.name = leaseName;
     this.times = election;
+    this.ticker = ticker;
+    deadline = new AtomicLong(ticker.read());
     this.log = log;
     this.lost = lost;
   }
@@ -125,9 +130,9 @@ final class LeaderElector implements AutoCloseable {
     }
     if (!lease.equals(seen)) {
       seen = lease.deepCopy();
-      seenAt = System.nanoTime();
+      seenAt = ticker.read();
     }
-    return System.nanoTime() - seenAt
+    return ticker.read() - seenAt
         > Duration.ofSeconds(lease.at("/spec/leaseDurationSeconds").asInt()).toNanos();
   }
 
@@ -179,7 +184,7 @@ final class LeaderElector implements AutoCloseable {
     }
     spec.put("renewTime", now).put("leaseDurationSeconds", times.leaseDuration.toSeconds());
     mayBeHolder = true;
-    long next = System.nanoTime() + times.renewDeadline.toNanos();
+    long next = ticker.read() + times.renewDeadline.toNanos();
     if (write(lease)) {
       deadline.updateAndGet(last -> next - last > 0 ? next : last);
     }
@@ -197,7 +202,7 @@ final class LeaderElector implements AutoCloseable {
   }
 
   private long nanosLeft() {
-    return deadline.get() - System.nanoTime();
+    return deadline.get() - ticker.read();
   }
 
   private long renewWindow() {

@@ -3,6 +3,7 @@ package io.github.csihealth.runtime;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Throwables;
+import com.google.common.base.Ticker;
 import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.reconcile.ClaimHealthController;
@@ -155,7 +156,9 @@ final class Lifecycle {
                 "Lease %s/%s was lost; rejoining the election".formatted(election.namespace, name));
             Optional.ofNullable(leader.get()).ifPresent(Thread::interrupt);
           };
-      try (var elector = new LeaderElector(settings.api(), election, name, candidate, log, lost)) {
+      try (var elector =
+          new LeaderElector(
+              settings.api(), election, name, candidate, Ticker.systemTicker(), log, lost)) {
         elector.await(() -> checkDriver(election));
         lead(elector, election, leader::set);
         if (elector.isHeld()) {

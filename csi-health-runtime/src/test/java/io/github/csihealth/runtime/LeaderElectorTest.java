@@ -3,6 +3,7 @@ package io.github.csihealth.runtime;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Ticker;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -32,6 +33,7 @@ class LeaderElectorTest {
   private final CountDownLatch lost = new CountDownLatch(1);
   private final KubernetesApi api = Clients.plain(server.url());
   private final Log log = new Log(new RecordingLogger());
+  private final ManualTicker ticker = new ManualTicker();
 
   @AfterEach
   void close() {
@@ -39,7 +41,11 @@ class LeaderElectorTest {
   }
 
   private LeaderElector compete(LeaderElection times) {
-    return new LeaderElector(api, times, "lease", new Candidate(), log, lost::countDown);
+    return compete(times, "lease", Ticker.systemTicker());
+  }
+
+  private LeaderElector compete(LeaderElection times, String name, Ticker ticker) {
+    return new LeaderElector(api, times, name, new Candidate(), ticker, log, lost::countDown);
   }
 
   private String lease() {
@@ -104,7 +110,7 @@ class LeaderElectorTest {
         for (Fault fault :
             List.of(Fault.status(500, "InternalError"), Fault.hang(), Fault.answerLost())) {
           String name = "lease-" + leaders.size();
-          var leader = new LeaderElector(api, times, name, new Candidate(), log, lost::countDown);
+          var leader = compete(times, name, Ticker.systemTicker());
           leaders.add(leader);
           leader.await(() -> true);
           server.failNext(
@@ -123,16 +129,20 @@ class LeaderElectorTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aLeaderThatCannotRenewLosesBeforeTheLeaseEnds(boolean isAnswered) throws Exception {
-    try (LeaderElector leadership = compete(FAST)) {
+    try (LeaderElector leadership = compete(FAST, "lease", ticker)) {
       leadership.await(() -> true);
-      long start = System.nanoTime();
       server.failNext(
           Integer.MAX_VALUE,
           ApiRequest.matching(ApiRequest.ANY, "leases", ""),
           isAnswered ? Fault.status(403, "Forbidden") : Fault.hang());
-      lost.await();
+      long reads = server.requestCount("get", "leases", "");
+      ticker.advance(FAST.renewDeadline.minusMillis(50));
+      eventually("it tries to renew", () -> server.requestCount("get", "leases", "") > reads);
+      assertThat(leadership.isHeld()).isTrue();
+
+      ticker.advance(Duration.ofMillis(50));
       assertThat(leadership.isHeld()).isFalse();
-      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(FAST.leaseDuration);
+      lost.await();
     } finally {
       server.clearFaults();
     }
@@ -150,12 +160,22 @@ class LeaderElectorTest {
          "spec": {"holderIdentity": "other", "leaseDurationSeconds": 2, "renewTime": "%s"}}
         """
             .formatted(renewTime));
-    long start = System.nanoTime();
-    try (LeaderElector leadership = compete(FAST)) {
-      leadership.await(() -> true);
-      assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(2));
+    try (LeaderElector leadership = compete(FAST, "lease", ticker)) {
+      var won = CompletableFuture.runAsync(() -> await(leadership));
+      awaitAttempts();
+      ticker.advance(Duration.ofSeconds(2));
+      awaitAttempts();
+      assertThat(won).isNotDone();
+
+      ticker.advance(Duration.ofMillis(1));
+      won.join();
       assertThat(lease()).contains("\"kept\":\"label\"");
     }
+  }
+
+  private void awaitAttempts() {
+    long reads = server.requestCount("get", "leases", "");
+    eventually("two attempts", () -> server.requestCount("get", "leases", "") > reads + 1);
   }
 
   @Test

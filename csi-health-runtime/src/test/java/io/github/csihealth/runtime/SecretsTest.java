@@ -3,7 +3,6 @@ package io.github.csihealth.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.common.base.Ticker;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -24,21 +23,12 @@ class SecretsTest {
 
   private final List<String> problems = new ArrayList<>();
 
-  private long now;
+  private final ManualTicker ticker = new ManualTicker();
 
-  private final Secrets secrets =
-      new Secrets(
-          Clients.plain(server.url()),
-          new Ticker() {
-            @Override
-            public long read() {
-              return now;
-            }
-          },
-          problems::add);
+  private final Secrets secrets = new Secrets(Clients.plain(server.url()), ticker, problems::add);
 
   private void later() {
-    now += Duration.ofSeconds(61).toNanos();
+    ticker.advance(Duration.ofSeconds(61));
   }
 
   private void isRefused(String... reasons) {
