@@ -5,27 +5,16 @@ import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Real servers answer the same, as {@link DifferentialRealTest} shows. */
-class AnnotationWriteTest {
+class AnnotationWriteTest extends ServerFixture {
   private static final String CLAIM = CLAIMS + "/data";
 
-  private InMemoryApiServer server;
-  private Rest rest;
-
   @BeforeEach
-  void start() {
-    server = InMemoryApiServer.start();
-    rest = new Rest(server);
+  void createObjects() {
     server.boundClaim("shop", "data", "disk.example.com", "vol-1");
-  }
-
-  @AfterEach
-  void stop() {
-    server.close();
   }
 
   @Test

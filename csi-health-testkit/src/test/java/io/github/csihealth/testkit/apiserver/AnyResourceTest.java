@@ -4,21 +4,12 @@ import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** What an operator that acts on health also touches. */
-class AnyResourceTest {
+class AnyResourceTest extends ServerFixture {
   private static final String JOBS = "/apis/batch/v1/namespaces/shop/jobs";
   private static final String WIDGETS = "/apis/example.com/v1/namespaces/shop/widgets";
-
-  private final InMemoryApiServer server = InMemoryApiServer.start();
-  private final Rest rest = new Rest(server);
-
-  @AfterEach
-  void stop() {
-    server.close();
-  }
 
   @Test
   void resourcesOfKubernetesAreServedAlike() {

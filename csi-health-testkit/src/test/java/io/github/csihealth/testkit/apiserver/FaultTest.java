@@ -18,7 +18,6 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,23 +26,13 @@ import org.junit.jupiter.api.parallel.Isolated;
 // A request that does not come back would wait for ever.
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 @Isolated("It captures a logger that other tests use.")
-class FaultTest {
+class FaultTest extends ServerFixture {
   private static final String STATUS = CLAIMS + "/data/status";
   private static final String LOST = "{\"status\": {\"phase\": \"Lost\"}}";
 
-  private InMemoryApiServer server;
-  private Rest rest;
-
   @BeforeEach
-  void start() {
-    server = InMemoryApiServer.start();
-    rest = new Rest(server);
+  void createObjects() {
     server.boundClaim("shop", "data", "disk.example.com", "vol-1");
-  }
-
-  @AfterEach
-  void stop() {
-    server.close();
   }
 
   @Test

@@ -3,31 +3,20 @@ package io.github.csihealth.testkit.apiserver;
 import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class GateTest {
+class GateTest extends ServerFixture {
   private static final String POD = "/api/v1/namespaces/default/pods/p";
   private static final String NODE = "/apis/storage.k8s.io/v1/csinodes/n";
 
-  private InMemoryApiServer server;
-  private Rest rest;
-
   @BeforeEach
-  void start() {
-    server = InMemoryApiServer.start();
-    rest = new Rest(server);
+  void createObjects() {
     server.create(
         """
         {"kind": "Pod", "metadata": {"name": "p"}, "spec": {"volumes": [{"name": "data"}]}}
         """);
     server.create("{\"kind\": \"CSINode\", \"metadata\": {\"name\": \"n\"}}");
-  }
-
-  @AfterEach
-  void stop() {
-    server.close();
   }
 
   @Test

@@ -5,28 +5,17 @@ import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class ListTest {
+class ListTest extends ServerFixture {
   private static final String ALL_CLAIMS = "/api/v1/persistentvolumeclaims";
 
-  private InMemoryApiServer server;
-  private Rest rest;
-
   @BeforeEach
-  void start() {
-    server = InMemoryApiServer.start();
-    rest = new Rest(server);
+  void createObjects() {
     server.boundClaim("shop", "b", "disk.example.com", "v1");
     server.boundClaim("shop", "a", "disk.example.com", "v2");
     server.boundClaim("bank", "c", "disk.example.com", "v3");
-  }
-
-  @AfterEach
-  void stop() {
-    server.close();
   }
 
   @Test

@@ -5,27 +5,16 @@ import static io.github.csihealth.testkit.apiserver.Rest.CLAIMS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class ServerSideApplyTest {
+class ServerSideApplyTest extends ServerFixture {
   private static final String TEN = "2026-11-29T10:00:00Z";
   private static final String ELEVEN = "2026-11-29T11:00:00Z";
 
-  private InMemoryApiServer server;
-  private Rest rest;
-
   @BeforeEach
-  void start() {
-    server = InMemoryApiServer.start();
-    rest = new Rest(server);
+  void createObjects() {
     server.boundClaim("shop", "data", "disk.example.com", "vol-1");
-  }
-
-  @AfterEach
-  void stop() {
-    server.close();
   }
 
   @Test

@@ -5,11 +5,10 @@ import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class StatusWriteTest {
+class StatusWriteTest extends ServerFixture {
   private static final String STATUS = CLAIMS + "/data/status";
   private static final String DEGRADED =
       """
@@ -18,20 +17,11 @@ class StatusWriteTest {
         "lastTransitionTime": "2026-11-29T10:00:00Z"}}}
       """;
 
-  private InMemoryApiServer server;
-  private Rest rest;
   private BoundClaim claim;
 
   @BeforeEach
-  void start() {
-    server = InMemoryApiServer.start();
-    rest = new Rest(server);
+  void createObjects() {
     claim = server.boundClaim("shop", "data", "disk.example.com", "vol-1");
-  }
-
-  @AfterEach
-  void stop() {
-    server.close();
   }
 
   @Test

@@ -10,29 +10,13 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 // A watch that does not come to its end would wait for ever.
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
-class WatchTest {
+class WatchTest extends ServerFixture {
   private static final String ALL_CLAIMS = "/api/v1/persistentvolumeclaims";
-
-  private InMemoryApiServer server;
-  private Rest rest;
-
-  @BeforeEach
-  void start() {
-    server = InMemoryApiServer.start();
-    rest = new Rest(server);
-  }
-
-  @AfterEach
-  void stop() {
-    server.close();
-  }
 
   @Test
   void changesAfterTheListedVersionCome() {

@@ -4,78 +4,39 @@ import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.fabric8.kubernetes.client.Config;
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.StorageHealthErrorType;
 import io.github.csihealth.examples.monitor.Program;
-import io.github.csihealth.examples.monitor.kubernetes.Cluster;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
-import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
-import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code status} makes of a running agent's Lease. A link to /proc is a healthy volume. */
+/** What {@code status} makes of a running agent's Lease. */
 @EnabledOnOs(OS.LINUX)
-class AgentCoverageTest {
+class AgentCoverageTest extends AgentFixture {
 
-  private final InMemoryApiServer server = InMemoryApiServer.start();
-  private final FakeDriver driver = FakeDriver.start().named("polled");
-  private final KubernetesClient client =
-      Cluster.client(Config.fromKubeconfig(server.kubeconfig()));
-  private final ExecutorService thread = Executors.newSingleThreadExecutor();
-  @TempDir private Path kubelet;
   private Path kubeconfig;
-  private NodeAgent agent;
 
   @BeforeEach
   void create() throws IOException {
     kubeconfig = Files.writeString(kubelet.resolve("kubeconfig"), server.kubeconfig());
-    var settings =
-        new NodeAgent.Settings(
-            "node",
-            kubelet,
-            Duration.ofMillis(100),
-            MountHealth.defaults().withTimeout(Duration.ofMinutes(1)),
-            false,
-            new Exclusions(Set.of("excluded"), Set.of()),
-            Map.of("polled", driver.endpoint()),
-            Duration.ofMinutes(5));
-    agent =
-        new NodeAgent(
-            client, settings, Optional.of(new ReportPublisher.Place("storage", "agent", "1")));
-  }
-
-  @AfterEach
-  void close() throws InterruptedException {
-    stop();
-    client.close();
-    driver.close();
-    server.close();
+    var lease = new ReportPublisher.Place("storage", "agent", "1");
+    agent = new NodeAgent(client, settings(Duration.ofMillis(100), false), Optional.of(lease));
   }
 
   @Test
   void anAllClearLastsAsLongAsTheAgentAndCostsOneWrite() throws Exception {
-    publish("web", "plain", "/proc");
+    link(publish("web", "plain"), "/proc");
     start();
     eventually("an all-clear", () -> status().code() == 0);
     assertThat(table()).contains("plain 1 not-found 0 1");
@@ -99,9 +60,9 @@ class AgentCoverageTest {
 
   @Test
   void eachPvcHasItsOneCause() throws Exception {
-    publish("checked", "plain", "/proc");
-    publish("invisible", "plain", "elsewhere");
-    publish("skipped", "excluded", "/proc");
+    link(publish("checked", "plain"), "/proc");
+    link(publish("invisible", "plain"), "elsewhere");
+    link(publish("skipped", "excluded"), "/proc");
     server.boundClaim("shop", "far", "plain", "far");
     server.runPod("shop", "far", "other-node", "far");
     Stream.of("a", "b", "c", "d").forEach(name -> server.boundClaim("shop", name, "plain", name));
@@ -133,7 +94,7 @@ class AgentCoverageTest {
         Integer.MAX_VALUE,
         ApiRequest.matching("create", "events", ""),
         Fault.status(403, "Forbidden"));
-    publish("web", "plain", "");
+    publish("web", "plain");
     start();
     eventually("the Lease has it", () -> table().contains("Inaccessible MountMissing agent"));
     server.clearFaults();
@@ -146,7 +107,7 @@ class AgentCoverageTest {
 
   @Test
   void anUnreachableBackendAndAFailedPollAreNoAllClear() throws Exception {
-    publish("web", "polled", "/proc");
+    link(publish("web", "polled"), "/proc");
     driver.healthy("web");
     driver.setStorageHealth(
         NodeGetStorageHealthResponse.StorageBackendHealth.newBuilder()
@@ -177,7 +138,7 @@ class AgentCoverageTest {
         {"kind": "Pod", "metadata": {"namespace": "storage", "name": "agent", "labels": {"app.kubernetes.io/name": "csi-health-node"}},
          "spec": {"nodeName": "node"}, "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}
         """);
-    publish("web", "polled", "/proc");
+    link(publish("web", "polled"), "/proc");
     driver.healthy("web");
     driver.setStorageHealth(
         NodeGetStorageHealthResponse.StorageBackendHealth.newBuilder()
@@ -193,30 +154,6 @@ class AgentCoverageTest {
         .contains("grant it create and patch on leases", "polled 1 not-found 0 0");
     assertThat(agent.readiness()).isEqualTo("ok");
     assertThat(server.requestCount("patch", "leases", "")).isOne();
-  }
-
-  private void start() {
-    var unused =
-        thread.submit(
-            () -> {
-              try (NodeAgent running = agent) {
-                running.run();
-              }
-              return true;
-            });
-  }
-
-  private void stop() throws InterruptedException {
-    thread.shutdownNow();
-    assertThat(thread.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
-  }
-
-  /** Without a link, the mount is missing. */
-  private void publish(String name, String driverName, String link) throws IOException {
-    Path mount = NodeAgentTest.publish(server, kubelet, name, driverName);
-    if (!link.isEmpty()) {
-      NodeAgentTest.link(mount, link);
-    }
   }
 
   private Program status(String... flags) {

@@ -4,21 +4,16 @@ import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fabric8.kubernetes.client.Config;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.mount.MountFault;
-import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.csi.v1.IdentityGrpc;
 import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.examples.monitor.Program;
-import io.github.csihealth.examples.monitor.kubernetes.Cluster;
 import io.github.csihealth.model.PodHealthAnnotation;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
-import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.IOException;
@@ -29,55 +24,17 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The agent without root: a link to /proc is a healthy volume, and a plain folder is a lost mount.
- */
 @EnabledOnOs(OS.LINUX)
-class NodeAgentTest {
-
-  private final InMemoryApiServer server = InMemoryApiServer.start();
-  private final FakeDriver driver = FakeDriver.start().named("polled");
-  private final KubernetesClient client =
-      Cluster.client(Config.fromKubeconfig(server.kubeconfig()));
-  private final ExecutorService thread = Executors.newSingleThreadExecutor();
-  @TempDir private Path kubelet;
-  private NodeAgent agent;
-  private Future<?> running;
+class NodeAgentTest extends AgentFixture {
 
   @BeforeEach
   void create() {
-    agent =
-        new NodeAgent(
-            client,
-            new NodeAgent.Settings(
-                "node",
-                kubelet,
-                Duration.ofMillis(50),
-                MountHealth.defaults().withTimeout(Duration.ofMinutes(1)),
-                true,
-                new Exclusions(Set.of("excluded"), Set.of("health=off")),
-                Map.of("polled", driver.endpoint()),
-                Duration.ofMinutes(5)));
-  }
-
-  @AfterEach
-  void close() {
-    thread.shutdownNow();
-    agent.close();
-    client.close();
-    driver.close();
-    server.close();
+    agent = new NodeAgent(client, settings(Duration.ofMillis(50), true));
   }
 
   @Test
@@ -203,39 +160,8 @@ class NodeAgentTest {
     start();
     eventually("it is not ready", () -> agent.readiness().contains("--node-name"));
     server.runPod("shop", "web", "node", "data");
-    eventually("it exits", running::isDone);
-    assertThatThrownBy(running::get).hasMessageContaining("has none of the pods of node");
-  }
-
-  private void start() {
-    running =
-        thread.submit(
-            () -> {
-              agent.run();
-              return true;
-            });
-  }
-
-  private Path publish(String name, String driverName) throws IOException {
-    return publish(server, kubelet, name, driverName);
-  }
-
-  static Path publish(InMemoryApiServer server, Path kubelet, String name, String driverName)
-      throws IOException {
-    String volume = server.boundClaim("shop", name, driverName, name).volumeName();
-    String uid = server.runPod("shop", name, "node", name).uid();
-    Path mount =
-        Files.createDirectories(
-            kubelet.resolve("pods/" + uid + "/volumes/kubernetes.io~csi/" + volume + "/mount"));
-    Files.writeString(
-        mount.resolveSibling("vol_data.json"),
-        "{\"driverName\": \"%s\", \"volumeHandle\": \"%s\"}".formatted(driverName, name));
-    return mount;
-  }
-
-  static void link(Path mount, String target) throws IOException {
-    Files.delete(mount);
-    Files.createSymbolicLink(mount, Path.of(target));
+    eventually("it exits", result::isDone);
+    assertThatThrownBy(result::get).hasMessageContaining("has none of the pods of node");
   }
 
   private List<String> reasons(String pod) {

@@ -1,0 +1,91 @@
+package io.github.csihealth.examples.monitor.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.csi.mount.MountHealth;
+import io.github.csihealth.examples.monitor.kubernetes.Cluster;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A node for an agent without root: a link to /proc is a healthy volume, and a plain folder is a
+ * lost mount.
+ */
+abstract class AgentFixture {
+
+  @AutoClose final InMemoryApiServer server = InMemoryApiServer.start();
+  @AutoClose final FakeDriver driver = FakeDriver.start().named("polled");
+
+  @AutoClose
+  final KubernetesClient client = Cluster.client(Config.fromKubeconfig(server.kubeconfig()));
+
+  private final ExecutorService thread = Executors.newSingleThreadExecutor();
+  @TempDir Path kubelet;
+
+  /** Each test class creates it. */
+  NodeAgent agent;
+
+  Future<?> result;
+
+  NodeAgent.Settings settings(Duration interval, boolean annotatesPods) {
+    return new NodeAgent.Settings(
+        "node",
+        kubelet,
+        interval,
+        MountHealth.defaults().withTimeout(Duration.ofMinutes(1)),
+        annotatesPods,
+        new Exclusions(Set.of("excluded"), Set.of("health=off")),
+        Map.of("polled", driver.endpoint()),
+        Duration.ofMinutes(5));
+  }
+
+  void start() {
+    result =
+        thread.submit(
+            () -> {
+              try (NodeAgent running = agent) {
+                running.run();
+              }
+              return true;
+            });
+  }
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    thread.shutdownNow();
+    assertThat(thread.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+  }
+
+  /** Runs a pod whose PVC and volume have its name, and returns its mount, which is lost. */
+  Path publish(String name, String driverName) throws IOException {
+    String volume = server.boundClaim("shop", name, driverName, name).volumeName();
+    String uid = server.runPod("shop", name, "node", name).uid();
+    Path mount =
+        Files.createDirectories(
+            kubelet.resolve("pods/" + uid + "/volumes/kubernetes.io~csi/" + volume + "/mount"));
+    Files.writeString(
+        mount.resolveSibling("vol_data.json"),
+        "{\"driverName\": \"%s\", \"volumeHandle\": \"%s\"}".formatted(driverName, name));
+    return mount;
+  }
+
+  static void link(Path mount, String target) throws IOException {
+    Files.delete(mount);
+    Files.createSymbolicLink(mount, Path.of(target));
+  }
+}
