@@ -39,6 +39,7 @@
     <module>csi-health-testkit</module>
     <module>csi-health-runtime</module>
     <module>examples</module>
+    <module>tests/project-checks</module>
   </modules>
 
   <properties>

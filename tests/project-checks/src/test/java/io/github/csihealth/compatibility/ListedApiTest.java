@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.reflect.ClassPath;
+import io.github.csihealth.ProjectFiles;
 import io.github.csihealth.model.Alpha;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
@@ -13,6 +14,8 @@ import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -25,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ListedApiTest {
 
   private static final String UPDATE =
-      "mvn -pl csi-health-runtime -am test -Dapi.update -Dtest=ListedApiTest"
+      "mvn -pl tests/project-checks -am test -Dapi.update -Dtest=ListedApiTest"
           + " -Dsurefire.failIfNoSpecifiedTests=false";
 
   @ParameterizedTest
@@ -40,7 +43,7 @@ class ListedApiTest {
     String api =
         "The public API of %s, without the classes made from csi.proto.\n".formatted(module)
             + types(oneOfItsTypes).map(ListedApiTest::described).collect(joining());
-    Path list = Path.of("../docs/api", module + ".txt");
+    Path list = ProjectFiles.ROOT.resolve("docs/api/" + module + ".txt");
     assertThat(ApiList.breakingChanges(Files.readString(list), api))
         .as(
             "Released API must keep working: see \"Nothing breaks\" in CONTRIBUTING.md."
@@ -55,14 +58,25 @@ class ListedApiTest {
 
   /** The public types in the same folder or jar. */
   private static Stream<Class<?>> types(Class<?> one) throws IOException {
-    String origin = one.getProtectionDomain().getCodeSource().getLocation().toString();
-    return ClassPath.from(one.getClassLoader()).getAllClasses().stream()
-        .filter(type -> type.url().toString().contains(origin))
-        .filter(type -> !type.getPackageName().equals("io.github.csihealth.csi.v1"))
-        .filter(type -> !type.getPackageName().contains(".internal"))
-        .sorted(comparing(ClassPath.ClassInfo::getName))
-        .<Class<?>>map(ClassPath.ClassInfo::load)
-        .filter(ListedApiTest::isPublic);
+    URL[] module = {one.getProtectionDomain().getCodeSource().getLocation()};
+    try (var moduleAlone = new URLClassLoader(module, null)) {
+      return ClassPath.from(moduleAlone).getAllClasses().stream()
+          .filter(type -> !type.getName().equals("module-info"))
+          .filter(type -> !type.getPackageName().equals("io.github.csihealth.csi.v1"))
+          .filter(type -> !type.getPackageName().contains(".internal"))
+          .sorted(comparing(ClassPath.ClassInfo::getName))
+          .<Class<?>>map(ListedApiTest::load)
+          .filter(ListedApiTest::isPublic);
+    }
+  }
+
+  /** With the test's class loader, which also has the module's dependencies. */
+  private static Class<?> load(ClassPath.ClassInfo type) {
+    try {
+      return Class.forName(type.getName(), false, ListedApiTest.class.getClassLoader());
+    } catch (ClassNotFoundException e) {
+      throw new AssertionError(e);
+    }
   }
 
   private static boolean isPublic(Class<?> type) {

@@ -1,5 +1,6 @@
 package io.github.csihealth.documentation;
 
+import static io.github.csihealth.ProjectFiles.ROOT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,9 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
  * for granted is declared in {@code example-contexts.txt}.
  */
 class JavadocExamplesTest {
-  private static final Path OVERVIEW = Path.of("../docs/javadoc-overview.html");
+  private static final Path OVERVIEW = ROOT.resolve("docs/javadoc-overview.html");
   private static final List<Path> GUIDES =
-      List.of(Path.of("../docs/controllers.md"), Path.of("../docs/acting-on-health.md"));
+      List.of(ROOT.resolve("docs/controllers.md"), ROOT.resolve("docs/acting-on-health.md"));
   private static final Pattern EXAMPLE =
       Pattern.compile("(?s)(?:<pre>\\{@code|```java)\n(.*?)(?:}</pre>|```)");
 
@@ -84,7 +85,7 @@ class JavadocExamplesTest {
   private static List<Path> pages() throws IOException {
     var pages = new ArrayList<>(GUIDES);
     pages.add(OVERVIEW);
-    try (DirectoryStream<Path> modules = Files.newDirectoryStream(Path.of(".."), "csi-health-*")) {
+    try (DirectoryStream<Path> modules = Files.newDirectoryStream(ROOT, "csi-health-*")) {
       for (Path module : modules) {
         if (Files.exists(module.resolve("src/main/java"))) {
           try (Stream<Path> files = Files.walk(module.resolve("src/main/java"))) {

@@ -1,18 +1,28 @@
-package io.github.csihealth.runtime;
+package io.github.csihealth.compatibility;
 
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DATA_LOSS;
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.INACCESSIBLE;
+import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
-import java.util.Map;
+import io.github.csihealth.runtime.CsiSource;
+import io.github.csihealth.runtime.Fabric8;
+import io.github.csihealth.runtime.HealthMonitor;
+import io.github.csihealth.runtime.LeaderElection;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -72,13 +82,25 @@ class StoredFormatsTest {
        "status": {"phase": "Bound"}}
       """;
 
-  private MonitorRig rig;
+  private static final String CLAIMS = "persistentvolumeclaims";
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  @AutoClose private final FakeDriver driver = FakeDriver.start().named(DRIVER);
+
+  @AutoClose
+  private final KubernetesClient client =
+      new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(server.kubeconfig())).build();
+
+  private final HealthMonitor.Builder options =
+      HealthMonitor.builder(Fabric8.api(client), DRIVER)
+          .source(CsiSource.of(driver.channel()))
+          .interval(ofMillis(10));
+  private HealthMonitor monitor;
 
   @BeforeEach
-  void open() throws Exception {
-    rig = new MonitorRig();
-    rig.server.create(VOLUME.formatted(rig.fake.name()));
-    rig.fake.setHealth(
+  void failVolume() {
+    server.create(VOLUME.formatted(DRIVER));
+    driver.setHealth(
         "vol-1",
         entry(DATA_LOSS, "BlocksLost", "3 blocks"),
         entry(INACCESSIBLE, "PathLost", "no path"),
@@ -86,32 +108,34 @@ class StoredFormatsTest {
   }
 
   @AfterEach
-  void close() throws Exception {
-    rig.close();
+  void stopMonitor() {
+    monitor.close();
   }
 
   @Test
   void theStatusIsContinued() {
     Claim stored = startWith(FORMAT_1_STATUS);
     assertThat(claim()).isEqualTo(stored);
-    assertThat(rig.writes()).isZero();
+    assertThat(server.requestCount("patch", CLAIMS, "status")).isZero();
     recover();
   }
 
   @Test
   void annotationsAreContinued() {
-    rig.annotates = true;
-    rig.server.setVolumeHealthEnabled(false);
+    options.annotations(true);
+    server.setVolumeHealthEnabled(false);
     Claim stored = startWith(FORMAT_2_ANNOTATIONS);
     assertThat(claim().annotations()).isEqualTo(stored.annotations());
-    assertThat(rig.writes()).as("probes of the feature gate").isLessThanOrEqualTo(1);
-    assertThat(rig.server.requestCount("patch", MonitorRig.CLAIMS, "")).isZero();
+    assertThat(server.requestCount("patch", CLAIMS, "status"))
+        .as("probes of the feature gate")
+        .isLessThanOrEqualTo(1);
+    assertThat(server.requestCount("patch", CLAIMS, "")).isZero();
     recover();
   }
 
   @Test
   void annotationsMoveToTheStatusIfTheFeatureGateIsEnabled() {
-    rig.annotates = true;
+    options.annotations(true);
     Claim stored = startWith(FORMAT_2_ANNOTATIONS);
     eventually("health has moved", () -> claim().place() == HealthPlace.STATUS);
     assertThat(claim().health()).isEqualTo(stored.health());
@@ -120,44 +144,38 @@ class StoredFormatsTest {
 
   @Test
   void anExpiredLeaseIsTakenOver() throws Exception {
-    rig.server.create(FORMAT_1_LEASE);
-    try (var monitor =
-        HealthMonitor.builder(Clients.plain(rig.server.url()), DRIVER)
-            .source(() -> Map.of())
-            .leaderElection(
-                LeaderElection.in("shop").withTiming(ofSeconds(30), ofSeconds(20), ofMillis(100)))
-            .withoutHeartbeat()
-            .logger(new RecordingLogger())
-            .start()) {
-      eventually("it leads", monitor::isLeader);
-      assertThat(rig.server.list("leases"))
-          .singleElement()
-          .asString()
-          .contains("\"leaseTransitions\":5")
-          .doesNotContain("released_");
-    }
+    server.create(FORMAT_1_LEASE);
+    var election =
+        LeaderElection.in("shop").withTiming(ofSeconds(30), ofSeconds(20), ofMillis(100));
+    monitor = options.leaderElection(election).withoutHeartbeat().start();
+    eventually("it leads", monitor::isLeader);
+    assertThat(server.list("leases"))
+        .singleElement()
+        .asString()
+        .contains("\"leaseTransitions\":5")
+        .doesNotContain("released_");
   }
 
   private Claim startWith(String fixture) {
-    Claim stored = Claim.parse(rig.server.create(fixture));
+    Claim stored = Claim.parse(server.create(fixture));
     assertThat(stored.problems()).isEmpty();
     assertThat(stored.health().lastTransitionTime()).isEqualTo("2026-01-02T03:04:05Z");
     assertThat(stored.health().conditions())
         .map(each -> each.status().name() + "/" + each.reason() + "/" + each.message())
         .containsExactlyInAnyOrder(
             "DATA_LOSS/BlocksLost/3 blocks", "INACCESSIBLE/PathLost/no path", "DEGRADED/DiskSlow/");
-    rig.start();
-    rig.awaitPolls(5);
+    monitor = options.heartbeat("storage").start();
+    eventually("it has polled", () -> driver.calls(LIST_VOLUME_HEALTH) > 5);
     return stored;
   }
 
   private void recover() {
-    rig.fake.healthy("vol-1");
-    rig.awaitHealth("orders");
+    driver.healthy("vol-1");
+    eventually("the PVC recovers", () -> claim().health().conditions().isEmpty());
     eventually("the annotations are removed", () -> claim().annotations().isEmpty());
   }
 
   private Claim claim() {
-    return rig.server.claim("shop", "orders");
+    return server.claim("shop", "orders");
   }
 }

@@ -2,6 +2,7 @@ package io.github.csihealth.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.ProjectFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.github.csihealth.architecture;
+package io.github.csihealth;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
@@ -12,9 +12,16 @@ import java.util.List;
 /** The files of this repository, for tests that read them. */
 public final class ProjectFiles {
 
-  public static final Path ROOT = Path.of("..");
+  public static final Path ROOT = Path.of("../..");
 
   private ProjectFiles() {}
+
+  /** The main classes of a module, as this build has compiled them. */
+  public static Path classesOf(String module) {
+    Path ownOutput = Path.of(System.getProperty("csihealth.buildDirectory", "target"));
+    Path output = Path.of("").toAbsolutePath().relativize(ownOutput.toAbsolutePath());
+    return ROOT.resolve(module).resolve(output).resolve("classes");
+  }
 
   /** The files at any depth, except for build output, which other modules may be changing. */
   public static List<Path> under(Path directory) throws IOException {

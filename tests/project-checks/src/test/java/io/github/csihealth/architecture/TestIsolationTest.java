@@ -1,5 +1,6 @@
 package io.github.csihealth.architecture;
 
+import static io.github.csihealth.ProjectFiles.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -14,8 +15,6 @@ import org.junit.jupiter.api.Test;
 
 /** Test classes run in parallel, so one that changes the state of the JVM must run alone. */
 class TestIsolationTest {
-
-  private static final Path ROOT = Path.of("..");
 
   private static final Pattern CHANGES_THE_JVM =
       Pattern.compile(
@@ -70,7 +69,7 @@ class TestIsolationTest {
 
   private static List<Path> modules() throws IOException {
     var modules = new ArrayList<Path>();
-    for (Path parent : List.of(ROOT, ROOT.resolve("examples"))) {
+    for (Path parent : List.of(ROOT, ROOT.resolve("examples"), ROOT.resolve("tests"))) {
       try (DirectoryStream<Path> folders =
           Files.newDirectoryStream(
               parent, folder -> Files.exists(folder.resolve("src/test/java")))) {

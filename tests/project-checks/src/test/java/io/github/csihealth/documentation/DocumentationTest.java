@@ -1,12 +1,12 @@
 package io.github.csihealth.documentation;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static io.github.csihealth.ProjectFiles.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Ascii;
+import io.github.csihealth.ProjectFiles;
 import io.github.csihealth.reconcile.Plan;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What the documentation refers to exists. */
 class DocumentationTest {
 
-  private static final Path ROOT = Path.of("..");
   private static final Path BEHAVIOR = ROOT.resolve("docs/behavior.md");
 
   /** The address of a page in the browser, where the alerts link to. */
@@ -43,7 +42,7 @@ class DocumentationTest {
   @Test
   void linksLeadToFilesAndHeadings() throws IOException {
     var broken = new ArrayList<String>();
-    for (Path page : pages(ROOT)) {
+    for (Path page : pages()) {
       for (MatchResult link : matches(LINK, Files.readString(page))) {
         String address = link.group(1);
         String heading = link.group(2);
@@ -77,27 +76,18 @@ class DocumentationTest {
         .toList();
   }
 
-  /** The Markdown and alert files at any depth, except in build output. */
-  private static List<Path> pages(Path directory) throws IOException {
-    var pages = new ArrayList<Path>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-      for (Path file : files) {
-        String name = file.getFileName().toString();
-        if (name.endsWith(".md") || name.equals("alerts.yaml")) {
-          pages.add(file);
-        } else if (Files.isDirectory(file, NOFOLLOW_LINKS) && !name.matches("target|\\.git")) {
-          pages.addAll(pages(file));
-        }
-      }
-    }
-    return pages;
+  /** The Markdown and alert files. */
+  private static List<Path> pages() throws IOException {
+    return ProjectFiles.under(ROOT).stream()
+        .filter(file -> file.toString().endsWith(".md") || file.endsWith("alerts.yaml"))
+        .toList();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"deploy", "chart"})
   void eachAlertHasARunbookWhoseLinkIsChecked(String directory) throws IOException {
     Path alerts = ROOT.resolve("examples/health-monitor/" + directory + "/alerts.yaml");
-    assertThat(pages(ROOT)).contains(alerts);
+    assertThat(pages()).contains(alerts);
     assertThat(Stream.of(Files.readString(alerts).split("- alert: ")).skip(1))
         .isNotEmpty()
         .allSatisfy(alert -> assertThat(alert).contains("runbook_url: " + PUBLISHED));

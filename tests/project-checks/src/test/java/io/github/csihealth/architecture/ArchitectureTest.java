@@ -1,11 +1,12 @@
 package io.github.csihealth.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import io.github.csihealth.ProjectFiles;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.regex.Pattern;
@@ -19,6 +20,7 @@ class ArchitectureTest {
   private static final String MODEL = "io.github.csihealth.model..";
   private static final String RECONCILE = "io.github.csihealth.reconcile..";
   private static final String CSI = "io.github.csihealth.csi..";
+  private static final String RUNTIME = "io.github.csihealth.runtime..";
   private static final String TESTKIT = "io.github.csihealth.testkit..";
   private static final String CLUSTER = "io.github.csihealth.testkit.cluster..";
   private static final String ARBITRARIES = "io.github.csihealth.testkit.arbitraries..";
@@ -38,9 +40,11 @@ class ArchitectureTest {
               ".*\\.(wait|Plan.send)\\(",
               "com.google.common.(cache|util.concurrent|base.Stopwatch|base.Ticker)"));
 
+  private static final Pattern TEST_CLASSES = Pattern.compile(".*(/test-classes/|-tests\\.jar!).*");
+
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
-          .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+          .withImportOption(location -> !location.matches(TEST_CLASSES))
           .withImportOption(location -> !location.contains("/csi/v1/")) // It is generated.
           .importPackages("io.github.csihealth");
 
@@ -51,22 +55,62 @@ class ArchitectureTest {
         .resideInAPackage(MODEL)
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage(RECONCILE, CSI, TESTKIT)
+        .resideInAnyPackage(RECONCILE, CSI, RUNTIME, TESTKIT)
         .check(CLASSES);
     noClasses()
         .that()
         .resideInAPackage(RECONCILE)
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage(CSI, TESTKIT)
+        .resideInAnyPackage(CSI, RUNTIME, TESTKIT)
         .check(CLASSES);
     noClasses()
         .that()
         .resideInAPackage(CSI)
         .should()
         .dependOnClassesThat()
+        .resideInAnyPackage(RUNTIME, TESTKIT)
+        .check(CLASSES);
+    noClasses()
+        .that()
+        .resideInAPackage(RUNTIME)
+        .should()
+        .dependOnClassesThat()
         .resideInAPackage(TESTKIT)
         .check(CLASSES);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "io.fabric8.., Fabric8|Fabric8Body|Fabric8OkHttp",
+    "io.kubernetes.., OfficialClient",
+    "okhttp3.., OkHttp|Fabric8OkHttp|OfficialClient",
+    "io.micrometer.., HealthMetrics",
+    "io.grpc.., CsiSource|DriverSource|CallMetrics",
+    "io.github.csihealth.csi.., CsiSource|DriverSource|DriverSecrets"
+  })
+  void onlyAdaptersUseTheOptionalDependenciesOfTheRuntime(String dependency, String adapters) {
+    noClasses()
+        .that()
+        .resideInAPackage(RUNTIME)
+        .and()
+        .haveNameNotMatching(".*\\.(" + adapters + ")(\\$.*)?")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(dependency)
+        .check(CLASSES);
+  }
+
+  @Test
+  void theHealthMonitorHasNoPackageCycleAndUsesOnlyPublicApi() {
+    JavaClasses monitor =
+        new ClassFileImporter().importPath(ProjectFiles.classesOf("examples/health-monitor"));
+    slices().matching("..monitor.(*)..").should().beFreeOfCycles().check(monitor);
+    noClasses()
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.github.csihealth..internal..")
+        .check(monitor);
   }
 
   @ParameterizedTest
