@@ -55,8 +55,8 @@
     <csihealth.tries>100</csihealth.tries>
     <!-- Histories in the simulation of the controller. .ci/nightly sets more. -->
     <csihealth.histories>100</csihealth.histories>
-    <!-- They run with -Pslow, as in .ci/run, or when -Dtest or -Dit.test names them. -->
-    <csihealth.slowTests>**/monitor/conformance/*IT.*,**/LargeDumpIT.*,**/examples/controller/ControllersTest.*,**/contract/BrokenControllersTest.*,**/ConnectionIT.*,**/ControllerSimulationTest.*,**/EngineContractTest.*,**/PlainControllerTest.*,**/ScalerHistoryTest.*,**/StaleHealthTest.*,**/KubeconfigTest.*,**/SidecarTest.*,**/RemediatorTest.*,**/EventsTest.*,**/LeaderElectorTest.*,**/RuntimeContractTest.*,**/ReplacementHistoryTest.*</csihealth.slowTests>
+    <!-- JUnit tags. Tests tagged "slow" run with -Pslow, as in .ci/run, or when -Dtest names them. -->
+    <excludedGroups>slow</excludedGroups>
     <skipTests>false</skipTests>
     <!-- Set to "package" in those modules that have the libraries of all others. -->
     <duplicate-classes.phase>none</duplicate-classes.phase>
@@ -377,15 +377,72 @@
       </build>
     </profile>
     <profile>
-      <id>slow</id>
+      <!-- For .ci/test: compiles and runs unit tests, without Error Prone, Spotless, source jars and shading. -->
+      <id>quick</id>
       <properties>
-        <csihealth.slowTests>none</csihealth.slowTests>
+        <spotless.check.skip>true</spotless.check.skip>
+        <maven.source.skip>true</maven.source.skip>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+      </properties>
+      <build>
+        <!-- In the usual folder, the next build would take these unchecked classes as up to date. -->
+        <directory>${project.basedir}/target/quick</directory>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-shade-plugin</artifactId>
+              <configuration>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+            <plugin>
+              <!-- Its tests need the shaded jars. -->
+              <artifactId>maven-failsafe-plugin</artifactId>
+              <configuration>
+                <skipITs>true</skipITs>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <proc>none</proc>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.self="override"/>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override"/>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>slow</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
       </properties>
     </profile>
     <profile>
       <id>nightly</id>
       <properties>
-        <csihealth.slowTests>none</csihealth.slowTests>
+        <excludedGroups/>
         <csihealth.tries>10000</csihealth.tries>
         <csihealth.histories>100000</csihealth.histories>
         <csihealth.allRules>true</csihealth.allRules>
@@ -596,10 +653,6 @@
           <configuration>
             <!-- By itself, -DskipTests skips only the unit tests. -->
             <skipITs>${skipTests}</skipITs>
-            <excludes>
-              <exclude>**/*$*</exclude>
-              <exclude>${csihealth.slowTests}</exclude>
-            </excludes>
           </configuration>
         </plugin>
         <!-- Mutation testing is no part of the build. Start it by
@@ -755,10 +808,6 @@
         <configuration>
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
-          <excludes>
-            <exclude>**/*$*</exclude>
-            <exclude>${csihealth.slowTests}</exclude>
-          </excludes>
           <properties>
             <!-- The methods of a class run one by one. -->
             <configurationParameters>

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Seeded histories of both controllers: see {@link ClaimSimulation} and {@link NodeSimulation}. */
+@Tag("slow")
+@Tag("simulation")
 class ControllerSimulationTest {
 
   @Test

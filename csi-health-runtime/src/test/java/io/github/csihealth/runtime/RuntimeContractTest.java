@@ -11,10 +11,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The monitor keeps the whole contract on both clients, and with both kinds of source. */
+@Tag("slow")
 class RuntimeContractTest {
 
   private abstract static class Contract extends ControllerContract {

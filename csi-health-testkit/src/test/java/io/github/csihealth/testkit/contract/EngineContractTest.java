@@ -6,8 +6,10 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ClaimHealthController;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /** The SDK's engine also keeps the optional rules. */
+@Tag("slow")
 class EngineContractTest extends ControllerContract {
   @Override
   protected ControllerUnderTest start(ContractEnvironment env) {

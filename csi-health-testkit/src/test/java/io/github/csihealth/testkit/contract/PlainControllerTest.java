@@ -1,6 +1,9 @@
 package io.github.csihealth.testkit.contract;
 
+import org.junit.jupiter.api.Tag;
+
 /** A correct controller passes without the SDK's engine or any of its choices. */
+@Tag("slow")
 class PlainControllerTest extends ControllerContract {
   @Override
   protected ControllerUnderTest start(ContractEnvironment env) {

@@ -8,11 +8,13 @@ import io.javaoperatorsdk.operator.Operator;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The controllers that do more than start a {@code HealthMonitor} keep the contract. */
+@Tag("slow")
 class ControllersTest {
   @Nested
   @Execution(ExecutionMode.CONCURRENT)

@@ -11,7 +11,9 @@ import java.time.Instant;
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
+@Tag("slow")
 class ScalerHistoryTest {
 
   @Property(tries = 20)

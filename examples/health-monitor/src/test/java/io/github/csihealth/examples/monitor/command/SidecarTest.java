@@ -23,6 +23,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A monitor whose driver or API server is not available. */
 @Timeout(120)
 @Isolated("The program configures logging for the JVM.")
+@Tag("slow")
 class SidecarTest {
 
   private static final String CLAIMS = "persistentvolumeclaims";

@@ -8,9 +8,11 @@ import io.github.csihealth.testkit.contract.ControllerUnderTest;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 
 /** The packaged monitor keeps the whole contract, optional rules included. */
 @Order(1)
+@Tag("slow")
 class ContractIT extends ControllerContract {
   @Override
   protected ControllerUnderTest start(ContractEnvironment env) throws IOException {

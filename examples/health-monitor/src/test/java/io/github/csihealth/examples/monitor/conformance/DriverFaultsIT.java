@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 /** Nothing that goes wrong with the driver clears health, and the next good answer counts. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Order(1)
+@Tag("slow")
 class DriverFaultsIT {
 
   private static final Map<String, Consumer<FakeDriver>> FAULTS =

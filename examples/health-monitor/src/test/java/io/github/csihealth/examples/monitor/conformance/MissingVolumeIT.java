@@ -3,9 +3,11 @@ package io.github.csihealth.examples.monitor.conformance;
 import static io.github.csihealth.examples.monitor.conformance.Scene.degraded;
 
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The flag {@code --missing-volume-condition} of the packaged monitor. */
+@Tag("slow")
 class MissingVolumeIT {
 
   @AutoClose private final Scene scene = new Scene();

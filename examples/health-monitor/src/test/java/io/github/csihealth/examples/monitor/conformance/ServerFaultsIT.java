@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.csihealth.testkit.apiserver.Fault;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 /** The packaged monitor's HTTP client neither resends a write nor waits for one for ever. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Order(1)
+@Tag("slow")
 class ServerFaultsIT {
 
   @AutoClose private final Scene scene = new Scene();

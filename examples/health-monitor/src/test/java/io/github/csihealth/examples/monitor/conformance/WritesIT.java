@@ -17,12 +17,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The form of a write, what the API server may answer to it, and what follows. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class WritesIT {
 
   private final Scene scene = Scene.shared();

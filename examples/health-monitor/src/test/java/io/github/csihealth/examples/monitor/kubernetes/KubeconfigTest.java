@@ -42,6 +42,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ import picocli.CommandLine;
 
 /** What kubectl takes from kubeconfigs, by what a server sees of it. */
 @Timeout(120)
+@Tag("slow")
 class KubeconfigTest {
 
   private static final char[] PASSWORD = "changeit".toCharArray();
