@@ -48,6 +48,11 @@
     <!-- A fixed time makes two builds of one commit the same to the byte. -->
     <project.build.outputTimestamp>2026-11-30T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- processing: Error Prone's path holds processors that claim no annotation of ours.
+         requires-automatic: protobuf, grpc and fabric8 are automatic modules. -->
+    <csihealth.lint>all,-processing,-requires-automatic,-requires-transitive-automatic${csihealth.lintExceptions}</csihealth.lint>
+    <!-- .ci/released/run sets it, because released examples may use API that has since been deprecated. -->
+    <csihealth.lintExceptions/>
     <!-- For the JVMs of tests. Most end before the second compiler would pay off.
          Without nodelay, the JDK's HTTP server may wait 40 ms for an acknowledgement in each answer. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dsun.net.httpserver.nodelay=true</argLine>
@@ -769,9 +774,7 @@
             <id>default-compile</id>
             <configuration>
               <compilerArgs>
-                <!-- processing: Error Prone's path holds processors that claim no annotation of ours.
-                     requires-automatic: protobuf, grpc and fabric8 are automatic modules. -->
-                <arg>-Xlint:all,-processing,-requires-automatic,-requires-transitive-automatic</arg>
+                <arg>-Xlint:${csihealth.lint}</arg>
                 <arg>-Werror</arg>
                 <!-- Links and HTML of Javadoc; not "missing", which asks for a tag where a sentence says it. -->
                 <arg>-Xdoclint:html,reference,syntax/protected</arg>
@@ -788,7 +791,7 @@
             <id>default-testCompile</id>
             <configuration>
               <compilerArgs>
-                <arg>-Xlint:all,-processing,-requires-automatic,-requires-transitive-automatic</arg>
+                <arg>-Xlint:${csihealth.lint}</arg>
                 <arg>-Werror</arg>
                 <!-- NullAway in JSpecify mode needs it on a JDK before 22. -->
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>

@@ -85,15 +85,15 @@ public final class ControlPlane {
              "claimRef": {"uid": "%1$s", "namespace": "%2$s", "name": "%3$s"}}}
           """
               .formatted(
-                  Json.metadata(claim, "uid"),
-                  Json.metadata(claim, "namespace"),
-                  Json.metadata(claim, "name")));
+                  claim.at("/metadata/uid").asText(),
+                  claim.at("/metadata/namespace").asText(),
+                  claim.at("/metadata/name").asText()));
     }
   }
 
   private void run(JsonNode pod) {
-    String namespace = "/api/v1/namespaces/" + Json.metadata(pod, "namespace");
-    String name = Json.metadata(pod, "name");
+    String namespace = "/api/v1/namespaces/" + pod.at("/metadata/namespace").asText();
+    String name = pod.at("/metadata/name").asText();
     String path = namespace + "/pods/" + name;
     if (pod.path("metadata").has("deletionTimestamp")) {
       rest.delete(path + "?gracePeriodSeconds=0");
@@ -105,7 +105,8 @@ public final class ControlPlane {
           {"metadata": {"uid": "%s"},
            "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "%s"}]}}
           """
-              .formatted(Json.metadata(pod, "uid"), notReady.contains(name) ? "False" : "True"));
+              .formatted(
+                  pod.at("/metadata/uid").asText(), notReady.contains(name) ? "False" : "True"));
     } else if (pod.at("/spec/volumes").findValuesAsText("claimName").stream()
         .allMatch(claim -> isUsable(namespace, claim))) {
       rest.post(
