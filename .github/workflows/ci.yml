@@ -47,7 +47,13 @@ jobs:
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ~/.cache/csi-health/released
-          key: released-${{ hashFiles('.ci/released/build', '.ci/released/commits') }}
+          key: released-${{ matrix.script }}-${{ hashFiles('.ci/released/build', '.ci/released/commits') }}
+      - name: Remember that the kernel tests have passed
+        if: matrix.script == 'run'
+        uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: ~/.cache/csi-health/passed
+          key: passed-${{ hashFiles('.ci/run', 'csi-health-proto/src/main/java/**/mount/*', 'examples/end-to-end/kernel/**') }}
       - name: Cache what Maven downloads
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:

@@ -3,6 +3,7 @@ package io.github.csihealth.examples.monitor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The folders that {@code .ci/released/build} has made of the released commits. */
@@ -12,9 +13,14 @@ public final class Baselines {
 
   private Baselines() {}
 
-  /** Those that released this file or folder. */
+  /**
+   * The newest one, if it released this file or folder. With the system property {@code
+   * csihealth.allReleases}, all that did.
+   */
   public static Stream<Path> with(String file) throws IOException {
-    return Files.readAllLines(Path.of("../../.ci/released/commits")).stream()
+    List<String> commits = Files.readAllLines(Path.of("../../.ci/released/commits"));
+    return commits.stream()
+        .skip(Boolean.getBoolean("csihealth.allReleases") ? 0 : commits.size() - 1)
         .map(commit -> Path.of(System.getenv(VARIABLE), commit))
         .filter(baseline -> Files.exists(baseline.resolve(file)));
   }

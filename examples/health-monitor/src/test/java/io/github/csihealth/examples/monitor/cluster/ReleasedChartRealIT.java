@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The values and the RBAC of each released chart keep working. */
+/** The values and the RBAC of a released chart keep working. */
 @OnRealCluster
 @EnabledIfEnvironmentVariable(
     named = Baselines.VARIABLE,

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A rolling upgrade from each released monitor to the current one, with the released RBAC. */
+/** A rolling upgrade from a released monitor to the current one, with the released RBAC. */
 @OnRealCluster
 @EnabledIfEnvironmentVariable(
     named = Baselines.VARIABLE,
