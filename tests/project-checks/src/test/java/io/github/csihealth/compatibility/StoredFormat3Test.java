@@ -5,59 +5,27 @@ import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.AnnouncedHealth;
-import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ClaimHealthController;
-import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.Freshness;
-import io.github.csihealth.reconcile.HealthController;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.NodeHealthController;
-import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
  * The controllers continue what commit 0b0a909 stored. Clusters hold these fixtures, so never
  * change one: add another for a new format.
  */
-class StoredFormat3Test {
-
-  private static final String DRIVER = "disk.csi.example.com";
-  private static final Instant STORED_AT = Instant.parse("2026-01-02T03:04:05Z");
-
-  private static final String CLAIM =
-      """
-      {"kind": "PersistentVolumeClaim",
-       "metadata": {"namespace": "shop", "name": "orders", "uid": "%s", "resourceVersion": "%s"},
-       "spec": {"volumeName": "pv-1"}, "status": {"phase": "Bound"}}
-      """;
-
-  private static final String VOLUME =
-      """
-      {"kind": "PersistentVolume", "metadata": {"name": "pv-1"},
-       "spec": {"csi": {"driver": "disk.csi.example.com", "volumeHandle": "vol-1"},
-                "claimRef": {"namespace": "shop", "name": "orders", "uid": "%s"}},
-       "status": {"phase": "Bound"}}
-      """;
+class StoredFormat3Test extends ControllerFixture {
 
   /** It vouches for the PVCs up to version 1006, except for the healthy one with UID uid-2. */
   private static final String HEARTBEAT =
@@ -119,13 +87,6 @@ class StoredFormat3Test {
           new VolumeHealthCondition(
               INACCESSIBLE, "MountMissing", "nothing is mounted on the directory"),
           new VolumeHealthCondition(DEGRADED, "VolumeFull", ""));
-
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
-  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
-  private final List<String> writes = new ArrayList<>();
-  private Instant now = STORED_AT.plusSeconds(30);
 
   @Test
   void theHeartbeatIsRead() {
@@ -225,47 +186,5 @@ class StoredFormat3Test {
         Heartbeat.parseList(lease),
         Set.of("storage"),
         now);
-  }
-
-  private ClaimHealthController start(ClaimHealthController.Builder options) {
-    ClaimHealthController controller = options.build();
-    controller.observe(Claim.parse(server.create(CLAIM.formatted("uid-1", ""))));
-    controller.observe(PersistentVolume.parse(server.create(VOLUME.formatted("uid-1"))));
-    sendAfter(Duration.ZERO, controller);
-    return controller;
-  }
-
-  private void sendAfter(Duration time, HealthController controller) {
-    now = now.plus(time);
-    controller.sendDue(this::send, () -> now);
-  }
-
-  private ApiAnswer send(ControllerRequest request) throws IOException, InterruptedException {
-    if (!request.method().equals("GET")) {
-      writes.add(request.toString());
-    }
-    var response =
-        HTTP.send(
-            HttpRequest.newBuilder(URI.create(server.url() + request.path()))
-                .header("Content-Type", request.contentType())
-                .method(request.method(), HttpRequest.BodyPublishers.ofString(request.body()))
-                .build(),
-            HttpResponse.BodyHandlers.ofString());
-    return new ApiAnswer(response.statusCode(), response.headers().map(), response.body());
-  }
-
-  private List<String> events() {
-    return server.list("events").stream()
-        .map(StoredFormat3Test::json)
-        .map(event -> event.path("reason").asText() + " " + event.path("count"))
-        .toList();
-  }
-
-  private static JsonNode json(String text) {
-    try {
-      return new JsonMapper().readTree(text);
-    } catch (IOException e) {
-      throw new AssertionError(text, e);
-    }
   }
 }

@@ -16,6 +16,7 @@ import com.google.common.collect.Sets;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.examples.monitor.kubernetes.Cluster;
+import io.github.csihealth.examples.monitor.node.NodeReport;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
 import io.github.csihealth.examples.monitor.telemetry.HttpPages;
 import io.github.csihealth.examples.monitor.telemetry.Metrics;
@@ -31,6 +32,8 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.reconcile.ControllerRequest;
+import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.NodeHealthController;
 import io.github.csihealth.runtime.CsiSource;
 import io.github.csihealth.runtime.HealthMonitor;
@@ -86,6 +89,7 @@ class ReleasedNamesTest {
     addExitCodes();
     addMetricsAndPages();
     addEvents();
+    addEventsOfNodes();
     addLeases();
     addDeployFiles();
 
@@ -244,25 +248,36 @@ class ReleasedNamesTest {
             () -> controller.report("vol", VolumeHealthReport.UNKNOWN, Instant.EPOCH),
             () -> controller.reportMissing(List.of("vol"), Instant.EPOCH))) {
       report.run();
-      controller.sendDue(
-          request -> {
-            if (request.method().equals("POST")) {
-              JsonNode event = new JsonMapper().readTree(request.body());
-              program.put("Events", describe(event, "{reason} ({type})"));
-              program.put(
-                  "Events", describe(event, "from {source/component} (for driver " + driver + ")"));
-            }
-            return new ApiAnswer(200, Map.of(), request.body());
-          },
-          () -> Instant.EPOCH);
+      controller.sendDue(request -> addEvent(request, "for driver " + driver), () -> Instant.EPOCH);
     }
+  }
+
+  private void addEventsOfNodes() {
+    var controller = NodeHealthController.builder("node").storageEvents(true).build();
+    var slow = new StorageHealthCondition(StorageHealthStatusType.STORAGE_DEGRADED, "Slow", "");
+    for (var report : List.of(StorageHealthReport.of(slow), StorageHealthReport.HEALTHY)) {
+      controller.reportStorage("driver", report, Instant.EPOCH);
+      controller.sendDue(request -> addEvent(request, "for the node agent"), () -> Instant.EPOCH);
+    }
+  }
+
+  private ApiAnswer addEvent(ControllerRequest request, String sender) throws IOException {
+    if (request.method().equals("POST")) {
+      JsonNode event = new JsonMapper().readTree(request.body());
+      program.put("Events", describe(event, "{reason} ({type})"));
+      program.put("Events", describe(event, "from {source/component} (" + sender + ")"));
+    }
+    return new ApiAnswer(200, Map.of(), request.body());
   }
 
   private void addLeases() {
     for (String driver : List.of("disk.csi.example.com", "Disk_1.example.com")) {
       program.put(
           "Leases", LeaderElection.defaultLeaseName(driver) + " (for driver " + driver + ")");
+      program.put(
+          "Leases", Heartbeat.leaseName(driver, "") + " (heartbeat of driver " + driver + ")");
     }
+    program.put("Leases", NodeReport.LEASE_PREFIX + "node-1 (for the agent on node-1)");
   }
 
   private void addDeployFiles() throws IOException {

@@ -74,13 +74,17 @@ abstract class AgentFixture {
   /** Runs a pod whose PVC and volume have its name, and returns its mount, which is lost. */
   Path publish(String name, String driverName) throws IOException {
     String volume = server.boundClaim("shop", name, driverName, name).volumeName();
-    String uid = server.runPod("shop", name, "node", name).uid();
+    return mountIn(server.runPod("shop", name, "node", name).uid(), volume, driverName, name);
+  }
+
+  /** Creates what the kubelet keeps for a pod's volume. */
+  Path mountIn(String podUid, String volume, String driverName, String handle) throws IOException {
     Path mount =
         Files.createDirectories(
-            kubelet.resolve("pods/" + uid + "/volumes/kubernetes.io~csi/" + volume + "/mount"));
+            kubelet.resolve("pods/" + podUid + "/volumes/kubernetes.io~csi/" + volume + "/mount"));
     Files.writeString(
         mount.resolveSibling("vol_data.json"),
-        "{\"driverName\": \"%s\", \"volumeHandle\": \"%s\"}".formatted(driverName, name));
+        "{\"driverName\": \"%s\", \"volumeHandle\": \"%s\"}".formatted(driverName, handle));
     return mount;
   }
 

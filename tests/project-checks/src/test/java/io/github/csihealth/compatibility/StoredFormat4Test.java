@@ -1,0 +1,186 @@
+package io.github.csihealth.compatibility;
+
+import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
+import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthReport;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.reconcile.AnnouncedHealth;
+import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.reconcile.ClusterSnapshot;
+import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
+import io.github.csihealth.reconcile.ClusterView;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.NodeHealthController;
+import io.github.csihealth.reconcile.ReplacementPolicy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The controllers continue what commit e6417b22 stored. Clusters hold these fixtures, so never
+ * change one: add another for a new format.
+ */
+class StoredFormat4Test extends ControllerFixture {
+
+  private static final String HEARTBEAT =
+      """
+      {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
+       "metadata": {"namespace": "storage", "name": "volume-health-disk-csi-example-com-de4ed280",
+         "labels": {"csihealth.github.io/heartbeat": "true"},
+         "annotations": {"csihealth.github.io/driver": "disk.csi.example.com",
+           "csihealth.github.io/claims-up-to": "1006", "csihealth.github.io/claims-except": "",
+           "csihealth.github.io/last-contact": "2026-01-02T03:04:30Z",
+           "csihealth.github.io/contact-restored": "2026-01-02T03:04:05Z"}},
+       "spec": {"renewTime": "2026-01-02T03:04:30.000000Z", "leaseDurationSeconds": 60}}
+      """;
+
+  private static final String NODE_EVENT =
+      """
+      {"apiVersion": "v1", "kind": "Event", "type": "Warning", "reason": "StorageHealthAbnormal",
+       "metadata": {"namespace": "default", "name": "node-1.53552d66254ce5fd"},
+       "message": "The storage backend of driver disk.csi.example.com has \
+      StorageUnreachable/ArrayDown: no path, StorageDegraded/PoolSlow",
+       "count": 1, "firstTimestamp": "2026-01-02T03:04:05Z", "lastTimestamp": "2026-01-02T03:04:05Z",
+       "source": {"component": "health-monitor-node"},
+       "involvedObject": {"apiVersion": "v1", "kind": "Node", "namespace": "", "name": "node-1",
+         "uid": "node-1", "fieldPath": "drivers{disk.csi.example.com}"}}
+      """;
+
+  /** The driver's message reads like a second condition, so an annotation lists the real ones. */
+  private static final String AMBIGUOUS_EVENT =
+      """
+      {"apiVersion": "v1", "kind": "Event", "type": "Warning", "reason": "StorageHealthAbnormal",
+       "metadata": {"namespace": "default", "name": "node-2.99c4c769e5a5d593",
+         "annotations": {"csihealth.github.io/conditions": "StorageUnreachable/ArrayDown"}},
+       "message": "The storage backend of driver disk.csi.example.com has \
+      StorageUnreachable/ArrayDown: was OK, StorageDegraded/Phantom",
+       "count": 1, "firstTimestamp": "2026-01-02T03:04:05Z", "lastTimestamp": "2026-01-02T03:04:05Z",
+       "source": {"component": "health-monitor-node"},
+       "involvedObject": {"apiVersion": "v1", "kind": "Node", "namespace": "", "name": "node-2",
+         "uid": "node-2", "fieldPath": "drivers{disk.csi.example.com}"}}
+      """;
+
+  private static final StorageHealthReport BACKEND_REPORT =
+      StorageHealthReport.of(
+          new StorageHealthCondition(STORAGE_UNREACHABLE, "ArrayDown", "no path"),
+          new StorageHealthCondition(STORAGE_DEGRADED, "PoolSlow", ""));
+
+  @Test
+  void aReplacementWaitsForTheSettleTimeAfterTheContactWasRestored() {
+    Duration settleTime = Duration.ofMinutes(10);
+    Decision decision =
+        viewOfAnOldFailure(settleTime)
+            .checkReplacement(
+                "shop",
+                "orders",
+                ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE)),
+                ClusterSnapshot.EMPTY.with(Resource.HEARTBEATS, List.of(json(HEARTBEAT))),
+                now);
+
+    assertThat(decision.reason()).isEqualTo(Decision.Reason.SETTLING);
+    assertThat(decision.checkAgain()).hasValue(Duration.between(now, STORED_AT.plus(settleTime)));
+  }
+
+  /** For an hour, one PVC has been failed and another healthy. */
+  private ClusterView viewOfAnOldFailure(Duration settleTime) {
+    Instant start = now.minus(Duration.ofHours(1));
+    String failure =
+        """
+        "phase": "Bound", "healthStatus": {"lastTransitionTime": "%s",
+          "healthConditions": [{"status": "Inaccessible", "reason": "PathLost"}]}
+        """
+            .formatted(start);
+    var view = new ClusterView(Set.of("storage"), settleTime);
+    view.observe(Resource.VOLUMES, json(VOLUME.formatted("uid-1")), start);
+    view.observe(Resource.VOLUMES, json(ofOtherVolume(VOLUME.formatted("uid-2"))), start);
+    view.listEnded(Resource.VOLUMES, start);
+    view.observe(
+        Resource.CLAIMS,
+        json(CLAIM.formatted("uid-1", "1006").replace("\"phase\": \"Bound\"", failure)),
+        start);
+    view.observe(Resource.CLAIMS, json(ofOtherVolume(CLAIM.formatted("uid-2", "1003"))), start);
+    view.listEnded(Resource.CLAIMS, start);
+    return view;
+  }
+
+  private static String ofOtherVolume(String object) {
+    return object.replace("orders", "media").replace("pv-1", "pv-2").replace("vol-1", "vol-2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PT1M, 2026-01-02T03:05:35Z, 2026-01-02T03:04:05Z",
+    "PT1H, 2026-01-02T04:04:35Z, 2026-01-02T04:04:35Z"
+  })
+  void theContactTimesAreContinuedAndALongUpgradeIsAGap(
+      Duration upgrade, String lastContact, String restored) {
+    server.create(HEARTBEAT);
+    now = now.plus(upgrade);
+    var controller =
+        start(ClaimHealthController.builder(DRIVER).heartbeat("storage", Duration.ofSeconds(30)));
+    controller.report("vol-1", VolumeHealthReport.HEALTHY, now);
+    controller.confirm(volume -> true, now);
+    sendAfter(Duration.ofSeconds(5), controller);
+
+    assertThat(server.list("leases")).hasSize(1);
+    JsonNode stored = json(server.list("leases").get(0)).at("/metadata/annotations");
+    assertThat(stored.path("csihealth.github.io/last-contact").asText()).isEqualTo(lastContact);
+    assertThat(stored.path("csihealth.github.io/contact-restored").asText()).isEqualTo(restored);
+  }
+
+  @Test
+  void eventsOnNodesAreRead() {
+    AnnouncedHealth announced = AnnouncedHealth.fromEvent(json(NODE_EVENT)).orElseThrow();
+    assertThat(announced.subject())
+        .isEqualTo(
+            new AnnouncedHealth.Subject(
+                "Node", "default", "node-1", "node-1", DRIVER, "health-monitor-node"));
+    assertThat(announced.conditions())
+        .containsExactly(
+            new VolumeHealthCondition(INACCESSIBLE, "ArrayDown", "no path"),
+            new VolumeHealthCondition(DEGRADED, "PoolSlow", ""));
+    assertThat(announced.lastSeen()).isEqualTo(STORED_AT);
+
+    assertThat(AnnouncedHealth.fromEvent(json(AMBIGUOUS_EVENT)).orElseThrow().conditions())
+        .containsExactly(
+            new VolumeHealthCondition(
+                INACCESSIBLE, "ArrayDown", "was OK, StorageDegraded/Phantom"));
+  }
+
+  @Test
+  void aWarningOnANodeIsRenewedAndNotRepeated() {
+    NodeHealthController controller = upgradeAgent(BACKEND_REPORT);
+    assertThat(writes).isEmpty();
+
+    sendAfter(Duration.ofMinutes(25), controller);
+    assertThat(events()).containsExactly("StorageHealthAbnormal 2");
+  }
+
+  @Test
+  void aBackendThatRecoversDuringTheUpgradeIsAnnounced() {
+    upgradeAgent(StorageHealthReport.HEALTHY);
+    assertThat(events())
+        .containsExactlyInAnyOrder("StorageHealthAbnormal 1", "StorageHealthRecovered 1");
+  }
+
+  private NodeHealthController upgradeAgent(StorageHealthReport report) {
+    server.create(NODE_EVENT);
+    var controller = NodeHealthController.builder("node-1").storageEvents(true).build();
+    controller.loadEventHistory();
+    controller.reportStorage(DRIVER, report, now);
+    sendAfter(Duration.ZERO, controller);
+    sendAfter(Duration.ofMinutes(1), controller);
+    return controller;
+  }
+}
