@@ -60,8 +60,8 @@
     <csihealth.tries>100</csihealth.tries>
     <!-- Histories in the simulation of the controller. .ci/nightly sets more. -->
     <csihealth.histories>100</csihealth.histories>
-    <!-- JUnit tags. Tests tagged "slow" run with -Pslow, as in .ci/run, or when -Dtest names them. -->
-    <excludedGroups>slow</excludedGroups>
+    <!-- JUnit tags. Tests tagged "slow" run with -Pslow, as in .ci/run, and those tagged "nightly" in .ci/nightly. -->
+    <excludedGroups>slow,nightly</excludedGroups>
     <skipTests>false</skipTests>
     <!-- Set to "package" in those modules that have the libraries of all others. -->
     <duplicate-classes.phase>none</duplicate-classes.phase>
@@ -435,6 +435,13 @@
     </profile>
     <profile>
       <id>slow</id>
+      <properties>
+        <excludedGroups>nightly</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that -Dtest names runs whatever its tags are. So does one that -Dit.test names beside it. -->
+      <id>named-tests</id>
       <activation>
         <property>
           <name>test</name>

@@ -19,7 +19,7 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** The packaged {@code status} on one list of 200 MB, in which every PVC is unhealthy. */
-@Tag("slow")
+@Tag("nightly")
 class LargeDumpIT {
 
   private static final String PVC =
