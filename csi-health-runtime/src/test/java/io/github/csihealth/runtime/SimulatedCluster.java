@@ -185,9 +185,7 @@ final class SimulatedCluster implements AutoCloseable {
 
   /** Brings the API server up to date. */
   void show() {
-    if (!isMonitorRunning || !hasHeartbeat) {
-      monitor.kill();
-    }
+    monitor.kill(); // So that it polls once, after all reports are set, instead of after each.
     if (!hasHeartbeat) {
       server.delete("leases", "storage", Heartbeat.leaseName(FakeCluster.DRIVER, ""));
     }

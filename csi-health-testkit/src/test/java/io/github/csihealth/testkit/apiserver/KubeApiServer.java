@@ -98,8 +98,10 @@ public final class KubeApiServer implements AutoCloseable {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getenv(ASSETS), program).toString());
     command.addAll(List.of(flags));
+    var builder = new ProcessBuilder(command);
+    builder.environment().put("GOGC", "400"); // Trades memory for a quarter of the CPU time.
     Process process =
-        new ProcessBuilder(command)
+        builder
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve(program + ".log").toFile())
             .start();
@@ -204,16 +206,17 @@ public final class KubeApiServer implements AutoCloseable {
             "--disable-admission-plugins=" + disabledAdmission,
             "--feature-gates=" + featureGates);
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
+    Rest rest = null;
     while (server.isAlive() && System.nanoTime() < deadline) {
       try {
-        Rest rest = new Rest(client(), url(), TOKEN);
+        rest = rest == null ? new Rest(client(), url(), TOKEN) : rest;
         if (rest.trySend("GET", "/readyz", "", "").code() == 200) {
           return rest;
         }
       } catch (IOException e) {
-        // It is not listening yet, or still writes its certificate.
+        rest = null; // It is not listening yet, or still writes its certificate.
       }
-      TimeUnit.MILLISECONDS.sleep(50);
+      TimeUnit.MILLISECONDS.sleep(200);
     }
     throw new IllegalStateException(
         program + " did not start:\n" + Files.readString(folder.resolve(program + ".log")));

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.support;
 
+import com.google.common.base.Stopwatch;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
@@ -9,17 +10,20 @@ public final class Eventually {
   /** It only limits how long a failing test takes, on a machine with much else to do. */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
+  private static final long MAX_PAUSE_MILLIS = 200;
+
   private Eventually() {}
 
   /** Returns as soon as the condition is true. */
   public static void eventually(String what, BooleanSupplier isSo) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    var waited = Stopwatch.createStarted();
     while (!isSo.getAsBoolean()) {
-      if (System.nanoTime() - end > 0) {
+      if (waited.elapsed().compareTo(PATIENCE) > 0) {
         throw new AssertionError("did not happen: " + what);
       }
       try {
-        Thread.sleep(5);
+        // Checking less and less often leaves the CPU to whatever the test waits for.
+        Thread.sleep(1 + Math.min(waited.elapsed().toMillis() / 10, MAX_PAUSE_MILLIS));
       } catch (InterruptedException e) {
         throw new AssertionError(what, e);
       }

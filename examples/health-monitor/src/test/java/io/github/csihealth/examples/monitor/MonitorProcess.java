@@ -1,11 +1,14 @@
 package io.github.csihealth.examples.monitor;
 
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.common.base.Suppliers;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,14 +16,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** The packaged monitor in a process of its own. */
 public final class MonitorProcess {
 
   private static final Path JAR = Path.of("target/health-monitor.jar");
 
-  /** It only limits how long a failing test takes. */
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Supplier<Path> CLASS_DATA =
+      Suppliers.memoize(MonitorProcess::archiveClasses);
 
   private final Process process;
   private final Path folder;
@@ -43,7 +47,11 @@ public final class MonitorProcess {
       throws IOException {
     Path folder = Files.createTempDirectory(Path.of("target"), "monitor");
     Path config = Files.writeString(folder.resolve("kubeconfig"), kubeconfig);
-    var command = new ArrayList<>(List.of("java", "@jvm.options", "-jar", jar.toString(), "run"));
+    var command = new ArrayList<>(List.of("java", "@jvm.options"));
+    if (jar.equals(JAR)) {
+      command.add(classDataOption());
+    }
+    command.addAll(List.of("-jar", jar.toString(), "run"));
     command.add("--kubeconfig=" + config);
     command.add("--csi-address=" + driver);
     command.add("--list-volumes-interval=" + interval.toMillis() + "ms");
@@ -60,6 +68,34 @@ public final class MonitorProcess {
     return new MonitorProcess(process, folder);
   }
 
+  /** The JVM option for a class data archive, which saves a third of the CPU time of a start. */
+  public static String classDataOption() {
+    return "-XX:SharedArchiveFile=" + CLASS_DATA.get();
+  }
+
+  /** Uses the training run of the image. Without the archive, a JVM only starts more slowly. */
+  private static Path archiveClasses() {
+    Path archive = Path.of("target/tests.jsa");
+    try {
+      Files.deleteIfExists(archive);
+      new ProcessBuilder(
+              "java",
+              "@jvm.options",
+              "-XX:ArchiveClassesAtExit=" + archive,
+              "-cp",
+              JAR.toString(),
+              "io.github.csihealth.examples.monitor.AotTraining")
+          .redirectErrorStream(true)
+          .redirectOutput(Path.of("target/tests.jsa.log").toFile())
+          .start()
+          .onExit()
+          .join();
+      return archive;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   public String output() {
     try {
       return Files.readString(folder.resolve("output"), UTF_8);
@@ -74,12 +110,16 @@ public final class MonitorProcess {
 
   /** Waits for what the monitor does. Fails with its output if it ends before. */
   public void until(String what, BooleanSupplier isSo) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    while (!isSo.getAsBoolean()) {
-      if (System.nanoTime() - end > 0 || !process.isAlive()) {
-        throw new AssertionError("not so: " + what + "\n" + output());
-      }
-      Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(50));
+    try {
+      eventually(
+          what,
+          () -> {
+            boolean isDone = isSo.getAsBoolean();
+            assertThat(isDone || process.isAlive()).as("the monitor runs").isTrue();
+            return isDone;
+          });
+    } catch (AssertionError e) {
+      throw new AssertionError("not so: " + what + "\n" + output(), e);
     }
   }
 

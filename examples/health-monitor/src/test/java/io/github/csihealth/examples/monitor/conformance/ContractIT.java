@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.conformance;
 
+import io.github.csihealth.examples.monitor.MonitorProcess;
 import io.github.csihealth.testkit.contract.ContractEnvironment;
 import io.github.csihealth.testkit.contract.ContractOptions;
 import io.github.csihealth.testkit.contract.ContractRule;
@@ -19,6 +20,7 @@ class ContractIT extends ControllerContract {
     return ControllerUnderTest.process(
         "java",
         "@jvm.options",
+        MonitorProcess.classDataOption(),
         "-jar",
         "target/health-monitor.jar",
         "run",
