@@ -60,6 +60,7 @@ jobs:
           path: |
             ~/.m2/repository
             ~/.cache/csi-health/standalone
+            ~/.cache/csi-health/examples
           key: maven-${{ hashFiles('**/pom.xml', 'examples/standalone/run') }}
           restore-keys: maven-
       - name: Build the guest of the kernel tests, which needs Debian
