@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.driverconformance;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.io.BaseEncoding;
@@ -127,7 +128,10 @@ final class SecretsFile {
 
   private static String decoded(Node node) {
     try {
-      byte[] bytes = BaseEncoding.base64().decode(text(node).replaceAll("\\s", ""));
+      String text = text(node).replaceAll("\\s", "");
+      byte[] bytes = BaseEncoding.base64().decode(text);
+      checkArgument(
+          text.length() <= BaseEncoding.base64().encode(bytes).length()); // Surplus padding.
       return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (IllegalArgumentException | CharacterCodingException e) {
       throw new IllegalArgumentException(

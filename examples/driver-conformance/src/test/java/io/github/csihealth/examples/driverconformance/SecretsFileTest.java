@@ -108,6 +108,7 @@ class SecretsFileTest {
         "'One:\n  key: hunter2\nTwo:\n  key: hunter3' | line 4 has another value",
         "'kind: Secret\ndata:\n  key: hunter2!' | line 3 is no text in Base64",
         "'kind: Secret\ndata:\n  key: /////w==' | line 3 is no text in Base64",
+        "'kind: Secret\ndata:\n  key: =' | line 3 is no text in Base64",
         "'apiVersion: v1\nkind: List\nitems: []' | line 2 needs the kind Secret",
       })
   void whatIsWrongIsSaidWithoutQuotingTheFile(String text, String problem) {
