@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -98,10 +99,10 @@ class StoredAgentLeaseTest extends AgentFixture {
     agent = new NodeAgent(client, settings(Duration.ofMillis(100), false), Optional.of(place));
     start();
     eventually(
-        "the next agent has reported the backend",
+        "the next agent has reported the backend and the volumes",
         () ->
-            server.list("leases").get(0).contains("uid-next")
-                && server.list("leases").get(0).contains("ArrayDown"));
+            Stream.of("uid-next", "ArrayDown", "3e59959a", "MountMissing", "Excluded")
+                .allMatch(server.list("leases").get(0)::contains));
 
     assertThat(server.list("leases")).hasSize(1);
     JsonNode lease = JSON.readTree(server.list("leases").get(0));
