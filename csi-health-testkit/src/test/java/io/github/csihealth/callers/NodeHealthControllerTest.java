@@ -17,18 +17,13 @@ import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.reconcile.ApiAnswer;
-import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.NodeHealthController;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.support.HttpSender;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,8 +45,6 @@ class NodeHealthControllerTest {
   private static final Instant T0 = Instant.parse("2026-01-01T00:00:00Z");
   private static final VolumeHealthReport FULL = MountFault.FULL.report("full");
   private static final VolumeHealthReport STALE = MountFault.STALE.report("stale");
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   private final NodeHealthController.Builder options =
       NodeHealthController.builder("node").annotations();
@@ -321,20 +314,9 @@ class NodeHealthControllerTest {
 
   private void run(int seconds) {
     for (int i = 0; i < seconds; i++) {
-      controller.sendDue(this::send, () -> now);
+      controller.sendDue(new HttpSender(server.url()), () -> now);
       now = now.plusSeconds(1);
     }
-  }
-
-  private ApiAnswer send(ControllerRequest request) throws Exception {
-    var response =
-        HTTP.send(
-            HttpRequest.newBuilder(URI.create(server.url() + request.path()))
-                .header("Content-Type", request.contentType())
-                .method(request.method(), HttpRequest.BodyPublishers.ofString(request.body()))
-                .build(),
-            HttpResponse.BodyHandlers.ofString());
-    return new ApiAnswer(response.statusCode(), response.headers().map(), response.body());
   }
 
   private Pod pod() {

@@ -9,11 +9,8 @@ import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.HealthController;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.support.HttpSender;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,9 +38,6 @@ abstract class ControllerFixture {
        "status": {"phase": "Bound"}}
       """;
 
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
   @AutoClose final InMemoryApiServer server = InMemoryApiServer.start();
   final List<String> writes = new ArrayList<>();
   Instant now = STORED_AT.plusSeconds(30);
@@ -65,14 +59,7 @@ abstract class ControllerFixture {
     if (!request.method().equals("GET")) {
       writes.add(request.toString());
     }
-    var response =
-        HTTP.send(
-            HttpRequest.newBuilder(URI.create(server.url() + request.path()))
-                .header("Content-Type", request.contentType())
-                .method(request.method(), HttpRequest.BodyPublishers.ofString(request.body()))
-                .build(),
-            HttpResponse.BodyHandlers.ofString());
-    return new ApiAnswer(response.statusCode(), response.headers().map(), response.body());
+    return new HttpSender(server.url()).send(request);
   }
 
   List<String> events() {
