@@ -6,9 +6,9 @@ import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
+import io.github.csihealth.reconcile.internal.safety.OutageRule;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -20,11 +20,11 @@ import java.util.Set;
  * Decision decision = guard.checkAge(claim, Set.of(INACCESSIBLE), minAge, now);
  * }</pre>
  *
- * <p>That is enough for an action that you can undo. <b>Before one that you cannot, call {@code
- * HealthWatcher.mayReplace} in {@code csi-health-runtime}</b>, which includes these rules. The
- * guard knows only what you pass it: not whether a list is complete, a watch has stalled, the
- * monitor is dead, or another copy of the data exists. Nor can it notice a relist that your
- * informer hides, as those of fabric8 before 7.8 do.
+ * <p>That is enough for an action that you can undo. <b>To replace a volume, use {@code
+ * VolumeReplacer} in {@code csi-health-runtime}</b>, which includes these rules. The guard knows
+ * only what you pass it: not whether a list is complete, a watch has stalled, the monitor is dead,
+ * or another copy of the data exists. Nor can it notice a relist that your informer hides, as those
+ * of fabric8 before 7.8 do.
  *
  * <p>The guard needs no persistent state: after a restart it waits longer. It is thread-safe.
  */
@@ -47,7 +47,6 @@ public final class ActionGuard {
    *     including the health monitor's poll interval
    */
   public ActionGuard(Duration settleTime) {
-    checkArgument(!settleTime.isNegative(), "settleTime must not be negative: %s", settleTime);
     failures = new ObservedFailures(settleTime);
   }
 
@@ -99,14 +98,6 @@ public final class ActionGuard {
         "UNKNOWN is no evidence of a failure; remove it from the statuses");
   }
 
-  synchronized Optional<Instant> failedSince(Claim claim, Set<VolumeHealthStatusType> statuses) {
-    return failures.since(claim, statuses);
-  }
-
-  synchronized void relisted(Instant now) {
-    failures.relisted(now);
-  }
-
   /**
    * Safe if {@link #checkAge} is, the driver has no outage, and its other volumes have been stable
    * for the settle time.
@@ -116,6 +107,8 @@ public final class ActionGuard {
   public synchronized Decision checkLoneFailure(
       Claim claim, Set<VolumeHealthStatusType> statuses, Duration minAge, Instant now) {
     Decision age = checkAge(claim, statuses, minAge, now);
-    return age.isSafe() ? failures.outage(claim, statuses, now).orElse(age) : age;
+    return age.isSafe()
+        ? failures.outage(claim, statuses, OutageRule.Context.NONE, now).orElse(age)
+        : age;
   }
 }

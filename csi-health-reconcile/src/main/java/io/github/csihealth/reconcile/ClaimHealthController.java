@@ -185,10 +185,21 @@ public final class ClaimHealthController extends HealthController {
    * @param isConfirmed takes a volume handle: {@code poller::isConfirmed}, or {@code
    *     reports::containsKey} if your source never repeats old reports, as a poller does after a
    *     failure
+   * @param pollStart when the poll began. A volume is replaced only after a poll that began when it
+   *     was due
+   */
+  public synchronized void confirm(Predicate<String> isConfirmed, Instant pollStart, Instant now) {
+    time.advance(now);
+    heartbeat.ifPresent(publisher -> claims.confirm(isConfirmed, pollStart));
+  }
+
+  /**
+   * Like {@link #confirm(Predicate, Instant, Instant)}, if you do not know when the poll began. It
+   * counts from the end of the poll before, so a replacement waits for one more poll.
    */
   public synchronized void confirm(Predicate<String> isConfirmed, Instant now) {
     time.advance(now);
-    heartbeat.ifPresent(publisher -> claims.confirm(isConfirmed));
+    heartbeat.ifPresent(publisher -> claims.confirm(isConfirmed, publisher.earliestPollStart()));
   }
 
   /**

@@ -1,7 +1,5 @@
 package io.github.csihealth.reconcile;
 
-import static java.util.stream.Collectors.toSet;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
@@ -12,15 +10,18 @@ import io.github.csihealth.model.WorkloadHealth;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
+import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.WorkloadPod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * What the watches of a cluster have shown, and what follows from it: the storage health of pods,
@@ -33,9 +34,10 @@ import java.util.Set;
 public final class ClusterView {
   private final Set<String> trustedNamespaces;
   private final Duration settleTime;
-  private final ActionGuard guard;
+  private final ObservedFailures failures;
   private final ObservedClaims claims = new ObservedClaims();
   private final ObservedPods pods;
+  private final PollStarts pollStarts = new PollStarts();
   private final Set<Resource> listing = EnumSet.noneOf(Resource.class);
   private final Set<Resource> listed = EnumSet.noneOf(Resource.class);
 
@@ -51,7 +53,7 @@ public final class ClusterView {
   public ClusterView(Set<String> trustedNamespaces, Duration settleTime) {
     this.trustedNamespaces = Set.copyOf(trustedNamespaces);
     this.settleTime = settleTime;
-    guard = new ActionGuard(settleTime);
+    failures = new ObservedFailures(settleTime);
     pods = new ObservedPods(claims, this.trustedNamespaces);
   }
 
@@ -64,7 +66,7 @@ public final class ClusterView {
   public synchronized void listEnded(Resource resource, Instant now) {
     listing.remove(resource);
     if (!listed.add(resource) && resource == Resource.CLAIMS) {
-      guard.relisted(now);
+      failures.relisted(now);
     }
   }
 
@@ -77,8 +79,8 @@ public final class ClusterView {
       case CLAIMS -> observe(Claim.fromTree(object), object, isListed, now);
       case VOLUMES -> {
         var volume = PersistentVolume.fromTree(object);
-        claims.put(volume);
-        guard.observe(volume);
+        claims.put(volume, object);
+        failures.observe(volume);
         JsonNode claim = object.at("/spec/claimRef");
         pods.claimChanged(
             ObservedClaims.key(claim.path("namespace").asText(), claim.path("name").asText()),
@@ -108,14 +110,10 @@ public final class ClusterView {
     }
     claims.put(claim, json);
     if (claims.isTerminating(claim)) {
-      guard.forget(claim, now);
+      failures.forget(claim, now);
     } else {
-      if (isListed) {
-        guard.observeListed(claim, now);
-      } else {
-        guard.observe(claim, now);
-      }
-      claims.volumeOf(claim).ifPresent(guard::observe);
+      failures.observe(claim, now, isListed);
+      claims.volumeOf(claim).ifPresent(failures::observe);
     }
     pods.claimChanged(key, isListed, now);
   }
@@ -125,7 +123,7 @@ public final class ClusterView {
     String key = ObservedClaims.key(namespace, name);
     switch (resource) {
       case CLAIMS -> {
-        claims.remove(key).ifPresent(claim -> guard.forget(claim, now));
+        claims.remove(key).ifPresent(claim -> failures.forget(claim, now));
         earlierRenewals.remove(key);
         pods.claimChanged(key, false, now);
       }
@@ -169,49 +167,68 @@ public final class ClusterView {
   }
 
   /**
-   * Whether the volume of this PVC may be given up for good. That needs a proven age, no outage,
-   * fresh health, a workload that is understood and running, its budgets, another working replica,
-   * a heartbeat that was renewed since an earlier call waited for one, and a view that is as new as
-   * the snapshot.
+   * Whether the volume of this PVC may be given up. That needs a proven age, no outage, fresh
+   * health, a workload that is understood and running, its budgets, another working replica, a poll
+   * since the PVC came due, a heartbeat that was renewed since an earlier call waited for one, and
+   * a view that is as new as the snapshot.
    *
    * @param snapshot if it lacks a list that matters, the reason is {@link Reason#INCOMPLETE_VIEW}.
    *     So you can start with an empty one, and read only as much as needed
    */
-  public synchronized Decision checkReplacement(
+  public Decision checkReplacement(
       String namespace,
       String name,
       ReplacementPolicy policy,
       ClusterSnapshot snapshot,
       Instant now) {
+    // The last check may call the user's code, which must not hold up the watches.
+    return prepareDecision(ObservedClaims.key(namespace, name), policy, snapshot, now).get();
+  }
+
+  private synchronized Supplier<Decision> prepareDecision(
+      String key, ReplacementPolicy policy, ClusterSnapshot snapshot, Instant now) {
     if (!listed.containsAll(Set.of(Resource.CLAIMS, Resource.VOLUMES))
         || listing.contains(Resource.CLAIMS)) {
-      return Decisions.soon(
-          Reason.INCOMPLETE_VIEW, "The PVCs and PersistentVolumes are being listed");
+      return () ->
+          Decisions.soon(Reason.INCOMPLETE_VIEW, "The PVCs and PersistentVolumes are being listed");
     }
-    String key = ObservedClaims.key(namespace, name);
     Claim claim = claims.get(key).orElse(null);
-    if (claim == null || claims.isTerminating(claim)) {
-      return Decisions.of(Reason.NOT_FAILED, "The PVC does not exist, or is being deleted");
+    if (claim == null) {
+      return () ->
+          Decisions.of(
+              Reason.NO_CLAIM, "There is no PVC " + key + ". Check its namespace and name");
     }
+    if (claims.isTerminating(claim)) {
+      return () -> Decisions.of(Reason.NO_CLAIM, "The PVC is being deleted");
+    }
+    var heartbeats = new HeartbeatEvidence(snapshot, trustedNamespaces, claims, policy, now);
+    snapshot.list(Resource.HEARTBEATS).ifPresent(unused -> pollStarts.observe(heartbeats.all));
     var rule =
-        new ReplacementRule(
-            claim,
-            policy,
-            guard.checkLoneFailure(claim, policy.statuses, policy.minAge, now),
-            guard.failedSince(claim, policy.statuses).orElse(now),
-            claims,
-            snapshot,
-            trustedNamespaces,
-            settleTime,
-            Optional.ofNullable(earlierRenewals.get(key)),
-            now);
-    Decision decision = rule.decide();
-    Set<Instant> renewals = rule.heartbeats().stream().map(Heartbeat::renewTime).collect(toSet());
-    if (decision.equals(ReplacementRule.AWAITS_RENEWAL)) {
-      earlierRenewals.putIfAbsent(key, renewals);
-    } else if (decision.reason() == Reason.STALE || decision.reason() == Reason.NO_HEARTBEAT) {
-      earlierRenewals.put(key, renewals);
+        new ReplacementRule(claim, policy, claims, failures, snapshot, heartbeats, settleTime, now);
+    Optional<Decision> objection =
+        rule.objection(pollStarts, Optional.ofNullable(earlierRenewals.get(key)));
+    if (objection.isEmpty()) {
+      Supplier<Decision> lastCheck = rule.lastCheck();
+      return () -> lastCheck.get().about(claim);
     }
-    return decision.about(claim);
+    Decision decision = objection.get();
+    if (decision.reason() == Reason.STALE || decision.reason() == Reason.NO_HEARTBEAT) {
+      earlierRenewals.put(key, heartbeats.renewals());
+    }
+    return () -> decision.about(claim);
+  }
+
+  /** The PVs that may record an unfinished replacement of this PVC. */
+  synchronized Set<String> oldVolumesOf(String namespace, String name) {
+    String key = ObservedClaims.key(namespace, name);
+    var volumes = new LinkedHashSet<>(claims.oldVolumesOf(key));
+    // The watch of PVs may be behind that of PVCs.
+    claims
+        .get(key)
+        .filter(claims::isTerminating)
+        .flatMap(claims::volumeOf)
+        .map(PersistentVolume::name)
+        .ifPresent(volumes::add);
+    return volumes;
   }
 }

@@ -2,7 +2,10 @@ package io.github.csihealth.reconcile;
 
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 
-/** An HTTP request that a {@link HealthController} wants sent to the API server. */
+/**
+ * An HTTP request that a {@link HealthController} or a {@link ReplacementEngine} wants sent to the
+ * API server.
+ */
 public final class ControllerRequest {
   final RequestQueue.InFlight sent;
 
@@ -10,7 +13,7 @@ public final class ControllerRequest {
     this.sent = sent;
   }
 
-  /** GET, POST, PUT or PATCH. */
+  /** GET, POST, PUT or PATCH; from a {@link ReplacementEngine} also DELETE, with a body. */
   public String method() {
     return sent.request().method();
   }

@@ -41,13 +41,15 @@ public record Decision(
     /** The report is stale, came with a copy of the PVC, or is contradicted by another node. */
     UNPROVEN,
 
-    /** Other volumes of the driver have failed too, so the cause may be the backend. */
+    /**
+     * Other volumes of the driver have failed or turned stale too, so the cause may be the backend.
+     */
     OUTAGE,
 
     /** An outage has just ended, or may have, so this volume may be about to recover. */
     SETTLING,
 
-    /** A PodDisruptionBudget does not allow evicting the pods that use the PVC. */
+    /** The API server would not evict a pod that uses the PVC, usually because of a budget. */
     DISRUPTION_BUDGET,
 
     /** Another replica is not Ready, or none has a working volume. */
@@ -56,7 +58,7 @@ public record Decision(
     /** Something that the decision needs is missing, cannot be read, or is not up to date. */
     INCOMPLETE_VIEW,
 
-    /** The monitor does not vouch for the health, or has yet to show that it still runs. */
+    /** The monitor does not vouch for the health, or has not polled since the PVC came due. */
     STALE,
 
     /** No trusted heartbeat covers the PVC, so its health may be of any age. */
@@ -68,8 +70,20 @@ public record Decision(
     /** No pod uses the PVC, or its workload is stopping or scaling down. */
     WORKLOAD_STOPPED,
 
-    /** The workload has no other replica, so the PVC may hold the only copy of its data. */
-    ONLY_COPY
+    /** No other replica is known to have the data, so the PVC may hold the only copy. */
+    ONLY_COPY,
+
+    /** The PVC does not exist, or is being deleted. */
+    NO_CLAIM,
+
+    /** Another replacement has its turn. Only a {@link ReplacementStep} has this reason. */
+    OTHER_REPLACEMENT,
+
+    /**
+     * A volume could be destroyed, as when the PV does not stay {@code Retain}. Only a {@link
+     * ReplacementStep} has this reason.
+     */
+    NOT_REVERSIBLE
   }
 
   Decision about(Claim claim) {

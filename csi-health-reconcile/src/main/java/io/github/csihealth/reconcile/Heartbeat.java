@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * that have the {@link #LABEL}, and pass them to {@link Freshness#of}.
  *
  * <p>It covers the driver's PVCs up to a resourceVersion, except for those in a Bloom filter of
- * fixed size. So it may call a fresh PVC stale, but not the reverse. The Lease takes at most 12 KB.
+ * fixed size. So it may call a fresh PVC stale, but not the reverse. The Lease takes at most 13 KB.
  * About 0.1% of fresh PVCs read as stale with 1,000 exceptions, and 5% with 5,000. PVCs outside the
  * controller's selector are exceptions too.
  */
@@ -30,7 +30,7 @@ public final class Heartbeat {
   /** The label that every heartbeat Lease has. */
   public static final String LABEL = "csihealth.github.io/heartbeat";
 
-  private final HeartbeatLease lease;
+  final HeartbeatLease lease;
 
   private Heartbeat(JsonNode json) {
     lease = HeartbeatLease.read(json);
@@ -87,11 +87,6 @@ public final class Heartbeat {
   /** Whether the controller has stopped renewing it, or their clocks differ by a minute. */
   public boolean isExpired(Instant now) {
     return Duration.between(renewTime(), now).abs().compareTo(HeartbeatLease.DURATION) >= 0;
-  }
-
-  /** When the monitor last found a working volume after it had found none for minutes. */
-  Instant contactRestored() {
-    return lease.contact().gapEnd();
   }
 
   boolean vouchesFor(Claim claim, Instant now) {

@@ -3,14 +3,17 @@ package io.github.csihealth.reconcile;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Maps;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.PodStorageHealth;
 import io.github.csihealth.reconcile.internal.queue.ResourceVersions;
+import io.github.csihealth.reconcile.internal.replace.OldVolume;
+import io.github.csihealth.reconcile.internal.safety.FailureDomains;
 import io.github.csihealth.reconcile.internal.safety.Owner;
-import java.time.DateTimeException;
+import io.github.csihealth.reconcile.internal.safety.Times;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The watched PVCs and PersistentVolumes of a {@link ClusterView}. */
@@ -27,23 +31,19 @@ final class ObservedClaims {
     static Metadata read(JsonNode claim) {
       JsonNode json = claim.path("metadata");
       return new Metadata(
-          time(json.path("creationTimestamp")),
+          Times.read(json.path("creationTimestamp")),
           json.hasNonNull("deletionTimestamp"),
           Owner.of(claim));
-    }
-
-    private static Instant time(JsonNode text) {
-      try {
-        return Instant.parse(text.asText());
-      } catch (DateTimeException e) {
-        return Instant.MAX;
-      }
     }
   }
 
   private final Map<String, Claim> claimsByKey = new HashMap<>();
   private final Map<String, Metadata> metadataByKey = new HashMap<>();
   private final Map<String, PersistentVolume> volumesByName = new HashMap<>();
+  private final Map<String, String> nodeByVolume = new HashMap<>();
+
+  /** By PV name, the key of the PVC whose replacement it records. */
+  private final Map<String, String> replacedClaimByVolume = new TreeMap<>();
 
   static String key(String namespace, String name) {
     return namespace + "/" + name;
@@ -63,12 +63,30 @@ final class ObservedClaims {
     return Optional.ofNullable(claimsByKey.remove(key));
   }
 
-  void put(PersistentVolume volume) {
+  void put(PersistentVolume volume, JsonNode json) {
+    removeVolume(volume.name());
     volumesByName.put(volume.name(), volume);
+    FailureDomains.pinnedNode(json).ifPresent(node -> nodeByVolume.put(volume.name(), node));
+    var old = new OldVolume(json);
+    if (old.stage() != OldVolume.Stage.NONE) {
+      replacedClaimByVolume.put(volume.name(), key(old.namespace(), old.claimName()));
+    }
   }
 
   void removeVolume(String name) {
     volumesByName.remove(name);
+    nodeByVolume.remove(name);
+    replacedClaimByVolume.remove(name);
+  }
+
+  /** The node that the volume of this PVC is pinned to. */
+  Optional<String> nodeOf(Claim claim) {
+    return Optional.ofNullable(nodeByVolume.get(claim.volumeName()));
+  }
+
+  /** The PVs that record an unfinished replacement of the PVC with this key. */
+  Set<String> oldVolumesOf(String key) {
+    return Maps.filterValues(replacedClaimByVolume, key::equals).keySet();
   }
 
   Optional<Claim> get(String key) {
@@ -95,6 +113,19 @@ final class ObservedClaims {
   Optional<PersistentVolume> volumeOf(Claim claim) {
     return Optional.ofNullable(volumesByName.get(claim.volumeName()))
         .filter(volume -> volume.isBoundTo(claim));
+  }
+
+  String driverOf(Claim claim) {
+    return volumeOf(claim).map(PersistentVolume::driver).orElse("");
+  }
+
+  /** The other bound PVCs of the same driver that are not being deleted. */
+  List<Claim> peersOf(Claim claim) {
+    String driver = driverOf(claim);
+    return claimsByKey.values().stream()
+        .filter(other -> !other.uid().equals(claim.uid()) && driverOf(other).equals(driver))
+        .filter(other -> other.isBound() && !isTerminating(other))
+        .toList();
   }
 
   /** Those of the pod's PVCs that exist. */

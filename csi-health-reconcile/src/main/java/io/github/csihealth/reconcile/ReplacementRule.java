@@ -6,28 +6,31 @@ import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.DISRUPTION_
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.HEARTBEATS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.STATEFUL_SETS;
+import static io.github.csihealth.reconcile.internal.safety.Decisions.unless;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
-import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementPolicy.Waiver;
+import io.github.csihealth.reconcile.internal.safety.Copies;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.DisruptionBudgets;
+import io.github.csihealth.reconcile.internal.safety.FailureDomains;
+import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
+import io.github.csihealth.reconcile.internal.safety.OutageRule;
 import io.github.csihealth.reconcile.internal.safety.Workload;
 import io.github.csihealth.reconcile.internal.safety.WorkloadPod;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -36,56 +39,86 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whether the volume of one PVC may be given up. Each piece of evidence must be there; the first
  * that is not is the reason.
- *
- * @param loneFailure what the history of all PVCs says
- * @param earlierRenewals those of the heartbeats when an earlier decision waited for one; empty if
- *     none has
  */
-record ReplacementRule(
-    Claim claim,
-    ReplacementPolicy policy,
-    Decision loneFailure,
-    Instant failedSince,
-    ObservedClaims claims,
-    ClusterSnapshot snapshot,
-    Set<String> trustedNamespaces,
-    Duration settleTime,
-    Optional<Set<Instant>> earlierRenewals,
-    Instant now) {
+final class ReplacementRule {
+  /** More unhealthy PVCs in a namespace are not those of one pod, so pods need not be listed. */
+  private static final int MAX_VOLUMES_OF_A_POD = 64;
 
-  static final Decision AWAITS_RENEWAL =
-      Decisions.soon(
-          Reason.STALE, "Waiting for the next heartbeat, which shows that the monitor still runs");
+  private final Claim claim;
+  private final ReplacementPolicy policy;
+  private final ObservedClaims claims;
+  private final ObservedFailures failures;
+  private final ClusterSnapshot snapshot;
+  private final HeartbeatEvidence heartbeats;
+  private final Duration settleTime;
+  private final Instant now;
+  private final Decision age;
+  private final Set<VolumeHealthStatusType> symptoms;
+  private final List<WorkloadPod> pods;
+  private final Supplier<Workload> workload = Suppliers.memoize(this::findWorkload);
 
-  Decision decide() {
-    return Stream.<Supplier<Optional<Decision>>>of(
-            () -> objection(loneFailure),
-            this::unbound,
-            () -> unread(HEARTBEATS),
-            this::staleHealth,
-            this::uncheckedDriver,
-            () -> unread(PODS, STATEFUL_SETS, DISRUPTION_BUDGETS),
-            this::workload,
-            this::unrenewedHeartbeat,
-            () -> unread(CLAIMS),
-            this::outdatedView)
-        .flatMap(check -> check.get().stream())
-        .findFirst()
-        .orElse(Decisions.of(Reason.SAFE, loneFailure.message() + ", and all other checks passed"));
+  ReplacementRule(
+      Claim claim,
+      ReplacementPolicy policy,
+      ObservedClaims claims,
+      ObservedFailures failures,
+      ClusterSnapshot snapshot,
+      HeartbeatEvidence heartbeats,
+      Duration settleTime,
+      Instant now) {
+    this.claim = claim;
+    this.policy = policy;
+    this.claims = claims;
+    this.failures = failures;
+    this.snapshot = snapshot;
+    this.heartbeats = heartbeats;
+    this.settleTime = settleTime;
+    this.now = now;
+    age = failures.checkAge(claim, policy.statuses, policy.minAge, now);
+    symptoms = OutageRule.symptoms(policy.statuses);
+    pods = WorkloadPod.allOf(snapshot.list(PODS).orElse(List.of()));
   }
 
-  private static Optional<Decision> objection(Decision decision) {
-    return Optional.of(decision).filter(made -> !made.isSafe());
+  /** The first objection. If there is none, the {@link #lastCheck} decides. */
+  Optional<Decision> objection(PollStarts pollStarts, Optional<Set<Instant>> earlierRenewals) {
+    return unless(age.isSafe(), age)
+        .or(this::obviousOutage)
+        .or(this::unbound)
+        .or(() -> unread(HEARTBEATS))
+        .or(() -> heartbeats.objectionToHealth(claim))
+        .or(this::recentlyRestoredContact)
+        .or(() -> unread(PODS))
+        .or(this::outage)
+        .or(() -> unread(STATEFUL_SETS, DISRUPTION_BUDGETS))
+        .or(() -> workload.get().objection())
+        .or(() -> workload.get().otherReplicas().isEmpty() ? Optional.empty() : unread(CSI_NODES))
+        .or(() -> DisruptionBudgets.objection(users(), list(DISRUPTION_BUDGETS)))
+        .or(this::unreadyReplica)
+        .or(() -> policy.copies.isPresent() ? Optional.empty() : copies().objectionByAge())
+        .or(
+            () ->
+                heartbeats.objectionToAge(
+                    claim, failedSince().plus(policy.minAge), pollStarts, earlierRenewals))
+        .or(() -> unread(CLAIMS))
+        .or(this::outdatedView);
   }
 
-  private static Optional<Decision> unless(boolean isProven, Decision otherwise) {
-    return isProven ? Optional.empty() : Optional.of(otherwise);
+  /** Asks the policy which replicas have the data. It no longer reads the view when it runs. */
+  Supplier<Decision> lastCheck() {
+    Copies copies = copies();
+    Decision safe = Decisions.of(Reason.SAFE, age.message() + ", and all other checks passed");
+    return () -> policy.copies.flatMap(copies::objectionGiven).orElse(safe);
+  }
+
+  private Instant failedSince() {
+    return failures.failedSince(claim, policy.statuses, now).orElseThrow();
   }
 
   private Optional<Decision> unbound() {
     return unless(
         claims.volumeOf(claim).isPresent(),
-        Decisions.soon(Reason.INCOMPLETE_VIEW, "The PVC is not bound to a known PersistentVolume"));
+        Decisions.soon(
+            Reason.INCOMPLETE_VIEW, "Waiting for the PVC to be bound to a known PersistentVolume"));
   }
 
   private Optional<Decision> unread(Resource... resources) {
@@ -93,179 +126,135 @@ record ReplacementRule(
         .filter(resource -> snapshot.list(resource).isEmpty())
         .filter(resource -> !(snapshot.isForbidden(resource) && mayBeForbidden(resource)))
         .findFirst()
-        .map(
-            resource ->
-                Decisions.soon(
-                    Reason.INCOMPLETE_VIEW,
-                    (snapshot.isForbidden(resource)
-                            ? "RBAC does not allow listing the %s"
-                            : "The list of %s is missing")
-                        .formatted(resource)));
+        .map(resource -> Decisions.soon(Reason.INCOMPLETE_VIEW, whyUnread(resource)));
   }
 
   private boolean mayBeForbidden(Resource resource) {
     return resource == HEARTBEATS || (resource == CSI_NODES && policy.waives(Waiver.CSI_NODES));
   }
 
+  private String whyUnread(Resource resource) {
+    if (!snapshot.isForbidden(resource)) {
+      return "The list of %s is missing".formatted(resource);
+    }
+    String option =
+        resource == CSI_NODES ? ", or set ReplacementPolicy.allowingForbiddenCsiNodes" : "";
+    return "RBAC does not allow listing the %s. Allow it%s".formatted(resource, option);
+  }
+
   private List<JsonNode> list(Resource resource) {
     return snapshot.list(resource).orElse(List.of());
   }
 
-  List<Heartbeat> heartbeats() {
-    return list(HEARTBEATS).stream().flatMap(lease -> Heartbeat.fromTree(lease).stream()).toList();
+  /** An outage that no list can explain away, and that therefore costs no request. */
+  private Optional<Decision> obviousOutage() {
+    var context =
+        new OutageRule.Context(
+            new FailureDomains(claims::nodeOf, List.of()), any -> Optional.empty());
+    return failures.outage(claim, policy.statuses, context, now).filter(any -> !mayShareItsPod());
   }
 
-  private Freshness freshness(Claim any, List<Heartbeat> heartbeats, Set<String> trusted) {
-    return claims
-        .volumeOf(any)
-        .map(volume -> Freshness.of(any, volume, heartbeats, trusted, now))
-        .orElse(Freshness.STALE);
-  }
-
-  private Predicate<Claim> isVouchedFor() {
-    List<Heartbeat> heartbeats = heartbeats();
-    return any -> {
-      Freshness freshness = freshness(any, heartbeats, trustedNamespaces);
-      return freshness == Freshness.FRESH
-          || (freshness == Freshness.NO_HEARTBEAT && policy.waives(Waiver.HEARTBEAT));
-    };
-  }
-
-  private String driver(Claim any) {
-    return claims.volumeOf(any).map(PersistentVolume::driver).orElse("");
-  }
-
-  private Optional<Decision> staleHealth() {
-    if (freshness(claim, heartbeats(), trustedNamespaces) == Freshness.STALE) {
-      return Optional.of(
-          Decisions.soon(
-              Reason.STALE,
-              "The health is stale. If this lasts, check the health monitor of %s and the Leases with the label %s"
-                  .formatted(driver(claim), Heartbeat.LABEL)));
-    }
-    String cause =
-        snapshot.isForbidden(HEARTBEATS)
-            ? "RBAC does not allow listing the Leases"
-            : trustedNamespaces.isEmpty()
-                ? "no namespace is trusted for them"
-                : "there is none for it in " + String.join(", ", new TreeSet<>(trustedNamespaces));
-    return unless(
-        isVouchedFor().test(claim),
-        Decisions.soon(Reason.NO_HEARTBEAT, "No trusted heartbeat covers the health: " + cause));
-  }
-
-  /** In an outage, the calls for the other volumes may fail, and then their PVCs show nothing. */
-  private Optional<Decision> uncheckedDriver() {
-    String driver = driver(claim);
-    List<Claim> others =
+  private boolean mayShareItsPod() {
+    long failed =
         claims.all().stream()
-            .filter(other -> !other.uid().equals(claim.uid()) && driver(other).equals(driver))
-            .filter(other -> other.isBound() && !claims.isTerminating(other))
-            .toList();
-    if (others.isEmpty()) {
+            .filter(any -> any.namespace().equals(claim.namespace()) && !claims.isTerminating(any))
+            .filter(any -> failures.has(any, symptoms, now))
+            .limit(MAX_VOLUMES_OF_A_POD + 1)
+            .count();
+    return failed > 1 && failed <= MAX_VOLUMES_OF_A_POD;
+  }
+
+  private Optional<Decision> recentlyRestoredContact() {
+    return Decisions.settling(
+            "An outage may have ended while the monitor found no working volume",
+            heartbeats.contactRestored(claim).plus(settleTime),
+            now)
+        .filter(any -> !claims.peersOf(claim).isEmpty());
+  }
+
+  private Optional<Decision> outage() {
+    var domains = new FailureDomains(claims::nodeOf, pods);
+    Instant start = failedSince();
+    var context = new OutageRule.Context(domains, peer -> heartbeats.stalePeriod(peer, start));
+    return missingWitness(domains).or(() -> failures.outage(claim, policy.statuses, context, now));
+  }
+
+  /** Only a volume that works shows that the backend does. */
+  private Optional<Decision> missingWitness(FailureDomains domains) {
+    List<Claim> peers = claims.peersOf(claim);
+    String ownDomain = domains.of(claim);
+    if (peers.stream().map(domains::of).allMatch(ownDomain::equals)
+        || peers.stream()
+            .anyMatch(
+                peer -> !failures.has(peer, symptoms, now) && heartbeats.isFullyChecked(peer))) {
       return Optional.empty();
     }
-    return unless(
-            others.stream().anyMatch(isVouchedFor()),
-            Decisions.soon(
-                Reason.STALE,
-                "The health of all other volumes of the driver is stale, so this may be a backend outage"))
-        .or(
-            () ->
-                Decisions.settling(
-                    "An outage may have ended while the monitor found no working volume",
-                    contactRestored(driver).plus(settleTime),
-                    now));
-  }
-
-  private Instant contactRestored(String driver) {
-    return heartbeats().stream()
-        .filter(each -> each.driver().equals(driver))
-        .filter(each -> trustedNamespaces.isEmpty() || trustedNamespaces.contains(each.namespace()))
-        .map(each -> Comparators.min(each.contactRestored(), each.renewTime()))
-        .max(Comparator.naturalOrder())
-        .orElse(Instant.EPOCH);
-  }
-
-  private Optional<Decision> workload() {
-    List<WorkloadPod> pods = WorkloadPod.allOf(list(PODS));
-    var workload =
-        Workload.of(
-            claim.name(), claims.owner(claim), pods, list(STATEFUL_SETS), policy.replicaOwners);
-    var budgets = new DisruptionBudgets(claim.name(), pods, list(DISRUPTION_BUDGETS));
-    List<WorkloadPod> others = workload.otherReplicas();
-    return workload
-        .objection()
-        .or(
-            () ->
-                others.isEmpty()
-                    ? unless(
-                        policy.waives(Waiver.OTHER_COPY),
-                        Decisions.of(Reason.ONLY_COPY, "No other replica has a copy of the data"))
-                    : unread(CSI_NODES))
-        .or(
-            () ->
-                budgets
-                    .outdated()
-                    .map(name -> "PodDisruptionBudget " + name + " has no current status")
-                    .map(message -> Decisions.soon(Reason.DISRUPTION_BUDGET, message)))
-        .or(() -> objection(new Disruption(replicas(others), budgets.all()).check()))
-        .or(() -> others.isEmpty() ? Optional.empty() : noOtherCopy(others, workload.volumes()));
-  }
-
-  private List<Disruption.Replica> replicas(List<WorkloadPod> pods) {
-    return pods.stream()
-        .map(
-            each ->
-                new Disruption.Replica(each.pod().name(), each.isReady(), claims.of(each.pod())))
-        .toList();
-  }
-
-  /** The volumes are those of each replica that have its copy of the data. */
-  private Optional<Decision> noOtherCopy(List<WorkloadPod> replicas, Set<String> volumes) {
-    List<Pod> working =
-        replicas.stream()
-            .map(WorkloadPod::pod)
-            .filter(pod -> fault(pod, volumes).isEmpty())
-            .toList();
-    if (working.isEmpty()) {
-      Pod first = replicas.get(0).pod();
-      return Optional.of(
-          Decisions.of(
-              Reason.REPLICA_UNAVAILABLE,
-              "No other replica has a working volume; in pod %s, %s"
-                  .formatted(first.name(), fault(first, volumes).orElseThrow())));
+    if (peers.stream().anyMatch(heartbeats::isFullyChecked)) {
+      return Optional.of(OutageRule.OUTAGE);
     }
-    return unless(
-        policy.waives(Waiver.OTHER_COPY)
-            || working.stream()
-                .anyMatch(
-                    pod ->
-                        claims.of(pod, volumes).stream()
-                            .noneMatch(copy -> claims.created(copy).isAfter(failedSince))),
-        Decisions.of(
-            Reason.ONLY_COPY,
-            "The working replicas got their PVCs after this one had failed, so they may lack its data"));
+    return Optional.of(
+        Decisions.soon(
+            Reason.STALE,
+            "The health of all other volumes of the driver is stale, so this may be a backend outage. Waiting for the monitor to find one that works"));
   }
 
-  /** Why the storage of a replica is not known to work. Its other volumes need no monitor. */
-  private Optional<String> fault(Pod pod, Set<String> volumes) {
-    List<Claim> copies = claims.of(pod, volumes);
+  private Workload findWorkload() {
+    Instant unhealthySince = failures.unhealthySince(claim);
+    // A time from before the PVC existed does not show whether a pod came before the failure.
+    boolean isBackdated = unhealthySince.isBefore(claims.created(claim));
+    return Workload.of(
+        new Workload.FailedClaim(
+            claim.name(), claims.owner(claim), isBackdated ? Instant.MAX : unhealthySince),
+        pods,
+        list(STATEFUL_SETS),
+        policy.replicaOwners);
+  }
+
+  private List<WorkloadPod> users() {
+    return pods.stream().filter(pod -> pod.uses(claim.name())).toList();
+  }
+
+  private Optional<Decision> unreadyReplica() {
+    return workload.get().otherReplicas().stream()
+        .filter(Predicate.not(WorkloadPod::isReady))
+        .findFirst()
+        .map(
+            pod ->
+                Decisions.of(
+                    Reason.REPLICA_UNAVAILABLE,
+                    "Replica %s is not Ready. Waiting until it is, or a new pod has taken its place"
+                        .formatted(pod.name())));
+  }
+
+  private Copies copies() {
+    Instant trouble =
+        users().stream()
+            .filter(WorkloadPod::isWanted)
+            .map(pod -> pod.troubleSince(claim.name()))
+            .reduce(failures.unhealthySince(claim), Comparators::min);
+    return new Copies(
+        workload.get().otherReplicas().stream().map(each -> replica(each.pod(), trouble)).toList(),
+        policy.waives(Waiver.OTHER_COPY));
+  }
+
+  private Copies.Replica replica(Pod pod, Instant trouble) {
+    List<Claim> copies = claims.of(pod, workload.get().volumes());
+    boolean isOlder = copies.stream().noneMatch(copy -> claims.created(copy).isAfter(trouble));
+    return new Copies.Replica(pod, fault(pod, copies), isOlder);
+  }
+
+  /** Why the storage of a replica is not known to work. Only its copies need a monitor. */
+  private Optional<String> fault(Pod pod, List<Claim> copies) {
     for (Claim each : claims.of(pod)) {
-      Freshness freshness = freshness(each, heartbeats(), trustedNamespaces);
       if (claims.isTerminating(each)) {
         return Optional.of("PVC " + each.name() + " is Terminating");
-      } else if (copies.contains(each)
-          ? !isVouchedFor().test(each)
-          : freshness == Freshness.STALE) {
+      }
+      if (copies.contains(each) ? !heartbeats.isFullyChecked(each) : heartbeats.isStale(each)) {
         return Optional.of("no heartbeat vouches for PVC " + each.name());
       }
     }
     return claims.storageOf(pod, csiNode(pod)).findings().stream()
-        .filter(
-            finding ->
-                finding.severity() != VolumeHealthStatusType.DEGRADED
-                    || policy.statuses.contains(finding.severity()))
+        .filter(finding -> symptoms.contains(finding.severity()))
         .findFirst()
         .map(finding -> "volume %s is %s".formatted(finding.volume(), finding.severity().value()));
   }
@@ -278,28 +267,12 @@ record ReplacementRule(
         .orElse(null);
   }
 
-  /** A killed monitor vouches for up to a minute. This holds for untrusted heartbeats too. */
-  private Optional<Decision> unrenewedHeartbeat() {
-    List<Heartbeat> all = heartbeats();
-    List<Heartbeat> renewed =
-        all.stream()
-            .filter(
-                each ->
-                    earlierRenewals.filter(times -> !times.contains(each.renewTime())).isPresent())
-            .toList();
-    return unless(
-        all.stream()
-            .map(each -> Set.of(each.namespace()))
-            .filter(namespace -> freshness(claim, all, namespace) == Freshness.FRESH)
-            .allMatch(namespace -> freshness(claim, renewed, namespace) == Freshness.FRESH),
-        AWAITS_RENEWAL);
-  }
-
   /** A watch that has stalled can hide an outage, or a recovery. */
   private Optional<Decision> outdatedView() {
     return unless(
         claims.areAsNewAs(list(CLAIMS)),
         Decisions.soon(
-            Reason.INCOMPLETE_VIEW, "The watch of PVCs has not caught up with the API server"));
+            Reason.INCOMPLETE_VIEW,
+            "Waiting for the watch of PVCs to catch up with the API server"));
   }
 }

@@ -18,8 +18,8 @@
  * <p>{@link io.github.csihealth.reconcile.ConditionAges} is for readers of health: it knows since
  * when a claim has been, say, inaccessible. {@link io.github.csihealth.reconcile.ActionGuard}
  * builds on it, and tells a lone failure from an outage. {@link
- * io.github.csihealth.reconcile.ClusterView} adds all other evidence that an irreversible action
- * needs.
+ * io.github.csihealth.reconcile.ClusterView} adds all other evidence for replacing a volume, and
+ * {@link io.github.csihealth.reconcile.ReplacementEngine} has the steps that keep the old one.
  *
  * <p>Later versions may add constants to enums and components to records. So write a {@code
  * default} in each {@code switch} over an enum. Record patterns are not supported.

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /**
  * Watches volume health for an operator: how the storage of its pods is, and whether a failed
- * volume may be replaced.
+ * volume may be replaced. {@link VolumeReplacer} replaces it.
  *
  * <pre>{@code
  * var health = HealthWatcher.builder(Fabric8.api(client)).trustHeartbeatsIn("storage").start();
@@ -50,9 +50,11 @@ public final class HealthWatcher implements AutoCloseable {
   /** Heartbeats expire, and watches fail, without an event. */
   private static final Duration BETWEEN_REFRESHES = Duration.ofSeconds(5);
 
-  private final ClusterView view;
+  final ClusterView view;
+  final KubernetesApi api;
+  final InstantSource clock;
+
   private final ClusterReader reader;
-  private final InstantSource clock;
   private final boolean watchesPods;
   private final Log log;
   private final List<Informer> informers = new CopyOnWriteArrayList<>();
@@ -64,6 +66,7 @@ public final class HealthWatcher implements AutoCloseable {
   private volatile boolean isClosed;
 
   private HealthWatcher(Builder options) {
+    api = options.api;
     clock = options.clock;
     watchesPods = options.watchesPods;
     log = new Log(options.logger);
@@ -210,8 +213,9 @@ public final class HealthWatcher implements AutoCloseable {
   }
 
   /**
-   * Whether the volume of a PVC may be given up for good; see {@link ClusterView#checkReplacement}.
-   * Act on a safe decision at once, with its {@link Decision#claimVersion} as a precondition. Call
+   * Whether the volume of a PVC may be given up; see {@link ClusterView#checkReplacement}. Any
+   * decision can be wrong, so prefer {@link VolumeReplacer}, which keeps the old volume. Otherwise
+   * act on a safe decision at once, with its {@link Decision#claimVersion} as a precondition. Call
    * it again after {@link Decision#checkAgain}: the first call for a failure is never safe if there
    * is a heartbeat, because that must be renewed once more.
    *
@@ -304,7 +308,7 @@ public final class HealthWatcher implements AutoCloseable {
       return this;
     }
 
-    /** Watches only PVCs and PersistentVolumes, which is enough for {@code mayReplace}. */
+    /** Watches only PVCs and PersistentVolumes, which is enough for replacing volumes. */
     public Builder withoutPods() {
       watchesPods = false;
       return this;

@@ -101,6 +101,7 @@ final class Term implements AutoCloseable {
   /** Returns the pause until the next poll. */
   private Duration poll() throws MonitorException, InterruptedException {
     lastSign = System.nanoTime();
+    Instant start = Instant.now();
     Source.Poll poll;
     try {
       poll = poller.poll();
@@ -111,7 +112,7 @@ final class Term implements AutoCloseable {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-    controller.confirm(poll.isConfirmed(), Instant.now());
+    controller.confirm(poll.isConfirmed(), start, Instant.now());
     dispatcher.wake();
     lastSign = null;
     if (poll.isCounted()) {

@@ -119,6 +119,7 @@ class ArchitectureTest {
     "node, write|events|queue",
     "write, queue",
     "events, queue",
+    "replace, safety|queue",
     "safety, none",
     "queue, none"
   })

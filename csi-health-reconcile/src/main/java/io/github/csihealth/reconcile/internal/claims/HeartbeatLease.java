@@ -18,6 +18,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.BitSet;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -25,14 +26,17 @@ import java.util.stream.IntStream;
  *
  * @param upToVersion empty if it vouches for nothing
  * @param exceptions a Bloom filter, which nobody may change
+ * @param lastPoll empty if an older monitor wrote it
  */
 public record HeartbeatLease(
     String namespace,
+    String name,
     String driver,
     Instant renewTime,
     String upToVersion,
     BitSet exceptions,
-    BackendContact contact) {
+    BackendContact contact,
+    Optional<LastPoll> lastPoll) {
   public static final Duration DURATION = Duration.ofMinutes(1);
   public static final String DRIVER = "csihealth.github.io/driver";
 
@@ -46,18 +50,22 @@ public record HeartbeatLease(
   public static HeartbeatLease read(JsonNode lease) {
     JsonNode annotations = lease.at("/metadata/annotations");
     String namespace = lease.at("/metadata/namespace").asText();
+    String name = lease.at("/metadata/name").asText();
     String driver = annotations.path(DRIVER).asText();
     var contact = BackendContact.read(lease, Instant.EPOCH);
     try {
       return new HeartbeatLease(
           namespace,
+          name,
           driver,
           Instant.parse(lease.at("/spec/renewTime").asText()),
           annotations.path(UP_TO).asText(),
           decodeFilter(annotations.required(EXCEPT).asText()),
-          contact);
+          contact,
+          LastPoll.read(lease));
     } catch (DateTimeException | IllegalArgumentException e) {
-      return new HeartbeatLease(namespace, driver, Instant.EPOCH, "", new BitSet(), contact);
+      return new HeartbeatLease(
+          namespace, name, driver, Instant.EPOCH, "", new BitSet(), contact, Optional.empty());
     }
   }
 
@@ -71,8 +79,16 @@ public record HeartbeatLease(
   public boolean covers(Claim claim) {
     return !claim.resourceVersion().isEmpty()
         && !ResourceVersions.isOlder(upToVersion, claim.resourceVersion())
-        && !IntStream.of(filterBits(hash(claim.uid()), claim.health().isHealthy()))
-            .allMatch(exceptions::get);
+        && !isExcepted(claim, claim.health().isHealthy());
+  }
+
+  /** Whether it covers the PVC, and none of the checks of its volume has failed. */
+  public boolean coversAllChecks(Claim claim) {
+    return covers(claim) && !isExcepted(claim, true);
+  }
+
+  private boolean isExcepted(Claim claim, boolean asHealthy) {
+    return IntStream.of(filterBits(hash(claim.uid()), asHealthy)).allMatch(exceptions::get);
   }
 
   static long hash(String uid) {
@@ -81,7 +97,8 @@ public record HeartbeatLease(
 
   /**
    * Healthy and unhealthy PVCs have half of the filter each, so that many exceptions among the
-   * former do not make the latter stale.
+   * former do not make the latter stale. A PVC with a fresh fault, of which another check has
+   * failed, is an exception only in the half of the healthy ones.
    */
   static int[] filterBits(long hash, boolean isHealthy) {
     int half = FILTER_BITS / 2;
@@ -92,7 +109,7 @@ public record HeartbeatLease(
     return bits;
   }
 
-  String toJson(String name, String resourceVersion) {
+  String toJson(String resourceVersion) {
     ObjectNode lease =
         JsonNodeFactory.instance
             .objectNode()
@@ -109,6 +126,7 @@ public record HeartbeatLease(
         .put(UP_TO, upToVersion)
         .put(EXCEPT, BaseEncoding.base64().encode(exceptions.toByteArray()));
     contact.writeTo(metadata.withObjectProperty("annotations"));
+    lastPoll.ifPresent(poll -> poll.writeTo(metadata.withObjectProperty("annotations")));
     lease
         .putObject("spec")
         .put("renewTime", MICRO_TIME.format(renewTime))

@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile.internal.claims;
 
+import static java.util.stream.Collectors.toSet;
+
 import com.google.common.base.Strings;
 import com.google.common.collect.Comparators;
 import io.github.csihealth.reconcile.Heartbeat;
@@ -18,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +35,9 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
 
   /** The same if it must stop vouching for one. */
   private static final Duration WITHDRAWAL = Duration.ofSeconds(1);
+
+  /** Its times are by the wall clock. */
+  private record Poll(Instant start, Instant end, Set<String> uncheckedIds) {}
 
   private final String namespace;
   private final String driver;
@@ -56,6 +62,12 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   /** By the wall clock; null until a poll has found a working volume. */
   private @Nullable Instant lastContact;
 
+  /** As the Lease has them. */
+  private UncheckedVolumes unchecked = UncheckedVolumes.NONE;
+
+  /** Null until a poll has ended. */
+  private @Nullable Poll lastPoll;
+
   private Instant sentAt = Instant.MIN;
   private Duration interval = RENEWAL;
 
@@ -71,7 +83,18 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     sendWithin(RENEWAL);
   }
 
-  void polled(Collection<TrackedClaim> claims, Collection<TrackedClaim> changed) {
+  /** The earliest that a poll which ends now can have begun, for callers who do not say. */
+  public Instant earliestPollStart() {
+    return lastPoll == null ? time.wall().minus(maxPollAge) : lastPoll.end;
+  }
+
+  void polled(Collection<TrackedClaim> claims, Collection<TrackedClaim> changed, Instant start) {
+    Set<String> uncheckedIds =
+        claims.stream()
+            .filter(claim -> claim.wasMonitoredAt(start) && !claim.works() && !claim.isCurrent())
+            .map(claim -> UncheckedVolumes.id(claim.uid()))
+            .collect(toSet());
+    lastPoll = new Poll(start, time.wall(), uncheckedIds);
     if (time.hasReached(pollExpires)) {
       sendWithin(WITHDRAWAL);
     }
@@ -132,10 +155,14 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   /** The halves of the filter that must hold the PVC: true for that of healthy PVCs. */
   private static List<Boolean> exceptedAs(TrackedClaim claim) {
     return switch (claim.binding()) {
-      case MONITORED, BROKEN ->
-          claim.isCurrent() || !claim.observed().isBound()
-              ? List.of()
-              : List.of(claim.observed().health().isHealthy());
+      case MONITORED, BROKEN -> {
+        if (claim.isCurrent()) {
+          yield claim.isUnknown() ? List.of(true) : List.of();
+        }
+        yield claim.observed().isBound()
+            ? List.of(claim.observed().health().isHealthy())
+            : List.of();
+      }
       case UNOBSERVED -> List.of(true, false);
       case FOREIGN, GONE -> List.of();
     };
@@ -157,15 +184,22 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     if (lastContact != null) {
       contact = contact.then(lastContact, maxPollAge);
     }
+    Instant pollStart = Instant.EPOCH;
+    if (lastPoll != null) {
+      pollStart = lastPoll.start;
+      unchecked = unchecked.afterPoll(lastPoll.uncheckedIds, lastPoll.end);
+    }
     String lease =
         new HeartbeatLease(
                 namespace,
+                name,
                 driver,
                 time.wall(),
                 time.hasReached(pollExpires) ? "" : upToVersion,
                 exceptions,
-                contact)
-            .toJson(name, resourceVersion);
+                contact,
+                Optional.of(new LastPoll(pollStart, unchecked)))
+            .toJson(resourceVersion);
     return Optional.of(
         resourceVersion.isEmpty()
             ? new Request("POST", leases, lease, this::completed)
@@ -180,6 +214,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
       resourceVersion = version;
       if (wasRead) {
         contact = BackendContact.read(response.json(), time.wall());
+        unchecked = LastPoll.read(response.json()).map(LastPoll::unchecked).orElse(unchecked);
       } else {
         retry.reset();
       }

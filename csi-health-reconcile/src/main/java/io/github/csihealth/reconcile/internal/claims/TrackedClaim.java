@@ -18,6 +18,7 @@ import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 import io.github.csihealth.reconcile.internal.write.AdverseHealth;
 import io.github.csihealth.reconcile.internal.write.WriteTask;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ final class TrackedClaim {
   private final WriteTask<ClaimPatch> task;
   private Binding binding = Binding.UNOBSERVED;
   private String handle = "";
+  private Instant monitoredSince = Instant.EPOCH;
 
   /** The health in the places that the writer maintains. */
   private VolumeHealthStatus stored = VolumeHealthStatus.ABSENT;
@@ -76,8 +78,9 @@ final class TrackedClaim {
     task = new WriteTask<>(writer, queue, reason -> onResponse.accept(this, reason));
   }
 
-  void bind(String volumeHandle) {
+  void bind(String volumeHandle, Instant now) {
     unbind(Binding.MONITORED);
+    monitoredSince = now;
     handle = volumeHandle;
   }
 
@@ -227,17 +230,25 @@ final class TrackedClaim {
   /** Whether the last poll checked the volume, and the observed PVC shows the result. */
   boolean isCurrent() {
     return isConfirmed
-        && !isUnknown()
+        && (!isUnknown() || isFaultFoundAgain())
         && isStored()
         && AdverseHealth.isSame(observed().health(), health);
   }
 
+  /** A report with a failed check clears nothing, so a stored failure may be only a remnant. */
+  private boolean isFaultFoundAgain() {
+    List<VolumeHealthCondition> found = Objects.requireNonNull(report).conditions();
+    return !found.isEmpty() && isUsable(found) == isUsable(health.conditions());
+  }
+
+  private static boolean isUsable(List<VolumeHealthCondition> conditions) {
+    return conditions.stream()
+        .allMatch(condition -> condition.status() == VolumeHealthStatusType.DEGRADED);
+  }
+
   /** Whether the last poll found the volume accessible and intact. */
   boolean works() {
-    return isConfirmed
-        && !isUnknown()
-        && health.conditions().stream()
-            .allMatch(condition -> condition.status() == VolumeHealthStatusType.DEGRADED);
+    return isConfirmed && !isUnknown() && isUsable(health.conditions());
   }
 
   VolumeHealthStatus visible() {
@@ -250,6 +261,10 @@ final class TrackedClaim {
 
   boolean isMonitored() {
     return binding == Binding.MONITORED;
+  }
+
+  boolean wasMonitoredAt(Instant time) {
+    return isMonitored() && !monitoredSince.isAfter(time);
   }
 
   boolean isObserved() {

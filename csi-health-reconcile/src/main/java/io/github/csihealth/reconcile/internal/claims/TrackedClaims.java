@@ -224,7 +224,7 @@ public final class TrackedClaims {
     }
     byHandle.remove(claim.handle(), claim);
     byHandle.put(handle, claim);
-    claim.bind(handle);
+    claim.bind(handle, queue.time.wall());
     log.debug(() -> "PVC " + claim + " is bound to volume " + handle);
     refresh(claim);
     Arrival arrival = lastPoll.get(handle);
@@ -356,7 +356,7 @@ public final class TrackedClaims {
   }
 
   /** Notes which volumes the last poll checked, for the heartbeat. */
-  public void confirm(Predicate<String> isConfirmed) {
+  public void confirm(Predicate<String> isConfirmed, Instant pollStart) {
     var changed = new ArrayList<TrackedClaim>();
     for (TrackedClaim claim : byUid.values()) {
       // Absence from a list confirms only that a healthy volume still is.
@@ -367,7 +367,7 @@ public final class TrackedClaims {
         changed.add(claim);
       }
     }
-    heartbeat.ifPresent(publisher -> publisher.polled(byUid.values(), changed));
+    heartbeat.ifPresent(publisher -> publisher.polled(byUid.values(), changed, pollStart));
   }
 
   public List<String> volumes() {

@@ -19,6 +19,10 @@ public final class Decisions {
     return waitFor(Duration.ofSeconds(5), reason, message);
   }
 
+  public static Optional<Decision> unless(boolean isProven, Decision objection) {
+    return isProven ? Optional.empty() : Optional.of(objection);
+  }
+
   /** The reason to wait, unless the end has come. */
   public static Optional<Decision> settling(String cause, Instant end, Instant now) {
     String message = cause + "; waiting until " + end.truncatedTo(ChronoUnit.SECONDS);

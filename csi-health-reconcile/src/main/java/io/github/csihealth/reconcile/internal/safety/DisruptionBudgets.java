@@ -1,56 +1,87 @@
 package io.github.csihealth.reconcile.internal.safety;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
 import com.google.common.collect.Streams;
-import io.github.csihealth.reconcile.Disruption;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/** Reads the PodDisruptionBudgets that select a pod of one PVC. */
+/** Predicts whether the API server's eviction subresource accepts the eviction of some pods. */
 public final class DisruptionBudgets {
-  private final List<WorkloadPod> users;
-  private final List<JsonNode> affected;
+  /** The API server's limit for evictions that the disruption controller has not seen yet. */
+  private static final int MAX_DISRUPTED_PODS = 2000;
 
-  public DisruptionBudgets(String claim, List<WorkloadPod> pods, List<JsonNode> budgets) {
-    users = pods.stream().filter(pod -> pod.uses(claim)).toList();
-    affected = budgets.stream().filter(budget -> selected(budget).findAny().isPresent()).toList();
-  }
+  private DisruptionBudgets() {}
 
-  /** A budget whose status Kubernetes has not computed for its spec yet. */
-  public Optional<String> outdated() {
-    return affected.stream()
-        .filter(budget -> !isComputed(budget))
-        .map(budget -> budget.at("/metadata/name").asText())
+  /**
+   * Why one of the pods would not be evicted. They count together, because none can come back until
+   * all have released their PVC.
+   */
+  public static Optional<Decision> objection(List<WorkloadPod> pods, List<JsonNode> budgets) {
+    Multiset<JsonNode> disruptions = LinkedHashMultiset.create();
+    for (WorkloadPod pod : pods) {
+      if (pod.hasEnded() || pod.hasPhase("Pending") || pod.isTerminating()) {
+        continue;
+      }
+      List<JsonNode> selecting = budgets.stream().filter(budget -> selects(budget, pod)).toList();
+      if (selecting.size() > 1) {
+        return Optional.of(
+            Decisions.of(
+                Reason.DISRUPTION_BUDGET,
+                "Kubernetes cannot evict pod %s, because the PodDisruptionBudgets %s select it. Keep only one"
+                    .formatted(pod.name(), Lists.transform(selecting, DisruptionBudgets::name))));
+      }
+      selecting.stream()
+          .filter(budget -> pod.isReady() || !exemptsUnreadyPods(budget))
+          .forEach(disruptions::add);
+    }
+    return disruptions.entrySet().stream()
+        .flatMap(entry -> objection(entry.getElement(), entry.getCount()).stream())
         .findFirst();
   }
 
-  private static boolean isComputed(JsonNode budget) {
-    JsonNode observed = budget.at("/status/observedGeneration");
-    return observed.isNumber()
-        ? observed.asLong() >= budget.at("/metadata/generation").asLong()
-        : budget.at("/status/currentHealthy").asInt() > 0; // A new one has only zeros.
+  private static boolean exemptsUnreadyPods(JsonNode budget) {
+    int desired = budget.at("/status/desiredHealthy").asInt();
+    return budget.at("/spec/unhealthyPodEvictionPolicy").asText().equals("AlwaysAllow")
+        || (desired > 0 && budget.at("/status/currentHealthy").asInt() >= desired);
   }
 
-  public List<Disruption.Budget> all() {
-    return affected.stream()
-        .map(
-            budget ->
-                new Disruption.Budget(
-                    budget.at("/metadata/name").asText(),
-                    budget.at("/status/currentHealthy").asInt(),
-                    budget.at("/status/desiredHealthy").asInt(),
-                    budget.at("/status/disruptionsAllowed").asInt(),
-                    (int) selected(budget).filter(WorkloadPod::isReady).count()))
-        .toList();
+  private static Optional<Decision> objection(JsonNode budget, int disruptions) {
+    JsonNode status = budget.path("status");
+    if (status.path("observedGeneration").asLong() < budget.at("/metadata/generation").asLong()
+        || status.path("disruptedPods").size() > MAX_DISRUPTED_PODS) {
+      return Optional.of(
+          Decisions.soon(
+              Reason.DISRUPTION_BUDGET,
+              "PodDisruptionBudget %s has no current status. Waiting for Kubernetes to compute it"
+                  .formatted(name(budget))));
+    }
+    if (disruptions <= status.path("disruptionsAllowed").asInt()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Decisions.of(
+            Reason.DISRUPTION_BUDGET,
+            "PodDisruptionBudget %s does not allow the disruption: %s pods healthy, %s required. Relax it, or set its unhealthyPodEvictionPolicy to AlwaysAllow if the pod is unready"
+                .formatted(
+                    name(budget),
+                    status.path("currentHealthy").asInt(),
+                    status.path("desiredHealthy").asInt())));
+  }
+
+  private static String name(JsonNode budget) {
+    return budget.at("/metadata/name").asText();
   }
 
   /** No selector selects no pod, and an empty one all. */
-  private Stream<WorkloadPod> selected(JsonNode budget) {
+  private static boolean selects(JsonNode budget, WorkloadPod pod) {
     JsonNode selector = budget.at("/spec/selector");
-    return users.stream()
-        .filter(user -> selector.isObject() && matches(selector, user.pod().labels()));
+    return selector.isObject() && matches(selector, pod.pod().labels());
   }
 
   private static boolean matches(JsonNode selector, Map<String, String> labels) {

@@ -2,6 +2,7 @@ package io.github.csihealth.reconcile.internal.safety;
 
 import static io.github.csihealth.reconcile.internal.safety.AgeStore.later;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
@@ -20,28 +21,24 @@ import java.util.stream.Stream;
 /** The failures of one PVC, as far as its observed versions prove them. */
 final class FailureHistory {
 
-  /**
-   * The latest period in which the PVC had a status.
-   *
-   * @param end when it recovered or its report goes stale; {@link Instant#MAX} if neither
-   */
-  record Period(Instant start, Instant end, boolean hasRecovered) {
-    boolean isOngoing(Instant now) {
-      return !hasRecovered && !now.isAfter(end);
-    }
-  }
-
   /** Lists that follow each other more closely miss no outage. */
   static final Duration GAP = Duration.ofMinutes(1);
 
+  /** A volume that recovers for a shorter time may not have served a new replica its data. */
+  private static final Duration BRIEF_RECOVERY = Duration.ofMinutes(10);
+
   private final AgeStore ages;
+
+  /** The latest one of each status. */
   private final Map<VolumeHealthStatusType, Period> periods =
       new EnumMap<>(VolumeHealthStatusType.class);
+
   private Claim last;
   private Instant lastObserved = Instant.MIN;
   private Instant nodesNotBefore;
   private Instant vsphereNotBefore = Instant.MIN;
   private Instant unwatchedUntil = Instant.MIN;
+  private Instant unhealthySince = Instant.MAX;
 
   FailureHistory(AgeStore ages, Claim first) {
     this.ages = ages;
@@ -53,6 +50,9 @@ final class FailureHistory {
   /** Call this after the ages have observed the PVC. */
   void observe(Claim claim, Instant now, boolean isListed) {
     boolean isAfterGap = isListed && !now.isBefore(lastObserved.plus(GAP));
+    if (!wasUnhealthyAfter(now.minus(BRIEF_RECOVERY))) {
+      unhealthySince = Instant.MAX;
+    }
     var nodes = NodeReports.of(claim);
     Instant renewalDue = NodeReports.of(last).lastCheck().plus(NodeReports.MAX_AGE);
     if (!last.nodeHealth().isEmpty() && nodes.lastCheck().isAfter(renewalDue)) {
@@ -66,11 +66,12 @@ final class FailureHistory {
       Instant end = since.isPresent() ? Instant.MAX : nodes.expiry(status);
       Period before = periods.get(status);
       if (!end.equals(Instant.MIN)) {
-        Instant firstSeen = before != null && before.isOngoing(now) ? before.start : now;
+        Instant firstSeen = before != null && before.isOngoing(now) ? before.start() : now;
         Instant start = since.orElse(firstSeen);
         periods.put(status, new Period(start, end, false));
+        unhealthySince = Comparators.min(unhealthySince, start);
       } else if (before != null && before.isOngoing(now)) {
-        periods.put(status, new Period(before.start, isAfterGap ? lastObserved : now, true));
+        periods.put(status, new Period(before.start(), isAfterGap ? lastObserved : now, true));
       }
     }
     boolean isRelisted = !lastObserved.equals(Instant.MIN);
@@ -86,6 +87,15 @@ final class FailureHistory {
     return last;
   }
 
+  boolean wasUnhealthyAfter(Instant time) {
+    return periods.values().stream().anyMatch(period -> period.end().isAfter(time));
+  }
+
+  /** When its present trouble began, whatever the status was then. */
+  Instant unhealthySince() {
+    return unhealthySince;
+  }
+
   /** When a list last ended a gap in the observations, or began them with a failure. */
   Instant unwatchedUntil() {
     return unwatchedUntil;
@@ -97,12 +107,15 @@ final class FailureHistory {
         .max(Comparator.comparing(Period::end));
   }
 
+  Optional<Duration> age(Claim claim, Set<VolumeHealthStatusType> statuses, Instant now) {
+    return statuses.stream()
+        .flatMap(status -> ages(claim, status, now))
+        .max(Comparator.naturalOrder());
+  }
+
   Decision checkAge(
       Claim claim, Set<VolumeHealthStatusType> statuses, Duration minAge, Instant now) {
-    Optional<Duration> age =
-        statuses.stream()
-            .flatMap(status -> ages(claim, status, now))
-            .max(Comparator.naturalOrder());
+    Optional<Duration> age = age(claim, statuses, now);
     if (age.isEmpty()) {
       return withoutAge(claim, statuses);
     }
@@ -124,7 +137,9 @@ final class FailureHistory {
     }
     return claim.nodeHealth().values().stream()
             .anyMatch(node -> statuses.stream().anyMatch(node::has))
-        ? Decisions.of(Reason.UNPROVEN, "The node reports are stale, predate the PVC, or disagree")
+        ? Decisions.of(
+            Reason.UNPROVEN,
+            "The node reports are stale, predate the PVC, or disagree. Waiting for all nodes to report the failure")
         : Decisions.of(Reason.NOT_FAILED, "The PVC has no status to act on");
   }
 

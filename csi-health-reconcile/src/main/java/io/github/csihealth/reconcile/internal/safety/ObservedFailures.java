@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile.internal.safety;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import io.github.csihealth.model.Claim;
@@ -8,7 +10,6 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Decision;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -20,7 +21,7 @@ public final class ObservedFailures {
   /** A PV stays Bound for a moment after its PVC has gone, and must not bring the UID back. */
   private static final int REMEMBERED_DELETIONS = 1000;
 
-  private final OutageRule outages;
+  private final Duration settleTime;
   private final AgeStore ages = new AgeStore();
   private final Map<String, FailureHistory> historyByUid = new HashMap<>();
   private final Map<String, Claim> claimByName = new HashMap<>();
@@ -31,7 +32,8 @@ public final class ObservedFailures {
   private Instant lastRelist = Instant.MIN;
 
   public ObservedFailures(Duration settleTime) {
-    outages = new OutageRule(settleTime);
+    checkArgument(!settleTime.isNegative(), "settleTime must not be negative: %s", settleTime);
+    this.settleTime = settleTime;
   }
 
   public void observe(Claim claim, Instant now, boolean isListed) {
@@ -79,8 +81,8 @@ public final class ObservedFailures {
   public void forget(Claim claim, Instant now) {
     FailureHistory history = historyByUid.remove(claim.uid());
     if (history != null
-        && isUnhealthy(history, now.minus(outages.settleTime()))
-        && Iterables.any(peers(claim), peer -> isUnhealthy(peer, now))) {
+        && history.wasUnhealthyAfter(now.minus(settleTime))
+        && Iterables.any(peers(claim), peer -> peer.wasUnhealthyAfter(now))) {
       lastDeletionByDriver.put(driver(claim), now);
     }
     driverByUid.remove(claim.uid());
@@ -90,13 +92,6 @@ public final class ObservedFailures {
     if (deleted.add(claim.uid()) && deleted.size() > REMEMBERED_DELETIONS) {
       deleted.remove(deleted.iterator().next());
     }
-  }
-
-  private static boolean isUnhealthy(FailureHistory history, Instant after) {
-    return history
-        .latest(EnumSet.allOf(VolumeHealthStatusType.class))
-        .filter(period -> period.end().isAfter(after))
-        .isPresent();
   }
 
   public boolean hasObserved(Claim claim) {
@@ -115,14 +110,33 @@ public final class ObservedFailures {
   }
 
   /** The reason to think that an observed PVC has not failed alone, if there is one. */
-  public Optional<Decision> outage(Claim claim, Set<VolumeHealthStatusType> statuses, Instant now) {
-    Instant lastDeletion = lastDeletionByDriver.getOrDefault(driver(claim), Instant.MIN);
-    return outages.objection(history(claim), peers(claim), statuses, lastDeletion, lastRelist, now);
+  public Optional<Decision> outage(
+      Claim claim, Set<VolumeHealthStatusType> statuses, OutageRule.Context context, Instant now) {
+    var rule = new OutageRule(history(claim), statuses, context, settleTime, now);
+    for (FailureHistory peer : peers(claim)) {
+      if (!rule.add(peer)) {
+        break;
+      }
+    }
+    return rule.objection(
+        lastDeletionByDriver.getOrDefault(driver(claim), Instant.MIN), lastRelist);
   }
 
-  /** Since when an observed PVC has had one of the statuses. */
-  public Optional<Instant> since(Claim claim, Set<VolumeHealthStatusType> statuses) {
-    return history(claim).latest(statuses).map(FailureHistory.Period::start);
+  /** Since when an observed PVC has provably had one of the statuses; empty if it has none. */
+  public Optional<Instant> failedSince(
+      Claim claim, Set<VolumeHealthStatusType> statuses, Instant now) {
+    return history(claim).age(claim, statuses, now).map(now::minus);
+  }
+
+  /** Whether an observed PVC has one of the statuses, also if only some nodes report that. */
+  public boolean has(Claim claim, Set<VolumeHealthStatusType> statuses, Instant now) {
+    return statuses.stream().anyMatch(claim.health()::has)
+        || history(claim).latest(statuses).filter(period -> period.isOngoing(now)).isPresent();
+  }
+
+  /** Since when an observed PVC has had any adverse status; {@link Instant#MAX} if never. */
+  public Instant unhealthySince(Claim claim) {
+    return history(claim).unhealthySince();
   }
 
   private String driver(Claim claim) {

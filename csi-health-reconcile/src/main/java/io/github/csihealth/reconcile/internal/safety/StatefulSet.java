@@ -27,12 +27,12 @@ record StatefulSet(
   }
 
   boolean isOwnerOf(WorkloadPod pod) {
-    return pod.owner().equals(new Owner("StatefulSet", uid));
+    return pod.owner().uid().equals(uid);
   }
 
   /** Whether the pod is one of its replicas, and is not about to be scaled away. */
   boolean wants(WorkloadPod pod) {
-    long ordinal = ordinal(pod.pod().name(), name);
+    long ordinal = ordinal(pod.name(), name);
     return isOwnerOf(pod) && ordinal >= firstOrdinal && ordinal < firstOrdinal + replicas;
   }
 

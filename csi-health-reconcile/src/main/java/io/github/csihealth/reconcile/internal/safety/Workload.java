@@ -3,6 +3,7 @@ package io.github.csihealth.reconcile.internal.safety;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,12 +19,12 @@ import java.util.function.Predicate;
 public record Workload(
     Optional<Decision> objection, List<WorkloadPod> otherReplicas, Set<String> volumes) {
 
-  /** No owner, and those whose pods do not replicate each other's data. */
-  private static final Set<String> WITHOUT_REPLICAS =
-      Set.of("", "ReplicaSet", "ReplicationController", "DaemonSet", "Job");
-
-  /** The owners of pods that an administrator starts to rescue or copy data. */
-  private static final Set<String> ONE_OFF = Set.of("", "Job");
+  /**
+   * The PVC to find the workload of.
+   *
+   * @param unhealthySince a pod that was created later may have come to rescue its data
+   */
+  public record FailedClaim(String name, Owner owner, Instant unhealthySince) {}
 
   /**
    * Finds it among the objects of the PVC's namespace.
@@ -32,55 +33,79 @@ public record Workload(
    *     empty if the caller has named none
    */
   public static Workload of(
-      String claim,
-      Owner claimOwner,
-      List<WorkloadPod> pods,
+      FailedClaim claim,
+      List<WorkloadPod> allPods,
       List<JsonNode> statefulSets,
       Optional<Predicate<String>> replicaOwners) {
-    List<WorkloadPod> users = pods.stream().filter(pod -> pod.uses(claim)).toList();
+    List<WorkloadPod> pods =
+        allPods.stream().filter(pod -> isPartOfAWorkload(pod, allPods)).toList();
+    List<WorkloadPod> users = pods.stream().filter(pod -> pod.uses(claim.name)).toList();
     if (users.isEmpty()) {
       return blocked(
-          Reason.WORKLOAD_STOPPED, "No pod uses the PVC, so its workload may be stopped");
+          Reason.WORKLOAD_STOPPED,
+          "No pod uses the PVC, so its workload may be stopped. Start it to proceed");
     }
     WorkloadPod user = users.get(0);
-    if (users.stream().anyMatch(other -> !other.owner().equals(user.owner()))) {
-      return blocked(Reason.UNKNOWN_WORKLOAD, "Pods of different owners use the PVC");
+    Owner owner = user.owner();
+    if (users.stream().anyMatch(other -> !other.owner().equals(owner))) {
+      return blocked(
+          Reason.UNKNOWN_WORKLOAD,
+          "Pods of different owners use the PVC. Delete those that are not part of its workload");
     }
     List<StatefulSet> sets = statefulSets.stream().map(StatefulSet::read).toList();
     for (StatefulSet set : sets) {
       if (set.isOwnerOf(user)) {
-        return ofStatefulSet(set, users, pods, claim);
+        return ofStatefulSet(set, users, pods, claim.name);
       }
     }
     for (StatefulSet set : sets) {
-      if (set.mayHaveCreated(claim)) {
+      if (set.mayHaveCreated(claim.name)) {
         return blocked(
             Reason.UNKNOWN_WORKLOAD,
-            "The PVC belongs to StatefulSet %s, but pod %s, which uses it, does not"
-                .formatted(set.name(), user.pod().name()));
+            "The PVC belongs to StatefulSet %s, but pod %s, which uses it, does not. Delete that pod when it is done"
+                .formatted(set.name(), user.name()));
       }
     }
-    String kind = user.owner().kind();
-    if (kind.equals("StatefulSet") || users.stream().allMatch(WorkloadPod::isTerminating)) {
-      return blocked(Reason.WORKLOAD_STOPPED, "The pods that use the PVC are being deleted");
+    if (owner.isStatefulSet()
+        || users.stream().allMatch(pod -> pod.isTerminating() && !pod.isDisruptedReplica())) {
+      return blocked(
+          Reason.WORKLOAD_STOPPED,
+          "The pods that use the PVC are being deleted. Waiting for a new pod");
     }
-    if (!kind.isEmpty() && replicaOwners.filter(kinds -> kinds.test(kind)).isPresent()) {
-      return running(
-          user, pods.stream().filter(pod -> pod.owner().equals(user.owner())).toList(), claim);
-    }
-    boolean mayHaveOtherWorkload =
-        replicaOwners.isPresent()
-            || !List.of("", user.pod().uid(), user.owner().uid()).contains(claimOwner.uid());
-    if (mayHaveOtherWorkload && ONE_OFF.contains(kind)) {
+    if (owner.isOneOff() && (replicaOwners.isPresent() || mayBeRescuing(users, claim))) {
       return blocked(
           Reason.UNKNOWN_WORKLOAD,
-          "Pod %s uses the PVC, but may not be part of its workload".formatted(user.pod().name()));
+          "Pod %s uses the PVC, but may be rescuing its data. Delete it when it is done, and start the workload"
+              .formatted(user.name()));
     }
-    return WITHOUT_REPLICAS.contains(kind)
-        ? running(user, List.of(), claim)
-        : blocked(
-            Reason.UNKNOWN_WORKLOAD,
-            "It is not known whether the pods of a %s are replicas of each other".formatted(kind));
+    if (replicaOwners.filter(kinds -> kinds.test(owner.kind())).isPresent()) {
+      return running(
+          user, pods.stream().filter(pod -> pod.owner().equals(owner)).toList(), claim.name);
+    }
+    if (owner.mayHaveReplicas()) {
+      return blocked(
+          Reason.UNKNOWN_WORKLOAD,
+          "It is not known whether the pods of the custom kind %s are replicas of each other. If they are, set ReplacementPolicy.withReplicaOwners"
+              .formatted(owner.kind()));
+    }
+    return running(user, List.of(), claim.name);
+  }
+
+  /** An evicted pod is a replica that is down, until a new pod of its owner has taken its PVCs. */
+  private static boolean isPartOfAWorkload(WorkloadPod pod, List<WorkloadPod> all) {
+    if (!pod.hasEnded()) {
+      return true;
+    }
+    return pod.isDisruptedReplica()
+        && all.stream()
+            .filter(other -> !other.hasEnded() && other.owner().equals(pod.owner()))
+            .noneMatch(other -> other.claims().containsAll(pod.claims()));
+  }
+
+  private static boolean mayBeRescuing(List<WorkloadPod> users, FailedClaim claim) {
+    WorkloadPod user = users.get(0);
+    return !List.of("", user.pod().uid(), user.owner().uid()).contains(claim.owner.uid())
+        || users.stream().anyMatch(pod -> pod.created().isAfter(claim.unhealthySince));
   }
 
   private static Workload ofStatefulSet(
@@ -88,20 +113,26 @@ public record Workload(
     if (!users.stream().allMatch(set::wants)) {
       return blocked(
           Reason.WORKLOAD_STOPPED,
-          "StatefulSet " + set.name() + " is stopping a pod that uses the PVC");
+          "StatefulSet %s is stopping a pod that uses the PVC. Scale it up to proceed"
+              .formatted(set.name()));
     }
     List<WorkloadPod> replicas = pods.stream().filter(set::wants).toList();
-    return replicas.size() < set.replicas()
-        ? blocked(
-            Reason.REPLICA_UNAVAILABLE, "StatefulSet " + set.name() + " lacks the pod of a replica")
-        : running(users.get(0), replicas, claim);
+    if (replicas.size() < set.replicas()) {
+      return blocked(
+          Reason.REPLICA_UNAVAILABLE,
+          "StatefulSet %s lacks the pod of a replica. Waiting for all its pods"
+              .formatted(set.name()));
+    }
+    return running(users.get(0), replicas, claim);
   }
 
   private static Workload running(WorkloadPod user, List<WorkloadPod> siblings, String claim) {
     Set<String> volumes = user.volumesOf(claim);
     return new Workload(
         Optional.empty(),
-        siblings.stream().filter(pod -> !pod.uses(claim) && pod.hasClaimIn(volumes)).toList(),
+        siblings.stream()
+            .filter(pod -> !pod.uses(claim) && !pod.claimsIn(volumes).isEmpty())
+            .toList(),
         volumes);
   }
 

@@ -3,32 +3,97 @@ package io.github.csihealth.reconcile.internal.safety;
 import static java.util.stream.Collectors.toSet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Streams;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Iterables;
 import io.github.csihealth.model.Pod;
+import io.github.csihealth.model.VolumeHealthStatus;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 
-/** A pod that has not ended, with what the health model omits. */
-public record WorkloadPod(Pod pod, boolean isReady, boolean isTerminating, Owner owner) {
+/** A pod, with what the health model omits. */
+public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
 
   public static List<WorkloadPod> allOf(List<JsonNode> pods) {
-    return pods.stream().filter(json -> !hasEnded(json)).map(WorkloadPod::read).toList();
+    return pods.stream()
+        .map(json -> new WorkloadPod(Pod.fromTree(json), Owner.of(json), json))
+        .toList();
   }
 
   public static boolean hasEnded(JsonNode pod) {
     return Set.of("Succeeded", "Failed").contains(pod.at("/status/phase").asText());
   }
 
-  private static WorkloadPod read(JsonNode json) {
-    boolean isTerminating = json.path("metadata").hasNonNull("deletionTimestamp");
-    boolean isReady =
-        Streams.stream(json.at("/status/conditions"))
-            .anyMatch(
-                condition ->
-                    condition.path("type").asText().equals("Ready")
-                        && condition.path("status").asText().equals("True"));
-    return new WorkloadPod(
-        Pod.fromTree(json), isReady && !isTerminating, isTerminating, Owner.of(json));
+  boolean hasEnded() {
+    return hasEnded(json);
+  }
+
+  boolean hasPhase(String phase) {
+    return json.at("/status/phase").asText().equals(phase);
+  }
+
+  public String name() {
+    return pod.name();
+  }
+
+  Instant created() {
+    return Times.read(json.at("/metadata/creationTimestamp"));
+  }
+
+  public boolean isReady() {
+    return isTrue("Ready") && !isTerminating() && !hasEnded();
+  }
+
+  public boolean isTerminating() {
+    return json.path("metadata").hasNonNull("deletionTimestamp");
+  }
+
+  /** Whether it is Terminating, and its grace period is over. */
+  public boolean isOverdue(Instant now) {
+    return Times.read(json.at("/metadata/deletionTimestamp")).isBefore(now);
+  }
+
+  /**
+   * Whether it is a replica that has stopped although its owner wants it, as after an eviction or
+   * the loss of its node.
+   */
+  boolean isDisruptedReplica() {
+    return owner.mayHaveReplicas() && (hasPhase("Failed") || isTrue("DisruptionTarget"));
+  }
+
+  /** Whether it has not ended, or only by a disruption. */
+  public boolean isWanted() {
+    return !hasEnded() || isDisruptedReplica();
+  }
+
+  /**
+   * Since when it has been unready, or its node has reported a fault of this PVC; {@link
+   * Instant#MAX} if neither.
+   */
+  public Instant troubleSince(String claim) {
+    Instant since =
+        isTrue("Ready") ? Instant.MAX : Times.read(condition("Ready").path("lastTransitionTime"));
+    for (String volume : volumesOf(claim)) {
+      for (var reports : List.of(pod.volumeHealth(), pod.annotatedHealth())) {
+        VolumeHealthStatus health = reports.getOrDefault(volume, VolumeHealthStatus.ABSENT);
+        Instant transition = health.lastTransitionTime();
+        if (!health.isHealthy() && transition != null) {
+          since = Comparators.min(since, transition);
+        }
+      }
+    }
+    return since;
+  }
+
+  private boolean isTrue(String type) {
+    return condition(type).path("status").asText().equals("True");
+  }
+
+  private JsonNode condition(String type) {
+    return Iterables.tryFind(
+            json.at("/status/conditions"), each -> each.path("type").asText().equals(type))
+        .or(MissingNode.getInstance());
   }
 
   /** The names of its volumes that use this PVC. */
@@ -39,13 +104,22 @@ public record WorkloadPod(Pod pod, boolean isReady, boolean isTerminating, Owner
         .collect(toSet());
   }
 
-  boolean uses(String claim) {
-    return !volumesOf(claim).isEmpty();
+  public boolean uses(String claim) {
+    return claims().contains(claim);
   }
 
-  /** Whether it has a PVC in one of the volumes with these names. */
-  boolean hasClaimIn(Set<String> volumes) {
+  /** The names of all its PVCs. */
+  public List<String> claims() {
     return pod.volumes().stream()
-        .anyMatch(volume -> volumes.contains(volume.name()) && !volume.claimName().isEmpty());
+        .map(Pod.Volume::claimName)
+        .filter(name -> !name.isEmpty())
+        .toList();
+  }
+
+  /** The names of the PVCs in its volumes with these names. */
+  List<String> claimsIn(Set<String> volumes) {
+    return claims().stream()
+        .filter(claim -> volumesOf(claim).stream().anyMatch(volumes::contains))
+        .toList();
   }
 }

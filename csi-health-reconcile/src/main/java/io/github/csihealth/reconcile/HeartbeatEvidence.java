@@ -1,0 +1,214 @@
+package io.github.csihealth.reconcile;
+
+import static java.util.stream.Collectors.toSet;
+
+import com.google.common.collect.Comparators;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementPolicy.Waiver;
+import io.github.csihealth.reconcile.internal.claims.HeartbeatLease;
+import io.github.csihealth.reconcile.internal.claims.LastPoll;
+import io.github.csihealth.reconcile.internal.claims.UncheckedVolumes;
+import io.github.csihealth.reconcile.internal.safety.Decisions;
+import io.github.csihealth.reconcile.internal.safety.Period;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * What the heartbeats of a snapshot prove about the PVCs of a view. If no namespace is trusted, any
+ * heartbeat can block a decision, and none can support it.
+ */
+final class HeartbeatEvidence {
+  private static final Decision AWAITS_POLL =
+      Decisions.soon(
+          Reason.STALE, "Waiting for the next poll of the health monitor to confirm the failure");
+
+  private static final Decision AWAITS_RENEWAL =
+      Decisions.soon(
+          Reason.STALE, "Waiting for the next heartbeat, which shows that the monitor still runs");
+
+  private static final Decision WITHOUT_POLL_TIME =
+      Decisions.soon(
+          Reason.NO_HEARTBEAT,
+          "The heartbeat does not say when the volume was polled. Upgrade the health monitor, or set ReplacementPolicy.allowingMissingHeartbeat");
+
+  final List<Heartbeat> all;
+
+  private final Set<String> trustedNamespaces;
+  private final ObservedClaims claims;
+  private final boolean isForbidden;
+  private final boolean mayBeMissing;
+  private final Instant now;
+
+  HeartbeatEvidence(
+      ClusterSnapshot snapshot,
+      Set<String> trustedNamespaces,
+      ObservedClaims claims,
+      ReplacementPolicy policy,
+      Instant now) {
+    this.trustedNamespaces = trustedNamespaces;
+    this.claims = claims;
+    this.now = now;
+    isForbidden = snapshot.isForbidden(Resource.HEARTBEATS);
+    mayBeMissing = policy.waives(Waiver.HEARTBEAT);
+    all =
+        snapshot.list(Resource.HEARTBEATS).orElse(List.of()).stream()
+            .flatMap(lease -> Heartbeat.fromTree(lease).stream())
+            .filter(
+                each -> trustedNamespaces.isEmpty() || trustedNamespaces.contains(each.namespace()))
+            .toList();
+  }
+
+  Set<Instant> renewals() {
+    return all.stream().map(Heartbeat::renewTime).collect(toSet());
+  }
+
+  private Freshness freshness(Claim claim) {
+    return claims
+        .volumeOf(claim)
+        .map(volume -> Freshness.of(claim, volume, all, trustedNamespaces, now))
+        .orElse(Freshness.STALE);
+  }
+
+  boolean isStale(Claim claim) {
+    return freshness(claim) == Freshness.STALE;
+  }
+
+  private List<Heartbeat> ofDriver(Claim claim) {
+    String driver = claims.driverOf(claim);
+    return all.stream().filter(each -> each.driver().equals(driver)).toList();
+  }
+
+  private List<Heartbeat> vouchingFor(Claim claim) {
+    return ofDriver(claim).stream().filter(each -> each.vouchesFor(claim, now)).toList();
+  }
+
+  /** Whether the PVC stores the result of all checks of its volume, as far as the policy asks. */
+  boolean isFullyChecked(Claim claim) {
+    return switch (freshness(claim)) {
+      case FRESH -> vouchingFor(claim).stream().anyMatch(each -> each.lease.coversAllChecks(claim));
+      case NO_HEARTBEAT -> mayBeMissing;
+      case STALE -> false;
+    };
+  }
+
+  /** Why the stored health of the PVC cannot be acted on. */
+  Optional<Decision> objectionToHealth(Claim claim) {
+    Freshness freshness = freshness(claim);
+    if (freshness == Freshness.STALE) {
+      return Optional.of(
+          Decisions.soon(
+              Reason.STALE,
+              "The health is stale. If this lasts, check the health monitor of %s and the Leases with the label %s"
+                  .formatted(claims.driverOf(claim), Heartbeat.LABEL)));
+    }
+    if (freshness == Freshness.FRESH || mayBeMissing) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Decisions.soon(
+            Reason.NO_HEARTBEAT,
+            "No trusted heartbeat covers the health: %s. To act without one, set ReplacementPolicy.allowingMissingHeartbeat"
+                .formatted(whyThereIsNone())));
+  }
+
+  private String whyThereIsNone() {
+    if (isForbidden) {
+      return "RBAC does not allow listing the Leases";
+    }
+    if (trustedNamespaces.isEmpty()) {
+      return "trustHeartbeatsIn names no namespace";
+    }
+    return "there is none for it in " + String.join(", ", new TreeSet<>(trustedNamespaces));
+  }
+
+  /** When the monitor of the PVC's driver last found a working volume after it had found none. */
+  Instant contactRestored(Claim claim) {
+    return ofDriver(claim).stream()
+        .map(each -> Comparators.min(each.lease.contact().gapEnd(), each.renewTime()))
+        .max(Comparator.naturalOrder())
+        .orElse(Instant.EPOCH);
+  }
+
+  /**
+   * The latest time in which a monitor could not check the volume of this PVC. A PVC that is stale
+   * because it is new, has just changed or is not selected has none.
+   *
+   * @param assumedStart for a stale PVC of which a heartbeat does not say that
+   */
+  Optional<Period> stalePeriod(Claim claim, Instant assumedStart) {
+    boolean isStale = isStale(claim);
+    return ofDriver(claim).stream()
+        .flatMap(each -> stalePeriod(claim, isStale, each, assumedStart).stream())
+        .max(Comparator.comparing(Period::end).thenComparing(Period::start));
+  }
+
+  private Optional<Period> stalePeriod(
+      Claim claim, boolean isStale, Heartbeat heartbeat, Instant assumedStart) {
+    Optional<UncheckedVolumes> unchecked = heartbeat.lease.lastPoll().map(LastPoll::unchecked);
+    Optional<UncheckedVolumes.Gap> gap = unchecked.flatMap(volumes -> volumes.of(claim.uid()));
+    Optional<Period> listed = gap.map(each -> new Period(each.start(), each.end(), !each.isOpen()));
+    if (!isStale) {
+      return listed.filter(Period::hasRecovered); // Another monitor may have left an open gap.
+    }
+    if (gap.filter(UncheckedVolumes.Gap::isOpen).isPresent()) {
+      return listed;
+    }
+    if (heartbeat.isExpired(now) || heartbeat.lease.upToVersion().isEmpty()) {
+      return Optional.of(new Period(heartbeat.renewTime(), Instant.MAX, false));
+    }
+    if (unchecked.filter(UncheckedVolumes::isComplete).isPresent()) {
+      return listed;
+    }
+    return Optional.of(new Period(assumedStart, Instant.MAX, false));
+  }
+
+  /**
+   * Why the failure may have ended before it was due: stored health is as old as the last poll, and
+   * a killed monitor vouches for up to a minute.
+   *
+   * @param earlierRenewals those of the heartbeats when an earlier decision waited; empty if none
+   *     has
+   */
+  Optional<Decision> objectionToAge(
+      Claim claim, Instant due, PollStarts pollStarts, Optional<Set<Instant>> earlierRenewals) {
+    List<Heartbeat> vouching = vouchingFor(claim);
+    Predicate<Heartbeat> hasPolled = each -> !pollStarts.of(each).isBefore(due);
+    if (!holdsInEachNamespace(vouching, hasPolled.or(each -> !showsPolls(each.lease, claim)))) {
+      return Optional.of(AWAITS_POLL);
+    }
+    if (!mayBeMissing && !holdsInEachNamespace(vouching, hasPolled)) {
+      return Optional.of(WITHOUT_POLL_TIME);
+    }
+    Predicate<Heartbeat> isRenewed =
+        each -> earlierRenewals.filter(times -> !times.contains(each.renewTime())).isPresent();
+    return holdsInEachNamespace(vouching, isRenewed)
+        ? Optional.empty()
+        : Optional.of(AWAITS_RENEWAL);
+  }
+
+  /**
+   * An older monitor shows only the polls that find a working volume, and the oldest shows none.
+   */
+  private boolean showsPolls(HeartbeatLease lease, Claim claim) {
+    if (lease.lastPoll().isPresent()) {
+      return true;
+    }
+    return !lease.contact().last().equals(Instant.EPOCH)
+        && claims.peersOf(claim).stream()
+            .anyMatch(other -> other.health().isHealthy() && lease.covers(other));
+  }
+
+  private static boolean holdsInEachNamespace(
+      List<Heartbeat> heartbeats, Predicate<Heartbeat> test) {
+    Set<String> namespaces =
+        heartbeats.stream().filter(test).map(Heartbeat::namespace).collect(toSet());
+    return heartbeats.stream().map(Heartbeat::namespace).allMatch(namespaces::contains);
+  }
+}

@@ -1,0 +1,156 @@
+package io.github.csihealth.reconcile.internal.replace;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.net.UrlEscapers;
+import io.github.csihealth.reconcile.internal.queue.Request;
+import io.github.csihealth.reconcile.internal.queue.Response;
+import io.github.csihealth.reconcile.internal.safety.WorkloadPod;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * The requests of a replacement in one namespace. A method throws {@link Failure} if its request
+ * fails.
+ */
+public record ClusterRequests(String namespace, Function<Request, Response> sender) {
+  private static final String VOLUMES = "/api/v1/persistentvolumes";
+
+  /** A request that was rejected, or got no response. */
+  static final class Failure extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    final int status;
+
+    Failure(Response response, String permission) {
+      super(response.problem(permission));
+      status = response.status();
+    }
+
+    /** Whether the object has changed or gone since it was read. */
+    boolean isConflict() {
+      return status == 404 || status == 409;
+    }
+
+    /** Whether the request certainly had no effect. */
+    boolean isRejection() {
+      return status / 100 == 4;
+    }
+  }
+
+  /** A missing node if there is none. */
+  JsonNode claim(String name) {
+    return get(
+        inNamespace("persistentvolumeclaims/" + escape(name)), "get on persistentvolumeclaims");
+  }
+
+  /** It has a missing node if there is none. */
+  OldVolume volume(String name) {
+    return new OldVolume(get(VOLUMES + "/" + escape(name), "get on persistentvolumes"));
+  }
+
+  List<WorkloadPod> pods() {
+    return WorkloadPod.allOf(list(inNamespace("pods"), "list on pods", pod -> true));
+  }
+
+  /** The PVs of all unfinished replacements in the cluster. */
+  List<OldVolume> unfinished() {
+    Predicate<JsonNode> isUnfinished = json -> new OldVolume(json).stage() != OldVolume.Stage.NONE;
+    return list(VOLUMES, "list on persistentvolumes", isUnfinished).stream()
+        .map(OldVolume::new)
+        .toList();
+  }
+
+  /** Returns the PV as it was stored. */
+  OldVolume update(OldVolume volume) {
+    String path = VOLUMES + "/" + escape(volume.name());
+    return new OldVolume(
+        send("PUT", path, volume.json().toString(), "update on persistentvolumes"));
+  }
+
+  void createClaim(String json) {
+    send("POST", inNamespace("persistentvolumeclaims"), json, "create on persistentvolumeclaims");
+  }
+
+  /** Deletes exactly this version of a PVC. */
+  void deleteClaim(JsonNode claim) {
+    JsonNode metadata = claim.path("metadata");
+    ObjectNode options = object("v1", "DeleteOptions");
+    options
+        .putObject("preconditions")
+        .put("resourceVersion", metadata.path("resourceVersion").asText())
+        .put("uid", metadata.path("uid").asText());
+    String path = inNamespace("persistentvolumeclaims/" + escape(metadata.path("name").asText()));
+    send("DELETE", path, options.toString(), "delete on persistentvolumeclaims");
+  }
+
+  /** Evicts exactly this pod, with its own grace period. */
+  void evict(WorkloadPod pod, boolean isDryRun) {
+    ObjectNode eviction = object("policy/v1", "Eviction");
+    eviction.putObject("metadata").put("namespace", namespace).put("name", pod.name());
+    ObjectNode options = eviction.putObject("deleteOptions");
+    options.putObject("preconditions").put("uid", pod.pod().uid());
+    if (isDryRun) {
+      options.putArray("dryRun").add("All");
+    }
+    String path = inNamespace("pods/" + escape(pod.name()) + "/eviction");
+    send("POST", path, eviction.toString(), "create on pods/eviction");
+  }
+
+  private JsonNode get(String path, String permission) {
+    try {
+      return send("GET", path, "", permission);
+    } catch (Failure e) {
+      if (e.status == 404) {
+        return MissingNode.getInstance();
+      }
+      throw e;
+    }
+  }
+
+  private List<JsonNode> list(String path, String permission, Predicate<JsonNode> isWanted) {
+    var objects = new ArrayList<JsonNode>();
+    String query = "";
+    while (true) {
+      JsonNode page = send("GET", path + "?limit=500" + query, "", permission);
+      for (JsonNode item : page.path("items")) {
+        if (isWanted.test(item)) {
+          objects.add(item);
+        }
+      }
+      String token = page.at("/metadata/continue").asText();
+      if (token.isEmpty()) {
+        return objects;
+      }
+      query = "&continue=" + UrlEscapers.urlFormParameterEscaper().escape(token);
+    }
+  }
+
+  private JsonNode send(String method, String path, String body, String permission) {
+    Response response = sender.apply(new Request(method, path, body, unused -> {}));
+    if (!response.isSuccess()) {
+      throw new Failure(response, permission);
+    }
+    JsonNode json = response.json();
+    if (!json.has("metadata")) { // A proxy's page must not read as an empty list.
+      throw new Failure(Response.none("the response is no Kubernetes object"), permission);
+    }
+    return json;
+  }
+
+  private String inNamespace(String path) {
+    return "/api/v1/namespaces/" + escape(namespace) + "/" + path;
+  }
+
+  private static String escape(String name) {
+    return UrlEscapers.urlPathSegmentEscaper().escape(name);
+  }
+
+  private static ObjectNode object(String apiVersion, String kind) {
+    return JsonNodeFactory.instance.objectNode().put("apiVersion", apiVersion).put("kind", kind);
+  }
+}

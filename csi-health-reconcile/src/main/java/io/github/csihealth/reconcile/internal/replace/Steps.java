@@ -1,0 +1,74 @@
+package io.github.csihealth.reconcile.internal.replace;
+
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementStep;
+import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Builds the results of a {@link Replacement}, each with the time until the next step. */
+final class Steps {
+  private static final Optional<Duration> AT_ONCE = Optional.of(Duration.ZERO);
+  private static final Optional<Duration> SOON = Optional.of(Duration.ofSeconds(5));
+
+  private Steps() {}
+
+  static ReplacementStep step(Kind kind, String message, OldVolume volume) {
+    return about(volume, kind, Reason.SAFE, message, AT_ONCE);
+  }
+
+  static ReplacementStep replaced(String message, String newClaimUid, OldVolume volume) {
+    return new ReplacementStep(
+        Kind.REPLACED, Reason.SAFE, message, AT_ONCE, newClaimUid, volume.name());
+  }
+
+  /** An admission webhook may undo it, so the next step does not follow at once. */
+  static ReplacementStep retainedAgain(String message, OldVolume volume) {
+    return about(volume, Kind.RETAINING_VOLUME, Reason.NOT_REVERSIBLE, message, SOON);
+  }
+
+  static ReplacementStep abandoned(Decision why, OldVolume volume) {
+    String message =
+        "The volume is not replaced after all. Its reclaim policy is Retain now. " + why.message();
+    return about(volume, Kind.ABANDONED, why.reason(), message, why.checkAgain());
+  }
+
+  static ReplacementStep waiting(Decision why) {
+    return new ReplacementStep(
+        Kind.WAITING, why.reason(), why.message(), why.checkAgain(), why.claimUid(), "");
+  }
+
+  static ReplacementStep waiting(Decision why, OldVolume volume) {
+    return about(volume, Kind.WAITING, why.reason(), why.message(), why.checkAgain());
+  }
+
+  static ReplacementStep pause(String message, Duration time, OldVolume volume) {
+    return about(volume, Kind.IN_PROGRESS, Reason.SAFE, message, Optional.of(time));
+  }
+
+  static ReplacementStep blocked(Decision why, OldVolume volume) {
+    return about(volume, Kind.BLOCKED, why.reason(), why.message(), SOON);
+  }
+
+  static ReplacementStep declined(ReplacementStep step) {
+    return new ReplacementStep(
+        Kind.DECLINED,
+        step.reason(),
+        step.message(),
+        Optional.empty(),
+        step.claimUid(),
+        step.volumeName());
+  }
+
+  static ReplacementStep failed(ClusterRequests.Failure failure) {
+    String message = "A request failed, and is retried: " + failure.getMessage();
+    Optional<Duration> delay = failure.status == 409 ? Optional.of(Duration.ofSeconds(1)) : SOON;
+    return new ReplacementStep(Kind.FAILED, Reason.INCOMPLETE_VIEW, message, delay, "", "");
+  }
+
+  private static ReplacementStep about(
+      OldVolume volume, Kind kind, Reason reason, String message, Optional<Duration> checkAgain) {
+    return new ReplacementStep(kind, reason, message, checkAgain, volume.claimUid(), volume.name());
+  }
+}

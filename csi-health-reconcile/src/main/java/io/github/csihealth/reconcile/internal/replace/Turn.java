@@ -1,0 +1,96 @@
+package io.github.csihealth.reconcile.internal.replace;
+
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.internal.replace.OldVolume.Stage;
+import io.github.csihealth.reconcile.internal.safety.Decisions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Lets the replacements of a workload take turns, without a lock. Each first stores its record on
+ * its own PV, and then lists the others. So of two, at least one sees the other before it deletes
+ * anything.
+ */
+final class Turn {
+  /** A replacement that takes longer no longer holds up other namespaces. */
+  private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+  private static final Comparator<OldVolume> SENIORITY =
+      Comparator.comparing(OldVolume::since).thenComparing(OldVolume::name);
+
+  private final OldVolume own;
+  private final List<OldVolume> rivals;
+
+  /**
+   * Finds the rivals of a replacement.
+   *
+   * @param unfinished listed after its record was stored, if it is to delete its PVC
+   * @param isOneAtATime whether recent replacements in other namespaces count too
+   */
+  Turn(
+      OldVolume own,
+      List<OldVolume> unfinished,
+      ClaimPods pods,
+      boolean isOneAtATime,
+      Instant now) {
+    this.own = own;
+    rivals =
+        unfinished.stream()
+            .filter(other -> !other.name().equals(own.name()))
+            .filter(
+                other ->
+                    other.namespace().equals(own.namespace())
+                        ? isRivalInNamespace(own, other, pods)
+                        : isOneAtATime
+                            && other.isInProgress()
+                            && other.since().isAfter(now.minus(PATIENCE)))
+            .toList();
+  }
+
+  private static boolean isRivalInNamespace(OldVolume own, OldVolume other, ClaimPods pods) {
+    boolean mayBeSameWorkload =
+        own.workload().isEmpty()
+            || other.workload().isEmpty()
+            || own.workload().equals(other.workload());
+    // A pod with two failed volumes cannot become Ready before both are replaced.
+    return mayBeSameWorkload
+        && (other.isInProgress()
+            || !(pods.isOfSameReplica(other.claimName()) || pods.hasReadyPod(other.claimName())));
+  }
+
+  /** Why a new replacement must wait. */
+  Optional<Decision> objectionToBegin() {
+    return rivals.stream().findFirst().map(Turn::waitFor);
+  }
+
+  /** Why a replacement that has begun must give way. */
+  Optional<Decision> objectionToDelete() {
+    return rivals.stream().filter(rival -> !outranks(rival)).findFirst().map(Turn::waitFor);
+  }
+
+  /** Their records must be removed before the PVC is deleted. That fails if one has gone on. */
+  List<OldVolume> rivals() {
+    return rivals;
+  }
+
+  private boolean outranks(OldVolume rival) {
+    return rival.stage() == Stage.PENDING
+        && (own.stage() == Stage.DELETING || SENIORITY.compare(own, rival) < 0);
+  }
+
+  private static Decision waitFor(OldVolume rival) {
+    String message =
+        rival.isInProgress()
+            ? "PV %1$s is being replaced. If that cannot finish, remove its annotation "
+                + OldVolume.CLAIM
+            : "PVC %2$s was replaced and has no Ready pod yet. To proceed anyway, remove the annotation "
+                + OldVolume.AWAITING_READY
+                + " from PV %1$s";
+    return Decisions.of(
+        Reason.OTHER_REPLACEMENT, message.formatted(rival.name(), rival.claimName()));
+  }
+}

@@ -1,0 +1,66 @@
+package io.github.csihealth.reconcile.internal.safety;
+
+import io.github.csihealth.model.Pod;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Whether the data of a failed volume is somewhere else too.
+ *
+ * @param replicas the other ones of the workload, which are all Ready
+ * @param mayBeOnlyCopy whether the policy allows that none has the data
+ */
+public record Copies(List<Replica> replicas, boolean mayBeOnlyCopy) {
+
+  /**
+   * Another replica.
+   *
+   * @param fault why its storage is not known to work
+   * @param isOlderThanTrouble whether it had its PVC before the first sign of trouble
+   */
+  public record Replica(Pod pod, Optional<String> fault, boolean isOlderThanTrouble) {}
+
+  /** The objection if nobody says which replicas have the data. */
+  public Optional<Decision> objectionByAge() {
+    return objection(replicas)
+        .or(
+            () -> {
+              if (replicas.isEmpty()
+                  || replicas.stream()
+                      .anyMatch(each -> each.fault.isEmpty() && each.isOlderThanTrouble)) {
+                return Optional.empty();
+              }
+              return Optional.of(
+                  Decisions.of(
+                      Reason.ONLY_COPY,
+                      "The working replicas got their PVCs after the first sign of trouble, so they may lack the data. Say which have it with ReplacementPolicy.withCopies"));
+            });
+  }
+
+  /** The objection if exactly these replicas have the data. */
+  public Optional<Decision> objectionGiven(Predicate<Pod> hasCopy) {
+    return objection(replicas.stream().filter(replica -> hasCopy.test(replica.pod)).toList());
+  }
+
+  private Optional<Decision> objection(List<Replica> copies) {
+    if (copies.isEmpty()) {
+      return Decisions.unless(
+          mayBeOnlyCopy,
+          Decisions.of(
+              Reason.ONLY_COPY,
+              "No other replica has a copy of the data. If you can restore it, set ReplacementPolicy.allowingOnlyCopy"));
+    }
+    if (copies.stream().anyMatch(copy -> copy.fault.isEmpty())) {
+      return Optional.empty();
+    }
+    Replica first = copies.get(0);
+    return Optional.of(
+        Decisions.of(
+            Reason.REPLICA_UNAVAILABLE,
+            "Waiting for another replica with a working volume; in pod %s, %s"
+                .formatted(first.pod.name(), first.fault.orElseThrow())));
+  }
+}

@@ -1,0 +1,64 @@
+package io.github.csihealth.reconcile.internal.safety;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Iterables;
+import io.github.csihealth.model.Claim;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** Which volumes fail as one: those that are pinned to the same node, or used by the same pods. */
+public final class FailureDomains {
+  /** Each volume fails by itself. */
+  public static final FailureDomains NONE =
+      new FailureDomains(claim -> Optional.empty(), List.of());
+
+  /** Drivers have topology keys of their own, such as {@code topology.topolvm.io/node}. */
+  private static final Pattern NODE_KEY =
+      Pattern.compile("(?i)metadata\\.name|(.*/)?(host|node)([-_.]?(name|id))?");
+
+  private final Function<Claim, Optional<String>> nodeOf;
+  private final Map<String, String> podsByClaim = new HashMap<>();
+
+  /** The function returns the {@link #pinnedNode} of a PVC's volume. */
+  public FailureDomains(Function<Claim, Optional<String>> nodeOf, List<WorkloadPod> pods) {
+    this.nodeOf = nodeOf;
+    for (WorkloadPod pod : pods) {
+      String namespace = pod.pod().namespace() + "/";
+      if (pod.isWanted()) {
+        for (String claim : pod.claims()) {
+          podsByClaim.merge(namespace + claim, " " + namespace + pod.name(), String::concat);
+        }
+      }
+    }
+  }
+
+  /** The only node that the node affinity of this PV allows, if there is one. */
+  public static Optional<String> pinnedNode(JsonNode volume) {
+    JsonNode terms = volume.at("/spec/nodeAffinity/required/nodeSelectorTerms");
+    if (terms.size() != 1) {
+      return Optional.empty();
+    }
+    for (JsonNode term :
+        Iterables.concat(terms.at("/0/matchExpressions"), terms.at("/0/matchFields"))) {
+      if (NODE_KEY.matcher(term.path("key").asText()).matches()
+          && term.path("operator").asText().equals("In")
+          && term.path("values").size() == 1) {
+        return Optional.of(term.at("/values/0").asText());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A text that is equal for the PVCs of one domain. */
+  public String of(Claim claim) {
+    return nodeOf
+        .apply(claim)
+        .map(node -> "node " + node)
+        .orElseGet(
+            () -> podsByClaim.getOrDefault(claim.namespace() + "/" + claim.name(), claim.uid()));
+  }
+}
