@@ -246,6 +246,7 @@ class HealthWatcherTest {
     eventually("it is seen", () -> decide.get().reason() == Reason.TOO_EARLY);
     clock.advance(Duration.ofMinutes(5));
     eventually("it is safe", () -> decide.get().isSafe());
+    clock.advance(Duration.ofHours(1)); // Any earlier, a stale volume would suggest an outage.
     monitor.failCalls("shop", "data-log-1");
     assertThat(decide.get().message())
         .endsWith("in pod log-1, no heartbeat vouches for PVC data-log-1");

@@ -136,11 +136,8 @@ final class SimulatedCluster implements AutoCloseable {
     if (kind == Kind.Database) { // Nobody can know how many pods it should have.
       others.removeIf(other -> other.pod == PodState.ABSENT);
     }
-    // With a backup, a replica that works but is empty is as good as none.
     boolean hasOtherCopy =
-        isReplicated()
-            && others.stream()
-                .anyMatch(other -> other.works() && (!other.isEmpty || mayLoseOnlyCopy));
+        isReplicated() && others.stream().anyMatch(other -> other.works() && !other.isEmpty);
     boolean isSingle = kind == Kind.ReplicaSet || (isReplicated() && others.isEmpty());
     var harm = new LinkedHashMap<String, Boolean>();
     harm.put("its disk works, or will again", replica.failedSince == null);

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.apiserver;
 
+import static com.google.common.base.Preconditions.checkState;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
@@ -36,7 +37,8 @@ public final class FakeCluster implements AutoCloseable {
   private static final Duration ROUND = Duration.ofMillis(50);
 
   private final InMemoryApiServer server;
-  private final FakeWorkloads workloads;
+  private final FakeNodes nodes;
+  private final FakeVolumes volumes;
   private final List<ScheduledExecutorService> schedulers = new ArrayList<>();
   private final Map<String, Runnable> parts = new ConcurrentHashMap<>();
   private final FakeMonitor monitor;
@@ -44,8 +46,9 @@ public final class FakeCluster implements AutoCloseable {
 
   private FakeCluster(InMemoryApiServer server) {
     this.server = server;
-    workloads = new FakeWorkloads(server);
-    monitor = new FakeMonitor(server);
+    nodes = new FakeNodes(server);
+    volumes = new FakeVolumes(server, nodes);
+    monitor = new FakeMonitor(server, nodes);
     repeat(
         Executors.newSingleThreadScheduledExecutor(
             new ThreadFactoryBuilder().setNameFormat("fake-cluster").setDaemon(true).build()),
@@ -77,20 +80,57 @@ public final class FakeCluster implements AutoCloseable {
 
   /**
    * Binds each new PVC to a new PersistentVolume of {@link #DRIVER}. As in Kubernetes, a deleted
-   * PVC then stays Terminating while a pod uses it.
+   * PVC then stays Terminating while a pod uses it. When it is gone, its volume is Released, and is
+   * {@linkplain #destroyedVolumes destroyed} unless its reclaim policy was changed from Delete.
    */
   public FakeCluster bindNewClaims() {
-    return enable("claims", workloads::bindClaims);
+    return enable("claims", volumes::sync);
+  }
+
+  /**
+   * Like {@link #bindNewClaims}, but a PVC waits for a pod, and its volume is pinned to the node of
+   * that pod.
+   */
+  public FakeCluster bindNewClaimsToLocalVolumes() {
+    volumes.areLocal = true;
+    return bindNewClaims();
+  }
+
+  /**
+   * The PersistentVolumes that were reclaimed or deleted, each with its PVC.
+   *
+   * @throws IllegalStateException if the cluster reclaims none, because it binds no PVCs
+   */
+  public List<String> destroyedVolumes() {
+    checkState(
+        parts.containsKey("claims"), "this cluster reclaims no volumes; call bindNewClaims()");
+    sync();
+    return volumes.destroyed();
   }
 
   /** Schedules each new pod once its PVCs are Bound, and makes it Running and Ready. */
   public FakeCluster readyNewPods() {
-    return enable("pods", workloads::startPods);
+    return enable("pods", nodes::startPods);
+  }
+
+  /**
+   * Makes a node unreachable. Its pods become unready and are deleted after five minutes, but stay
+   * Terminating. The monitor reports its local volumes as Inaccessible.
+   */
+  public FakeCluster loseNode(String name) {
+    nodes.lose(name);
+    return enable("nodes", nodes::disruptPodsOfLostNodes);
+  }
+
+  /** Loses a node and removes its pods, as after its Node is deleted or tainted out-of-service. */
+  public FakeCluster removeNode(String name) {
+    nodes.remove(name);
+    return loseNode(name);
   }
 
   /** Creates and deletes the pods of StatefulSets, and creates their PVCs, all at once. */
   public FakeCluster runStatefulSets() {
-    return enable("sets", workloads::runStatefulSets);
+    return enable("sets", new FakeStatefulSets(server)::sync);
   }
 
   /**
@@ -111,7 +151,7 @@ public final class FakeCluster implements AutoCloseable {
   public FakeCluster sync() {
     server.exclusively(
         () ->
-            Stream.of("sets", "claims", "pods", "monitor")
+            Stream.of("nodes", "sets", "claims", "pods", "monitor")
                 .map(parts::get)
                 .filter(Objects::nonNull)
                 .forEach(Runnable::run));

@@ -3,6 +3,7 @@ package io.github.csihealth.testkit.apiserver;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.stream.Collectors.toSet;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Comparators;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
@@ -28,7 +29,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * healthy. Each method returns when its effect is stored.
  */
 public final class FakeMonitor {
+  private static final VolumeHealthReport NODE_LOST =
+      VolumeHealthReport.of(
+          new VolumeHealthCondition(VolumeHealthStatusType.INACCESSIBLE, "NodeLost", ""));
+
   private final InMemoryApiServer server;
+  private final FakeNodes nodes;
 
   /** By PV name; an empty report stands for a call that fails. */
   private final Map<String, Optional<VolumeHealthReport>> reports = new ConcurrentHashMap<>();
@@ -36,8 +42,9 @@ public final class FakeMonitor {
   private volatile boolean isRunning = true;
   private Instant lastPoll = Instant.MIN;
 
-  FakeMonitor(InMemoryApiServer server) {
+  FakeMonitor(InMemoryApiServer server, FakeNodes nodes) {
     this.server = server;
+    this.nodes = nodes;
   }
 
   /**
@@ -88,8 +95,11 @@ public final class FakeMonitor {
     if (!isRunning) {
       return;
     }
-    List<PersistentVolume> volumes =
-        server.trees("persistentvolumes").stream().map(PersistentVolume::fromTree).toList();
+    List<ObjectNode> trees = server.trees("persistentvolumes");
+    trees.stream()
+        .filter(nodes::isOnALostNode)
+        .forEach(volume -> reports.put(Json.metadata(volume, "name"), Optional.of(NODE_LOST)));
+    List<PersistentVolume> volumes = trees.stream().map(PersistentVolume::fromTree).toList();
     for (String driver : volumes.stream().map(PersistentVolume::driver).collect(toSet())) {
       // The second heartbeat covers what the first round has written.
       if (!driver.isEmpty() && poll(driver, volumes)) {
@@ -120,7 +130,7 @@ public final class FakeMonitor {
           .ifPresent(report -> byHandle.put(volume.volumeHandle(), report));
     }
     controller.report(byHandle, now);
-    controller.confirm(byHandle::containsKey, now);
+    controller.confirm(byHandle::containsKey, now, now);
     controller.sendDue(this::send, () -> now);
     return controller.snapshot().writesTotal() > 0;
   }

@@ -17,6 +17,7 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Plan;
+import io.github.csihealth.testkit.apiserver.FakeCluster;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.util.List;
 
@@ -129,6 +130,11 @@ public final class HealthAssertions {
   /** Asserts on the PVCs, Events and deletions in an API server. */
   public static ServerAssert assertThat(InMemoryApiServer actual) {
     return new ServerAssert(actual);
+  }
+
+  /** Asserts on the volumes of a fake cluster. */
+  public static ClusterAssert assertThat(FakeCluster actual) {
+    return new ClusterAssert(actual);
   }
 
   /** Asserts on a plan. */

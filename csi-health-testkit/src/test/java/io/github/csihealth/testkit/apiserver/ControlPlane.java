@@ -74,7 +74,7 @@ public final class ControlPlane {
   }
 
   private void provision(JsonNode claim) {
-    if (!claim.path("spec").has("volumeName")) {
+    if (!claim.path("spec").has("volumeName") && !hasReservedVolume(claim)) {
       rest.post(
           "/api/v1/persistentvolumes",
           """
@@ -89,6 +89,14 @@ public final class ControlPlane {
                   claim.at("/metadata/namespace").asText(),
                   claim.at("/metadata/name").asText()));
     }
+  }
+
+  /** The controller manager binds such a volume, instead of asking a provisioner. */
+  private boolean hasReservedVolume(JsonNode claim) {
+    return rest.get("/api/v1/persistentvolumes").json().findValues("claimRef").stream()
+        .anyMatch(
+            reference ->
+                !reference.has("uid") && reference.path("name").equals(claim.at("/metadata/name")));
   }
 
   private void run(JsonNode pod) {

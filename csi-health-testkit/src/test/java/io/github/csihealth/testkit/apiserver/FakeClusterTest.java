@@ -85,6 +85,46 @@ class FakeClusterTest {
   }
 
   @Test
+  void aVolumeIsDestroyedWithItsPvcUnlessItIsRetained(FakeCluster cluster) {
+    String retained = server.claim("shop", "data-db-1").volumeName();
+    server.patch(
+        "persistentvolumes",
+        "",
+        retained,
+        "{\"spec\": {\"persistentVolumeReclaimPolicy\": \"Retain\"}}");
+    server.delete("persistentvolumeclaims", "shop", "data-db-0");
+    server.delete("persistentvolumeclaims", "shop", "data-db-1");
+    server.delete("pods", "shop", "db-1");
+    assertThat(cluster).hasDestroyedNoVolume();
+    assertThat(server.get("persistentvolumes", "", retained).orElseThrow()).contains("Released");
+
+    server.delete("pods", "shop", "db-0");
+    assertThatThrownBy(() -> assertThat(cluster).hasDestroyedNoVolume())
+        .hasMessageContaining("of PVC shop/data-db-0");
+    server.delete("persistentvolumes", "", retained);
+    assertThat(cluster.destroyedVolumes()).hasSize(2);
+  }
+
+  @Test
+  void aPodStaysOnALostNodeUntilThatIsRemoved(FakeCluster cluster, ManualClock clock) {
+    cluster.bindNewClaimsToLocalVolumes().monitor();
+    server.patch("statefulsets", "shop", "db", "{\"spec\": {\"replicas\": 3}}");
+    cluster.sync();
+    String node = server.pod("shop", "db-2").nodeName();
+    cluster.loseNode(node);
+    assertThat(server.claim("shop", "data-db-2")).hasCondition(INACCESSIBLE, "NodeLost");
+    clock.advance(Duration.ofMinutes(6));
+    assertThat(server.get("pods", "shop", "db-2").orElseThrow())
+        .contains("deletionTimestamp", "DisruptionTarget");
+
+    cluster.removeNode(node);
+    assertThat(server.pod("shop", "db-2").nodeName()).as("pinned by its volume").isEmpty();
+    server.delete("persistentvolumeclaims", "shop", "data-db-2");
+    cluster.sync().sync();
+    assertThat(server.pod("shop", "db-2").nodeName()).isNotIn("", node);
+  }
+
+  @Test
   void theHeartbeatFollowsTheMonitor(FakeCluster cluster, ManualClock clock) {
     FakeMonitor monitor =
         cluster.monitor().report("shop", "data-db-0", INACCESSIBLE, "DiskFailure");

@@ -1,0 +1,119 @@
+package io.github.csihealth.runtime;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.testkit.assertions.HealthAssertions.assertThat;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.reconcile.ReplacementStep;
+import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.testkit.ManualClock;
+import io.github.csihealth.testkit.apiserver.FakeCluster;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The rules are tested in the engine; these tests are about sending its requests. */
+@Timeout(120)
+class VolumeReplacerTest {
+  private static final ReplacementPolicy POLICY =
+      ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE));
+
+  private final ManualClock clock = new ManualClock(Instant.parse("2026-03-01T10:00:00Z"));
+  private final InMemoryApiServer server = InMemoryApiServer.start(clock);
+  private final FakeCluster cluster =
+      FakeCluster.on(server).runStatefulSets().bindNewClaims().readyNewPods();
+
+  @BeforeEach
+  void start() {
+    server.create(
+        """
+        {"kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "db"},
+         "spec": {"replicas": 3, "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": {}}]}}
+        """);
+    cluster.monitor();
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+    server.close();
+  }
+
+  private HealthWatcher watch(KubernetesApi api) throws Exception {
+    return HealthWatcher.builder(api)
+        .trustHeartbeatsIn("storage")
+        .withoutPods()
+        .clock(clock)
+        .start();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aVolumeIsReplacedOnEachClient(Clients.Kind kind) throws Exception {
+    try (var client = Clients.open(kind, server.kubeconfig());
+        var health = watch(client.api())) {
+      var steps = new ArrayList<Kind>();
+      VolumeReplacer replacer =
+          VolumeReplacer.on(health).beforeEachStep(step -> steps.add(step.kind()));
+      Supplier<ReplacementStep> reconcile = () -> replacer.reconcile("shop", "data-db-0", POLICY);
+      server.clearRequests();
+      assertThat(reconcile.get().reason()).isEqualTo(Reason.NOT_FAILED);
+      assertThat(server.requests()).allMatch(request -> request.verb().equals("watch"));
+
+      cluster.monitor().report("shop", "data-db-0", INACCESSIBLE, "DiskFailure");
+      eventually("it is seen", () -> reconcile.get().reason() == Reason.TOO_EARLY);
+      clock.advance(Duration.ofMinutes(5));
+      eventually("it is finished", () -> reconcile.get().kind() == Kind.FINISHED);
+
+      assertThat(steps)
+          .containsSubsequence(
+              Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.REPLACED);
+      assertThat(server.requests())
+          .filteredOn(request -> request.verb().equals("delete"))
+          .singleElement()
+          .matches(request -> request.body().contains("preconditions"));
+      assertThat(cluster).hasDestroyedNoVolume();
+    }
+  }
+
+  @Test
+  void threadsTakeTurns() throws Exception {
+    try (var health = watch(Clients.plain(server.url()))) {
+      var safe = new Decision(Reason.SAFE, "", Optional.empty());
+      // The first replacement never ends, because its pod is not evicted.
+      VolumeReplacer replacer =
+          VolumeReplacer.on(health).beforeEachStep(step -> step.kind() != Kind.EVICTING_POD);
+      var threads = new ArrayList<Thread>();
+      for (int i = 0; i < 6; i++) {
+        String claim = "data-db-" + i % 3;
+        threads.add(
+            new Thread(
+                () ->
+                    IntStream.range(0, 10)
+                        .forEach(round -> replacer.reconcile("shop", claim, () -> safe))));
+      }
+      threads.forEach(Thread::start);
+      for (Thread thread : threads) {
+        thread.join();
+      }
+      assertThat(server.list("persistentvolumeclaims"))
+          .filteredOn(json -> json.contains("deletionTimestamp"))
+          .hasSize(1);
+    }
+  }
+}

@@ -1,0 +1,24 @@
+package io.github.csihealth.testkit.assertions;
+
+import io.github.csihealth.testkit.apiserver.FakeCluster;
+import java.util.List;
+import org.assertj.core.api.AbstractAssert;
+
+/** Assertions on what has happened to the volumes of a {@link FakeCluster}. */
+public final class ClusterAssert extends AbstractAssert<ClusterAssert, FakeCluster> {
+
+  ClusterAssert(FakeCluster actual) {
+    super(actual, ClusterAssert.class);
+  }
+
+  /** Verifies that there are no {@linkplain FakeCluster#destroyedVolumes destroyed volumes}. */
+  public ClusterAssert hasDestroyedNoVolume() {
+    isNotNull();
+    List<String> destroyed = actual.destroyedVolumes();
+    if (!destroyed.isEmpty()) {
+      throw failure(
+          "%nExpecting the cluster to have destroyed no volume%nbut these are gone: %s", destroyed);
+    }
+    return this;
+  }
+}
