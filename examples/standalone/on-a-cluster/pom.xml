@@ -27,14 +27,9 @@
 
   <dependencies>
     <dependency>
-      <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-runtime</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.fabric8</groupId>
-      <artifactId>kubernetes-client</artifactId>
-      <version>8.0.0</version>
+      <groupId>example</groupId>
+      <artifactId>operator</artifactId>
+      <version>1.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -82,6 +82,10 @@ class OperatorOnAClusterTest {
       cluster.await(() -> hasReason("DiskFailure"));
       cluster.await(() -> hasReason("Healthy"));
       assertThat(claim().uid()).isNotEqualTo(failed);
+      assertThat(
+              admin.persistentVolumes().withLabel("csihealth.github.io/replaced").list().getItems())
+          .extracting(volume -> volume.getSpec().getPersistentVolumeReclaimPolicy())
+          .containsExactly("Retain");
       assertThat(admin.raw("/api/v1/namespaces/default/events"))
           .containsOnlyOnce("ReplacingVolume");
     } finally {

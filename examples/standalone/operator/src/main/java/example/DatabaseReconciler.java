@@ -1,8 +1,9 @@
 package example;
 
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.runtime.Fabric8;
 import io.github.csihealth.runtime.HealthWatcher;
 import io.javaoperatorsdk.operator.Operator;
@@ -18,15 +19,14 @@ import java.util.List;
 /** Runs each database in one pod, and gives it a new volume when its disk has failed. */
 public class DatabaseReconciler implements Reconciler<Database> {
   private static final System.Logger LOG = System.getLogger(DatabaseReconciler.class.getName());
-  private static final Duration WHILE_REPLACING = Duration.ofSeconds(1);
 
   private final KubernetesClient client;
   private final StorageHealth health;
   private final Duration resync;
 
-  DatabaseReconciler(KubernetesClient client, HealthWatcher watcher, Duration resync) {
+  DatabaseReconciler(KubernetesClient client, StorageHealth health, Duration resync) {
     this.client = client;
-    this.health = new StorageHealth(client, watcher);
+    this.health = health;
     this.resync = resync;
   }
 
@@ -39,7 +39,8 @@ public class DatabaseReconciler implements Reconciler<Database> {
             .trustHeartbeatsIn(args.length == 0 ? "storage" : args[0])
             .podSelector(Manifests.LABEL)
             .start();
-    operator.register(new DatabaseReconciler(client, watcher, Duration.ofMinutes(1)));
+    operator.register(
+        new DatabaseReconciler(client, new StorageHealth(watcher), Duration.ofMinutes(1)));
     operator.start();
   }
 
@@ -50,7 +51,12 @@ public class DatabaseReconciler implements Reconciler<Database> {
 
   @Override
   public UpdateControl<Database> reconcile(Database database, Context<Database> context) {
-    Duration next = Collections.min(List.of(takeStep(database), resync));
+    ReplacementStep step = health.replaceFailedVolume(database);
+    report(database, step);
+    createIfMissing(Manifests.claim(database));
+    createIfMissing(Manifests.pod(database));
+
+    Duration next = Collections.min(List.of(step.checkAgain().orElse(resync), resync));
     var status = new Database.Status(health.conditions(database));
     if (status.equals(database.getStatus())) {
       return UpdateControl.<Database>noUpdate().rescheduleAfter(next);
@@ -62,32 +68,18 @@ public class DatabaseReconciler implements Reconciler<Database> {
     return UpdateControl.patchStatus(patch).rescheduleAfter(next);
   }
 
-  /**
-   * Reads which step is next from the cluster, so a restart loses nothing. Returns when to go on.
-   */
-  private Duration takeStep(Database database) {
-    var claim = client.resource(Manifests.claim(database));
-    var pod = client.resource(Manifests.pod(database));
-    PersistentVolumeClaim stored = claim.get();
-    if (stored == null) {
-      claim.create();
-    } else if (stored.isMarkedForDeletion()) {
-      pod.delete(); // Kubernetes keeps the PVC while a pod uses it.
-      return WHILE_REPLACING;
+  private void createIfMissing(HasMetadata object) {
+    if (client.resource(object).get() == null) {
+      client.resource(object).create();
     }
-    if (pod.get() == null) {
-      pod.create();
+  }
+
+  private void report(Database database, ReplacementStep step) {
+    if (step.kind() == ReplacementStep.Kind.RETAINING_VOLUME) {
+      client.resource(Manifests.warning(database, "ReplacingVolume", step.message())).create();
     }
-    Decision decision = health.replaceFailedVolume(database);
-    if (decision.isSafe()) {
-      client.resource(Manifests.warning(database, "ReplacingVolume", decision.message())).create();
-      return Duration.ZERO;
+    if (step.reason() != Decision.Reason.NOT_FAILED) {
+      LOG.log(System.Logger.Level.INFO, database.getMetadata().getName() + ": " + step.message());
     }
-    if (decision.reason() != Decision.Reason.NOT_FAILED) {
-      LOG.log(
-          System.Logger.Level.INFO,
-          "keeping the volume of " + database.getMetadata().getName() + ": " + decision.message());
-    }
-    return decision.checkAgain().orElse(resync);
   }
 }

@@ -3,11 +3,11 @@ package example;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 
 import io.fabric8.kubernetes.api.model.Condition;
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.runtime.Fabric8;
 import io.github.csihealth.runtime.HealthWatcher;
+import io.github.csihealth.runtime.VolumeReplacer;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.inbound.SimpleInboundEventSource;
 import java.time.Duration;
@@ -16,7 +16,14 @@ import java.util.Objects;
 import java.util.Set;
 
 /** All that this operator does about health. */
-record StorageHealth(KubernetesClient client, HealthWatcher watcher) {
+class StorageHealth {
+  private final HealthWatcher watcher;
+  private final VolumeReplacer replacer;
+
+  StorageHealth(HealthWatcher watcher) {
+    this.watcher = watcher;
+    replacer = VolumeReplacer.on(watcher);
+  }
 
   /** Reconciles a database when the storage health of its pod changes. */
   SimpleInboundEventSource<Database> changes() {
@@ -33,20 +40,14 @@ record StorageHealth(KubernetesClient client, HealthWatcher watcher) {
         database.getStatus().conditions(), "StorageHealthy", metadata.getGeneration(), health);
   }
 
-  /** Deletes the PVC if its volume has failed for good. Returns the decision. */
-  Decision replaceFailedVolume(Database database) {
+  /** Takes one step to replace the volume if it has failed. The old one is kept. */
+  ReplacementStep replaceFailedVolume(Database database) {
     long seconds = Objects.requireNonNullElse(database.getSpec().replaceAfterSeconds(), 300L);
     var policy =
         ReplacementPolicy.after(Duration.ofSeconds(seconds), Set.of(INACCESSIBLE))
             .withReplicaOwners("Database"::equals)
             .allowingOnlyCopy(); // There is a backup.
-    var claim = Manifests.claim(database);
-    var decision =
-        watcher.mayReplace(
-            claim.getMetadata().getNamespace(), claim.getMetadata().getName(), policy);
-    if (decision.isSafe()) {
-      client.resource(claim).lockResourceVersion(decision.claimVersion()).delete();
-    }
-    return decision;
+    var claim = Manifests.claim(database).getMetadata();
+    return replacer.reconcile(claim.getNamespace(), claim.getName(), policy);
   }
 }

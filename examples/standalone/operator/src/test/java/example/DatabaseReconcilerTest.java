@@ -45,7 +45,8 @@ class DatabaseReconcilerTest {
             .clock(clock)
             .start();
     operator = new Operator(options -> options.withKubernetesClient(client));
-    operator.register(new DatabaseReconciler(client, watcher, Duration.ofMillis(50)));
+    operator.register(
+        new DatabaseReconciler(client, new StorageHealth(watcher), Duration.ofMillis(50)));
     operator.start();
     server.create(
         """
@@ -92,6 +93,16 @@ class DatabaseReconcilerTest {
         .hasDeleted("pods", "shop", "db");
     awaitCondition("True", "Healthy");
     assertThat(server.claim("shop", "data-db").uid()).isNotEqualTo(failed);
+    assertThat(cluster).hasDestroyedNoVolume();
+  }
+
+  @Test
+  void aPvcThatWasDeletedByMistakeCanBeRescued(InMemoryApiServer server, FakeCluster cluster)
+      throws Exception {
+    server.delete("persistentvolumeclaims", "shop", "data-db");
+    awaitReconciliations(server);
+    assertThat(server).hasDeletedNothing();
+    assertThat(cluster).hasDestroyedNoVolume();
   }
 
   @Test

@@ -2,44 +2,87 @@ package io.github.csihealth.examples.remediator;
 
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementStep;
+import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes Events on claims. */
-record Events(KubernetesClient client) {
+/** Publishes the Events on PVCs. */
+record Events(KubernetesClient client, boolean isDryRun) {
 
   private static final Logger LOG = LoggerFactory.getLogger(Events.class);
 
-  /**
-   * Publishes an Event, unless there is one with this reason, subject and message already.
-   *
-   * @param subject what the message is about: the claim, its volume or a pod
-   */
-  void publish(HasMetadata claim, HasMetadata subject, String reason, String message) {
+  private static final Map<Kind, String> REASONS =
+      Map.of(
+          Kind.RETAINING_VOLUME, "ReplacingVolume",
+          Kind.DELETING_CLAIM, "DeletingClaim",
+          Kind.EVICTING_POD, "DeletingPod",
+          Kind.CREATING_CLAIM, "CreatingClaim",
+          Kind.REPLACED, "VolumeReplaced",
+          Kind.ABANDONED, "KeepingVolume");
+
+  private static final Set<Reason> NOTHING_TO_DO =
+      Set.of(Reason.NOT_FAILED, Reason.TOO_EARLY, Reason.NO_CLAIM);
+
+  /** Publishes the Event of a step before it is taken. Returns whether to take it. */
+  boolean announce(String namespace, String claim, ReplacementStep step) {
+    String reason = REASONS.get(step.kind());
+    if (reason != null && isDryRun) {
+      publish(
+          namespace, claim, step.claimUid(), "DryRun", "Not done in a dry run: " + step.message());
+    } else if (reason != null) {
+      publish(namespace, claim, step.claimUid(), reason, step.message());
+    }
+    return !isDryRun;
+  }
+
+  /** Reports why no step was taken. */
+  void explain(String namespace, String claim, ReplacementStep step) {
+    if (step.kind() == Kind.FAILED) {
+      LOG.warn("{}/{}: {}", namespace, claim, step.message());
+    } else if (step.kind() == Kind.BLOCKED) {
+      publish(namespace, claim, step.claimUid(), "EvictionBlocked", step.message());
+    } else if (step.kind() == Kind.WAITING && isWorthAnEvent(step)) {
+      publish(namespace, claim, step.claimUid(), "NotReplacingVolume", step.message() + hint(step));
+    }
+  }
+
+  private static boolean isWorthAnEvent(ReplacementStep step) {
+    boolean endsAtOnce = step.checkAgain().filter(delay -> delay.toSeconds() <= 1).isPresent();
+    return !NOTHING_TO_DO.contains(step.reason()) && !step.claimUid().isEmpty() && !endsAtOnce;
+  }
+
+  private static String hint(ReplacementStep step) {
+    if (step.reason() == Reason.NO_HEARTBEAT) {
+      return "; --require-heartbeat is set";
+    }
+    return step.message().contains("returned 403") ? "; see rbac.yaml" : "";
+  }
+
+  /** Publishes an Event, unless the PVC has one with this reason and message already. */
+  void publish(String namespace, String claim, String uid, String reason, String message) {
     String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     Event event =
         new EventBuilder()
             .withNewMetadata()
-            .withNamespace(claim.getMetadata().getNamespace())
+            .withNamespace(namespace)
             .withName(
-                "%s.%s.%x"
-                    .formatted(
-                        reason.toLowerCase(Locale.ROOT),
-                        subject.getMetadata().getUid(),
-                        message.hashCode()))
+                "%s.%s.%x".formatted(reason.toLowerCase(Locale.ROOT), uid, message.hashCode()))
             .endMetadata()
             .withNewInvolvedObject()
-            .withApiVersion(claim.getApiVersion())
-            .withKind(claim.getKind())
-            .withNamespace(claim.getMetadata().getNamespace())
-            .withName(claim.getMetadata().getName())
-            .withUid(claim.getMetadata().getUid())
+            .withApiVersion("v1")
+            .withKind("PersistentVolumeClaim")
+            .withNamespace(namespace)
+            .withName(claim)
+            .withUid(uid)
             .endInvolvedObject()
             .withType("Warning")
             .withReason(reason)
@@ -51,12 +94,7 @@ record Events(KubernetesClient client) {
             .build();
     try {
       client.resource(event).create();
-      LOG.info(
-          "{}/{} {}: {}",
-          claim.getMetadata().getNamespace(),
-          claim.getMetadata().getName(),
-          reason,
-          message);
+      LOG.info("{}/{} {}: {}", namespace, claim, reason, message);
     } catch (KubernetesClientException e) {
       if (e.getCode() != 409) { // It exists.
         throw e;

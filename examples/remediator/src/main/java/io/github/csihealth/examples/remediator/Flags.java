@@ -2,7 +2,6 @@ package io.github.csihealth.examples.remediator;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.reconcile.ActionGuard;
-import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.Fabric8;
 import io.github.csihealth.runtime.HealthWatcher;
 import java.time.Duration;
@@ -54,12 +53,11 @@ record Flags(boolean isDryRun, Duration settleTime, HeartbeatPolicy heartbeats) 
         new HeartbeatPolicy(namespaces, all.contains("--require-heartbeat")));
   }
 
-  HealthWatcher startWatcher(KubernetesClient client) throws ApiException, InterruptedException {
+  HealthWatcher.Builder watcher(KubernetesClient client) {
     return HealthWatcher.builder(Fabric8.api(client))
         .trustHeartbeatsIn(heartbeats.trustedNamespaces().toArray(String[]::new))
         .settleTime(settleTime)
-        .withoutPods()
-        .start();
+        .withoutPods();
   }
 
   private static boolean hasName(String word, String name) {

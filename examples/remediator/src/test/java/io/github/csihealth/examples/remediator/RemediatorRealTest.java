@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.remediator;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
@@ -11,14 +12,18 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.testkit.apiserver.ControlPlane;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The remediator with its own ClusterRole, beside the real StatefulSet and disruption controllers.
@@ -100,7 +105,8 @@ class RemediatorRealTest {
   }
 
   @Test
-  void replicasAreReplacedWithinTheBudgetAndOneAfterTheOther() throws Exception {
+  void replicasAreReplacedWithinTheBudgetAndOneAfterTheOther(@TempDir Path folder)
+      throws Exception {
     String failed = database.claim("db-2").getSpec().getVolumeName();
     database.failDisk("db-2", HOUR);
     startRemediator("0s");
@@ -132,5 +138,57 @@ class RemediatorRealTest {
     cluster.await(() -> database.hasEvent("The old data is on volume " + second));
     awaitReadyPods(3);
     assertThat(database.claim("db-1").getSpec().getVolumeName()).isNotEqualTo(second);
+
+    goBackAsTheGuideSays(second, folder);
+  }
+
+  private void goBackAsTheGuideSays(String old, Path folder) throws Exception {
+    String guide = Files.readString(Path.of("../../docs/acting-on-health.md"));
+    assertThat(run(guide, "### Find", old, folder)).contains(old, "Released", "shop/data-db-1");
+    String abandoned = database.claim("db-1").getSpec().getVolumeName();
+
+    run(guide, "### Go back", old, folder);
+    cluster.await(
+        () ->
+            Optional.ofNullable(database.claim("db-1"))
+                .filter(claim -> old.equals(claim.getSpec().getVolumeName()))
+                .isPresent());
+    awaitReadyPods(3);
+    assertThat(database.volume(abandoned).getSpec().getPersistentVolumeReclaimPolicy())
+        .isEqualTo("Retain");
+    assertThat(run(guide, "### Find", old, folder)).contains(abandoned).doesNotContain(old);
+
+    run(guide, "### Delete", abandoned, folder);
+    assertThat(database.volume(abandoned).getSpec().getPersistentVolumeReclaimPolicy())
+        .isEqualTo("Delete");
+  }
+
+  /** Runs the first commands after a heading, without the line that sets their variables. */
+  private String run(String guide, String heading, String volume, Path folder) throws Exception {
+    int start = guide.indexOf("```sh\n", guide.indexOf(heading)) + "```sh\n".length();
+    String script =
+        guide.substring(start, guide.indexOf("```", start)).replaceFirst("(?m)^old=.*", "");
+    var command = new ProcessBuilder("bash", "-euc", script).redirectErrorStream(true);
+    Map<String, String> environment = command.environment();
+    environment.putAll(
+        Map.of(
+            "old",
+            volume,
+            "ns",
+            "shop",
+            "pvc",
+            "data-db-1",
+            "pod",
+            "db-1",
+            "HOME",
+            folder.toString()));
+    environment.put(
+        "KUBECONFIG",
+        Files.writeString(folder.resolve("kubeconfig"), cluster.kubeconfig()).toString());
+    environment.put("PATH", System.getenv(KubeApiServer.ASSETS) + ":" + System.getenv("PATH"));
+    Process process = command.start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
   }
 }

@@ -20,7 +20,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -171,28 +170,6 @@ class RemediatorTest {
     assertThat(database.events()).containsExactly("NotReplacingVolume");
   }
 
-  /** The last value is the number of all writes but one. */
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9})
-  void afterACrashTheNextProcessGoesOn(int writes) throws Exception {
-    database.start("db-0", CONSENT);
-    var old = database.claim("db-0");
-    database.failDisk("db-0", HOUR);
-    var count = new AtomicInteger();
-    server.failNext(
-        Integer.MAX_VALUE,
-        request -> isByRemediator(request) && count.incrementAndGet() > writes,
-        Fault.cut());
-    startRemediator(false);
-    database.await(() -> count.get() > writes);
-    operator.stop();
-    server.clearFaults();
-
-    startRemediator(false);
-    database.await(() -> database.events().contains("VolumeReplaced"));
-    expectReplacement(old);
-  }
-
   /** Everything else is written by the test. */
   private static boolean isByRemediator(ApiRequest request) {
     return ApiRequest.matching("create", "events", "")
@@ -276,6 +253,17 @@ class RemediatorTest {
   }
 
   @Test
+  void theReplacementOfAnotherOperatorIsLeftToIt() throws Exception {
+    database.start("db-0", Map.of());
+    var claim = database.claim("db-0");
+    annotateVolume(claim, Map.of(Remediator.CLAIM, "{}"));
+    database.start("db-1", Map.of(Remediator.REPLACE_AFTER, "soon"));
+    startRemediator(false);
+    awaitLooks(5);
+    assertThat(isMarked(claim.getSpec().getVolumeName())).isTrue();
+  }
+
+  @Test
   void aDryRunOnlyTellsWhatWouldBeDone() throws Exception {
     database.start("db-0", CONSENT);
     database.failDisk("db-0", HOUR);
@@ -313,7 +301,9 @@ class RemediatorTest {
         {"kind": "PodDisruptionBudget", "metadata": {"namespace": "shop", "name": "db"},
          "spec": {"selector": {}}, "status": {"currentHealthy": 1, "desiredHealthy": 2}}
         """);
-    expectBlocked("PodDisruptionBudget db");
+    database.start("db-0", CONSENT);
+    server.patchStatus("pods", "shop", "db-0", "{\"status\": {\"phase\": \"Running\"}}");
+    expectBlockedOnceItFails("PodDisruptionBudget db");
   }
 
   @ParameterizedTest
@@ -390,6 +380,10 @@ class RemediatorTest {
 
   private void expectBlocked(String message) throws InterruptedException {
     database.start("db-0", CONSENT);
+    expectBlockedOnceItFails(message);
+  }
+
+  private void expectBlockedOnceItFails(String message) throws InterruptedException {
     database.failDisk("db-0", HOUR);
     startRemediator(false);
     awaitLooks(3);
@@ -521,7 +515,10 @@ class RemediatorTest {
         .resource(database.volume(stuck))
         .edit(
             volume -> {
-              volume.getMetadata().getAnnotations().put(Remediator.SINCE, "2026-01-01T00:00:00Z");
+              volume
+                  .getMetadata()
+                  .getAnnotations()
+                  .put("csihealth.github.io/replaced-since", "2026-01-01T00:00:00Z");
               return volume;
             });
     awaitLooks(10);

@@ -15,8 +15,8 @@ record RunningRemediator(Operator operator, HealthWatcher health) {
         new Operator(
             options -> options.withKubernetesClient(client).withConcurrentReconciliationThreads(1));
     try {
-      HealthWatcher health = flags.startWatcher(client);
-      operator.register(new Remediator(client, health, flags, pause));
+      HealthWatcher health = flags.watcher(client).start();
+      operator.register(Remediator.of(client, health, flags, pause));
       operator.start();
       return new RunningRemediator(operator, health);
     } catch (ApiException | InterruptedException e) {

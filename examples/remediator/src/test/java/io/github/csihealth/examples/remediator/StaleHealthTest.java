@@ -7,6 +7,8 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.runtime.VolumeReplacer;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -15,6 +17,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -152,8 +155,10 @@ class StaleHealthTest {
   @Test
   void aChangeOfThePvcOnlyDelaysAReplacementInProgress() throws Exception {
     monitor.poll(Monitor.FAILED, handle);
-    var claim = database.claim("db-0");
-    new Replacements(client).begin(database.volume(claim.getSpec().getVolumeName()), claim);
+    try (var health = Flags.parse().watcher(client).start()) {
+      var safe = new Decision(Decision.Reason.SAFE, "", Optional.empty());
+      VolumeReplacer.on(health).reconcile("shop", "data-db-0", () -> safe);
+    }
     database.annotate("db-0", Map.of("team", "shop"));
     start(REQUIRING);
     expectBlocked(STALE);
