@@ -211,7 +211,7 @@ final class ReplacementRule {
   }
 
   private List<WorkloadPod> users() {
-    return pods.stream().filter(pod -> pod.uses(claim.name())).toList();
+    return WorkloadPod.usersOf(claim.name(), pods);
   }
 
   private Optional<Decision> unreadyReplica() {
@@ -229,7 +229,6 @@ final class ReplacementRule {
   private Copies copies() {
     Instant trouble =
         users().stream()
-            .filter(WorkloadPod::isWanted)
             .map(pod -> pod.troubleSince(claim.name()))
             .reduce(failures.unhealthySince(claim), Comparators::min);
     return new Copies(

@@ -11,8 +11,10 @@ import static io.github.csihealth.reconcile.Pvcs.restored;
 import static io.github.csihealth.reconcile.Pvcs.volumeOf;
 import static io.github.csihealth.reconcile.Pvcs.vsphere;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.reconcile.Decision.Reason;
 import java.time.Duration;
 import java.util.List;
@@ -218,5 +220,70 @@ class ActionGuardTest {
     guard.observeListed(healthy("a1"), at(60));
     expect(claim, 69, Reason.SETTLING);
     expect(claim, 70, Reason.SAFE);
+  }
+
+  @Test
+  void whatWasNotObservedIsNeverSafe() {
+    assertThat(guard.hasObserved(failed("a0", 0))).isFalse();
+    expect(failed("a0", 0), 60, Reason.TOO_EARLY);
+    watch(onNodes("a0", 0, node("unhealthy", 0, 1)), 1);
+    assertThat(guard.hasObserved(onNodes("a0", 0, node("healthy", 2, 2)))).isFalse();
+  }
+
+  @Test
+  void aPvcThatComesBackWithItsUidHasNoAge() {
+    Claim withoutTime = failed("a0", 9999);
+    guard.forget(watch(withoutTime, 0), at(1));
+    expect(watch(withoutTime, 60), 60, Reason.TOO_EARLY);
+  }
+
+  @Test
+  void aVersionWithoutATimeDoesNotInheritAnAge() {
+    watch(failed("a0", 0), 0);
+    expect(Pvcs.failedWithoutTime("a0"), 60, Reason.TOO_EARLY);
+  }
+
+  @Test
+  void aNewFailureDoesNotInheritTheAgeOfRestoredHealth() {
+    watch(restored("a0", 60, 0), 60);
+    guard.observe(Pvcs.failedAndDegraded("a0", 90), at(90));
+    expect(Pvcs.failedAndDegraded("a0", 90), 90, Reason.TOO_EARLY);
+  }
+
+  @Test
+  void norThatOfVsphereWhenItsConditionsDiffer() {
+    watch(vsphere("a0", 0, "inaccessible", 10), 10);
+    expect(watch(Pvcs.failedAndDegraded("a0", 90), 90), 90, Reason.TOO_EARLY);
+  }
+
+  @Test
+  void theDeletionOfAPvcCountsOnlyForItsOwnDriver() {
+    watch(healthy("a1"), 0);
+    Claim claim = watch(failed("a0", 0), 0);
+    watch(failed("b0", 0), 0);
+    guard.forget(watch(failed("b1", 0), 0), at(60));
+    expect(claim, 60, Reason.SAFE);
+  }
+
+  @Test
+  void aReleasedVolumeDoesNotNameTheDriverOfAnUnknownPvc() {
+    var bound = volumeOf(failed("b0", 0));
+    guard.observe(new PersistentVolume("pv", "b", "", "b0", false, Set.of(), bound.volumeMode()));
+    guard.observe(failed("b0", 0), at(0));
+    expect(watch(failed("a0", 0), 0), 60, Reason.OUTAGE);
+  }
+
+  @Test
+  void neitherThePvcItselfNorAnUnboundOneCountsAsWorking() {
+    watch(failed("a1", 0), 0);
+    addHealthy(1);
+    guard.observe(Claim.parse("{\"metadata\": {\"uid\": \"pending\"}}"), at(0));
+    expect(watch(failed("a0", 2000), 2000), 2005, Reason.OUTAGE);
+  }
+
+  @Test
+  void aNegativeSettleTimeIsRejected() {
+    assertThatThrownBy(() -> new ActionGuard(Duration.ofSeconds(-1)))
+        .hasMessageContaining("settleTime");
   }
 }

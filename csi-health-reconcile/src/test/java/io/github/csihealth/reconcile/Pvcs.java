@@ -32,6 +32,20 @@ final class Pvcs {
     return claim(uid, 0, "labels", Map.of(), inaccessible(since));
   }
 
+  static Claim failedWithoutTime(String uid) {
+    return claim(
+        uid,
+        0,
+        "labels",
+        Map.of(),
+        new VolumeHealthStatus(failed(uid, 0).health().conditions(), null).toJson());
+  }
+
+  static Claim failedAndDegraded(String uid, int since) {
+    var slow = new VolumeHealthCondition(VolumeHealthStatusType.DEGRADED, "Slow", "");
+    return claim(uid, 0, "labels", Map.of(), failed(uid, since).health().with(slow).toJson());
+  }
+
   static Claim restored(String uid, int created, int since) {
     return claim(
         uid, created, "labels", Map.of("velero.io/restore-name", "r"), inaccessible(since));

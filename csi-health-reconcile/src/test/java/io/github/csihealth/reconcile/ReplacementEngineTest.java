@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile;
 
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
@@ -362,6 +363,8 @@ class ReplacementEngineTest {
     run(DATA, api, steps);
     api.evictionStatus = 409;
     expect(Kind.FAILED);
+    api.evictionStatus = 0;
+    expect(Kind.FAILED);
     api.evictionStatus = 429;
     expect(DATA, kind, Reason.DISRUPTION_BUDGET, "429");
   }
@@ -418,7 +421,10 @@ class ReplacementEngineTest {
         json -> json.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete");
     api.volumeWebhook = undo;
     expect(Kind.RETAINING_VOLUME);
+    api.volumeWebhook = json -> {};
     expect(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
+    assertThat(metadata().path("labels")).isEmpty();
+    api.volumeWebhook = undo;
     setPolicy("Retain");
     expect(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
 
@@ -487,5 +493,52 @@ class ReplacementEngineTest {
     shop.terminate(CLAIMS, DATA);
     expect(Kind.EVICTING_POD, Kind.CREATING_CLAIM, Kind.REPLACED);
     assertThat(metadata().path("labels")).hasSize(1);
+  }
+
+  @Test
+  void aPvThatWasReboundToAnotherPvcIsNotThisOnesRecord() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.isWatching = false;
+    decision = decision(Reason.NO_CLAIM);
+    for (String change :
+        List.of("{'name': 'other'}", "{'name': 'data-db-0', 'namespace': 'bank'}")) {
+      shop.set(VOLUMES, volume, "/spec/claimRef", change);
+      expect(Kind.WAITING);
+    }
+  }
+
+  @Test
+  void aDecisionAboutThisVersionIsActedOn() {
+    shop.health(DATA, INACCESSIBLE);
+    String version = shop.get(CLAIMS, DATA).at("/metadata/resourceVersion").asText();
+    decision = new Decision(Reason.SAFE, "", Optional.empty(), "uid", version);
+    expect(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "Inaccessible/Fault");
+    expect(Kind.DELETING_CLAIM);
+  }
+
+  @Test
+  void aDeletionThatMayHaveBeenSentOutranksAnEarlierRecord() {
+    beginBoth();
+    shop.set(
+        VOLUMES,
+        shop.volumeOf("data-db-1"),
+        "/metadata/annotations",
+        "{'csihealth.github.io/deletion': 'requested-1'}");
+    expect("data-db-1", Kind.DELETING_CLAIM);
+  }
+
+  @Test
+  void aWaitInFormat3EndsWithTheLabelUnlessTheVolumeIsInUseAgain() {
+    decision = decision(Reason.NOT_FAILED);
+    for (String phase : List.of("Bound", "Released")) {
+      shop.set(
+          VOLUMES,
+          volume,
+          "/metadata/annotations",
+          "{'csihealth.github.io/awaiting-ready': 'true'}");
+      shop.set(VOLUMES, volume, "/status", "{'phase': '%s'}", phase);
+      expect(Kind.FINISHED);
+      assertThat(metadata().path("labels")).hasSize(phase.equals("Bound") ? 0 : 1);
+    }
   }
 }

@@ -268,4 +268,53 @@ class ReplacementEvidenceTest extends ReplacementFixture {
     shop.view = new ClusterView(shop.trusted, Duration.ZERO);
     expect(Reason.INCOMPLETE_VIEW, "being listed");
   }
+
+  @Test
+  void aWaiverDoesNotSkipThePollOfTheOnlyVolume() {
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
+    shop.remove(CLAIMS, "data-db-1");
+    shop.forbidden.add(CSI_NODES); // No replica needs them.
+    policy = POLICY.allowingOnlyCopy().allowingMissingHeartbeat();
+    shop.pollInterval = Duration.ofMinutes(5);
+    fail();
+    renewAndCheck();
+    assertDecision(renewAndCheck(), Reason.STALE, "next poll");
+    shop.pass(60); // Without other volumes, a time without contact hides nothing.
+    expect(Reason.SAFE);
+  }
+
+  @Test
+  void aTenantsHeartbeatDoesNotShowThatAReplicaWorks() {
+    shop.tenants(5);
+    shop.health("data-db-1", DEGRADED);
+    fail();
+    shop.poll();
+    ObjectNode forged = shop.heartbeat().deepCopy();
+    forged.withObject("/metadata").put("namespace", "shop").put("name", "forged");
+    shop.put(HEARTBEATS, forged);
+    shop.reports.put(
+        "data-db-1",
+        VolumeHealthReport.combine(List.of(Shop.report(DEGRADED), VolumeHealthReport.UNKNOWN)));
+    expect(Reason.REPLICA_UNAVAILABLE);
+  }
+
+  @Test
+  void aPvThatIsBoundToAnotherPvcIsNotThisOnes() {
+    fail();
+    shop.set(VOLUMES, shop.volumeOf(DATA), "/spec/claimRef", "{'uid': 'other'}");
+    policy = POLICY.allowingMissingHeartbeat();
+    expect(Reason.INCOMPLETE_VIEW, "known PersistentVolume");
+  }
+
+  @Test
+  void aStalledWatchThatMissedTheDeletionOfANewerPvcBlocks() {
+    shop.claim("bank", "a");
+    fail();
+    shop.claim("bank", "m");
+    shop.set(CLAIMS, "a", "/metadata", "{'labels': {}}");
+    expect(Reason.SAFE);
+    shop.isWatching = false;
+    shop.remove(CLAIMS, "m");
+    expect(Reason.INCOMPLETE_VIEW, "catch up");
+  }
 }

@@ -271,4 +271,135 @@ class ReplacementOutageTest extends ReplacementFixture {
     shop.pass(10);
     expect(Reason.SAFE);
   }
+
+  @Test
+  void aFailedBackupPodDoesNotSplitAFailure() {
+    shop.tenants(5);
+    shop.pod("backup", Shop.owner("example.com/v1", "Workflow"), DATA);
+    shop.podStatus("backup", "Failed");
+    shop.health("log-db-0", INACCESSIBLE);
+    fail();
+    expect(Reason.SAFE);
+  }
+
+  @Test
+  void aVolumeWithACopiedFailureIsNoWitness() {
+    shop.tenants(5);
+    List.of("log-db-0", "t1", "t2", "t3", "t4").forEach(shop.unselected::add);
+    shop.set(
+        CLAIMS,
+        "t0",
+        "/metadata",
+        "{'labels': {'velero.io/restore-name': 'r'}, 'creationTimestamp': '%s'}",
+        shop.now.plusSeconds(60));
+    shop.health("t0", INACCESSIBLE);
+    shop.pass(2000);
+    fail();
+    expect(Reason.OUTAGE);
+  }
+
+  @Test
+  void anUnboundPvcIsNoWitness() {
+    shop.tenants(1);
+    shop.unselected.addAll(List.of("log-db-0", "t0"));
+    shop.put(CLAIMS, Shop.json("{'metadata': {'namespace': 'bank', 'name': 'pending'}}"));
+    fail();
+    expect(Reason.STALE, "all other volumes");
+  }
+
+  @Test
+  void aVolumeOfAnotherDriverIsNoWitnessEvenIfHeartbeatsAreWaived() {
+    policy = policy.allowingMissingHeartbeat();
+    shop.tenants(1);
+    shop.claim("bank", "elsewhere", "other-driver");
+    shop.unselected.addAll(List.of("log-db-0", "t0"));
+    fail();
+    expect(Reason.STALE, "all other volumes");
+  }
+
+  @Test
+  void aStaleVolumeStaysRelatedWhenItsMonitorStopsLater() {
+    shop.tenants(5);
+    shop.reports.put("t0", null);
+    fail();
+    shop.pass(120);
+    shop.poll();
+    ObjectNode shard = shop.heartbeat().deepCopy();
+    shard.withObject("/metadata").put("name", "shard");
+    shop.put(HEARTBEATS, shard);
+    shop.unselected.add("t0");
+    shop.pass(5);
+    shop.poll();
+    shop.pass(120);
+    expect(Reason.OUTAGE, "turned stale");
+  }
+
+  @Test
+  void aVolumeThatWasCheckedAgainMustSettleEvenIfItIsStaleNow() {
+    shop.tenants(5);
+    shop.reports.put("t0", null);
+    fail();
+    shop.unselected.add("t0");
+    expect(Reason.SETTLING, "recovered recently");
+  }
+
+  @Test
+  void theVolumesOfTheSamePodCountNeitherAsWorkingNorAsRecovered() {
+    shop.tenants(2);
+    shop.health("t0", INACCESSIBLE);
+    shop.pass(2000);
+    fail();
+    expect(Reason.OUTAGE, "unhealthy too");
+
+    List.of("t0", DATA).forEach(name -> shop.health(name));
+    shop.pass(20);
+    IntStream.range(0, 10).forEach(i -> shop.claim("bank", "more" + i));
+    List.of("t0", "t1", "more0", "log-db-0", DATA).forEach(name -> shop.health(name, INACCESSIBLE));
+    shop.pass(1);
+    List.of("t1", "more0", "log-db-0").forEach(name -> shop.health(name));
+    shop.pass(20);
+    expect(Reason.OUTAGE);
+  }
+
+  /** Two failures are stragglers only if three others failed with them, and recovered. */
+  @ParameterizedTest
+  @CsvSource({"-5, 1, SAFE", "-5, -1, OUTAGE", "10, 11, SAFE", "11, 12, OUTAGE"})
+  void recoveriesCountOnlyIfTheyBelongToTheSameOutage(int start, int end, Reason reason) {
+    shop.tenants(20);
+    for (int minute = -5; minute <= 12; minute++) {
+      for (String name : List.of("t1", "t2", "t3")) {
+        if (minute == start) {
+          shop.health(name, INACCESSIBLE);
+        } else if (minute == end) {
+          shop.health(name);
+        }
+      }
+      if (minute == 0) {
+        List.of(DATA, "t0").forEach(name -> shop.health(name, INACCESSIBLE));
+      }
+      shop.pass(1);
+    }
+    shop.pass(10);
+    expect(reason);
+  }
+
+  @Test
+  void aFailureOfAnotherDriverIsNoOutageWhicheverIsSeenFirst() {
+    shop.claim("bank", "elsewhere", "other-driver");
+    shop.health("elsewhere", INACCESSIBLE);
+    shop.restart();
+    fail();
+    expect(Reason.SAFE);
+  }
+
+  @Test
+  void aPvcThatAListShowsAsRecreatedWasDeleted() {
+    shop.tenants(5);
+    shop.health("t0", INACCESSIBLE);
+    fail();
+    shop.claim("bank", "t0");
+    expect(Reason.SETTLING);
+    shop.pass(10);
+    expect(Reason.SAFE);
+  }
 }

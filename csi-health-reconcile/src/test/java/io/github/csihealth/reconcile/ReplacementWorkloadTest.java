@@ -373,4 +373,45 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     budget("db", "'selector': " + selector, "'observedGeneration': 2");
     expect(applies ? Reason.DISRUPTION_BUDGET : Reason.SAFE);
   }
+
+  @Test
+  void aFailedPodOfAnotherOwnerIsIgnored() {
+    shop.database(STATEFUL_SET, 2, "data");
+    shop.pod("backup", Shop.owner("example.com/v1", "Workflow"), DATA);
+    shop.set(
+        PODS,
+        "backup",
+        "/status",
+        "{'phase': 'Failed', 'conditions': [{'type': 'Ready', 'status': 'False', 'lastTransitionTime': '%s'}]}",
+        shop.now.minusSeconds(60));
+    fail();
+    expect(Reason.SAFE);
+  }
+
+  @Test
+  void onlyTheVolumeOfTheSameNameIsACopy() {
+    shop.database(DATABASE, 1, "data", "log");
+    shop.replica("db-1", DATABASE, "log");
+    policy = OF_DATABASE;
+    fail();
+    expect(Reason.ONLY_COPY);
+  }
+
+  @Test
+  void theOtherVolumesOfAReplicaMayBeNewAndUnmonitored() {
+    shop.database(STATEFUL_SET, 2, "data", "log");
+    fail();
+    shop.claim("shop", "log-db-1", "nfs");
+    expect(Reason.SAFE);
+  }
+
+  @Test
+  void backdatedHealthDoesNotMakeEveryPodARescuer() {
+    shop.database("", 1, "data");
+    shop.now = shop.now.minusSeconds(3600);
+    shop.health(DATA, INACCESSIBLE);
+    shop.pass(80);
+    policy = POLICY.allowingOnlyCopy();
+    expect(Reason.SAFE);
+  }
 }

@@ -40,7 +40,7 @@ record ClaimPods(String claim, List<WorkloadPod> all) {
   /** The kind and name of the owner of the PVC's pods; empty unless there is exactly one. */
   String workload() {
     List<Owner> owners =
-        users().stream().filter(WorkloadPod::isWanted).map(WorkloadPod::owner).distinct().toList();
+        WorkloadPod.usersOf(claim, all).stream().map(WorkloadPod::owner).distinct().toList();
     if (owners.size() != 1 || owners.get(0).kind().isEmpty()) {
       return "";
     }

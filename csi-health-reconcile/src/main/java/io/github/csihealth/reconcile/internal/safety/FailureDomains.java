@@ -1,7 +1,9 @@
 package io.github.csihealth.reconcile.internal.safety;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
 import io.github.csihealth.model.Claim;
 import java.util.HashMap;
 import java.util.List;
@@ -26,12 +28,11 @@ public final class FailureDomains {
   /** The function returns the {@link #pinnedNode} of a PVC's volume. */
   public FailureDomains(Function<Claim, Optional<String>> nodeOf, List<WorkloadPod> pods) {
     this.nodeOf = nodeOf;
-    for (WorkloadPod pod : pods) {
-      String namespace = pod.pod().namespace() + "/";
-      if (pod.isWanted()) {
-        for (String claim : pod.claims()) {
-          podsByClaim.merge(namespace + claim, " " + namespace + pod.name(), String::concat);
-        }
+    ListMultimap<String, WorkloadPod> byClaim = ArrayListMultimap.create();
+    pods.forEach(pod -> pod.claims().forEach(claim -> byClaim.put(claim, pod)));
+    for (String claim : byClaim.keySet()) {
+      for (WorkloadPod user : WorkloadPod.usersOf(claim, byClaim.get(claim))) {
+        podsByClaim.merge(user.pod().namespace() + "/" + claim, " " + user.name(), String::concat);
       }
     }
   }

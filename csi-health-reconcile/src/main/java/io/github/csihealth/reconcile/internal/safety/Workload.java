@@ -39,7 +39,7 @@ public record Workload(
       Optional<Predicate<String>> replicaOwners) {
     List<WorkloadPod> pods =
         allPods.stream().filter(pod -> isPartOfAWorkload(pod, allPods)).toList();
-    List<WorkloadPod> users = pods.stream().filter(pod -> pod.uses(claim.name)).toList();
+    List<WorkloadPod> users = WorkloadPod.usersOf(claim.name, pods);
     if (users.isEmpty()) {
       return blocked(
           Reason.WORKLOAD_STOPPED,

@@ -62,9 +62,11 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
     return owner.mayHaveReplicas() && (hasPhase("Failed") || isTrue("DisruptionTarget"));
   }
 
-  /** Whether it has not ended, or only by a disruption. */
-  public boolean isWanted() {
-    return !hasEnded() || isDisruptedReplica();
+  /** The pods that use the PVC. One that was evicted counts only until another has started. */
+  public static List<WorkloadPod> usersOf(String claim, List<WorkloadPod> pods) {
+    List<WorkloadPod> all = pods.stream().filter(pod -> pod.uses(claim)).toList();
+    List<WorkloadPod> live = all.stream().filter(pod -> !pod.hasEnded()).toList();
+    return live.isEmpty() ? all.stream().filter(WorkloadPod::isDisruptedReplica).toList() : live;
   }
 
   /**
