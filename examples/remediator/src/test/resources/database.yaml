@@ -23,7 +23,7 @@ spec:
   - metadata:
       name: data
       annotations:
-        csihealth.github.io/replace-after: 5m
+        csihealth.github.io/replace-after: 1s
     spec:
       accessModes: [ReadWriteOnce]
       resources:

@@ -108,7 +108,7 @@ class RemediatorRealTest {
   void replicasAreReplacedWithinTheBudgetAndOneAfterTheOther(@TempDir Path folder)
       throws Exception {
     String failed = database.claim("db-2").getSpec().getVolumeName();
-    database.failDisk("db-2", HOUR);
+    database.failDisk("db-2", Duration.ZERO);
     startRemediator("0s");
     cluster.await(() -> database.hasEvent("PodDisruptionBudget db"));
     assertThat(database.volume(failed).getSpec().getPersistentVolumeReclaimPolicy())
@@ -130,7 +130,7 @@ class RemediatorRealTest {
 
     setMinAvailable(1);
     String second = database.claim("db-1").getSpec().getVolumeName();
-    database.failDisk("db-1", HOUR);
+    database.failDisk("db-1", Duration.ZERO);
     cluster.await(() -> database.hasEvent("db-2 is not Ready"));
     assertThat(database.events()).containsOnlyOnce("DeletingClaim");
 
