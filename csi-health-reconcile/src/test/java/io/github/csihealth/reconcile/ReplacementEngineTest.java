@@ -541,4 +541,22 @@ class ReplacementEngineTest {
       assertThat(metadata().path("labels")).hasSize(phase.equals("Bound") ? 0 : 1);
     }
   }
+
+  @Test
+  void aDeletionThatWasNeverSentDoesNotMakeAHumansOurs() {
+    expect(Kind.RETAINING_VOLUME);
+    api.volumeWebhook =
+        json -> json.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete");
+    expect(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
+    api.volumeWebhook = json -> {};
+    shop.terminate(CLAIMS, DATA);
+    run(DATA, api, 3);
+    assertThat(api.writes).doesNotContain("EVICT db-0");
+  }
+
+  @Test
+  void noFaultIsInventedForAHealthyVolume() {
+    assertThat(expect(DATA, Kind.RETAINING_VOLUME).message())
+        .isEqualTo("Volume %s is replaced, and kept with its data".formatted(volume));
+  }
 }

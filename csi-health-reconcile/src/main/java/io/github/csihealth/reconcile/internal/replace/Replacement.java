@@ -117,17 +117,21 @@ public record Replacement(
     if (objection.isPresent()) {
       return waiting(objection.get(), volume);
     }
-    String message =
-        "Volume %s does not recover: %s. It is replaced, and kept with its data"
-            .formatted(volume.name(), faultOf(Claim.fromTree(claim)));
+    String message = announcement(volume, Claim.fromTree(claim));
     return take(step(Kind.RETAINING_VOLUME, message, volume), () -> api.update(begun));
   }
 
-  private static String faultOf(Claim claim) {
-    if (claim.health().conditions().isEmpty()) {
-      return "unhealthy on the nodes " + claim.nodeHealth().keySet();
+  private static String announcement(OldVolume volume, Claim claim) {
+    String fault;
+    if (!claim.health().conditions().isEmpty()) {
+      fault = "%s, stored as %s".formatted(claim.health().conditions(), claim.place());
+    } else if (!claim.nodeHealth().isEmpty()) {
+      fault = "unhealthy on the nodes " + claim.nodeHealth().keySet();
+    } else {
+      return "Volume %s is replaced, and kept with its data".formatted(volume.name());
     }
-    return "%s, stored as %s".formatted(claim.health().conditions(), claim.place());
+    return "Volume %s does not recover: %s. It is replaced, and kept with its data"
+        .formatted(volume.name(), fault);
   }
 
   private ReplacementStep proceed(JsonNode claim, OldVolume volume) {
@@ -178,20 +182,24 @@ public record Replacement(
     OldVolume deleting = api.update(volume.deleting());
     notKept = unlessKept(deleting);
     if (notKept.isPresent()) {
+      withdrawDeletion(deleting, volume.stage());
       return waiting(notKept.get(), volume);
     }
-    delete(claim, deleting, volume.stage());
-    return step;
-  }
-
-  private void delete(JsonNode claim, OldVolume deleting, Stage before) {
     try {
       api.deleteClaim(claim);
     } catch (Failure e) {
-      if (e.isRejection() && before == Stage.PENDING) {
-        api.update(deleting.pendingAgain()); // The PVC may have changed because someone deleted it.
+      if (e.isRejection()) {
+        withdrawDeletion(deleting, volume.stage());
       }
       throw e;
+    }
+    return step;
+  }
+
+  /** Records that no deletion was made, so that one by someone else is not finished. */
+  private void withdrawDeletion(OldVolume deleting, Stage before) {
+    if (before == Stage.PENDING) {
+      api.update(deleting.pendingAgain());
     }
   }
 
