@@ -12,8 +12,8 @@ import io.github.csihealth.model.PodStorageHealth;
 import io.github.csihealth.reconcile.internal.queue.ResourceVersions;
 import io.github.csihealth.reconcile.internal.replace.OldVolume;
 import io.github.csihealth.reconcile.internal.safety.FailureDomains;
+import io.github.csihealth.reconcile.internal.safety.ObjectFields;
 import io.github.csihealth.reconcile.internal.safety.Owner;
-import io.github.csihealth.reconcile.internal.safety.Times;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -31,8 +31,8 @@ final class ObservedClaims {
     static Metadata read(JsonNode claim) {
       JsonNode json = claim.path("metadata");
       return new Metadata(
-          Times.read(json.path("creationTimestamp")),
-          json.hasNonNull("deletionTimestamp"),
+          ObjectFields.time(json.path("creationTimestamp")),
+          ObjectFields.isTerminating(claim),
           Owner.of(claim));
     }
   }

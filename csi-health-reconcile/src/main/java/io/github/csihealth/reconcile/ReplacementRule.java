@@ -56,6 +56,7 @@ final class ReplacementRule {
   private final Set<VolumeHealthStatusType> symptoms;
   private final List<WorkloadPod> pods;
   private final Supplier<Workload> workload = Suppliers.memoize(this::findWorkload);
+  private final Supplier<Copies> copies = Suppliers.memoize(this::findCopies);
 
   ReplacementRule(
       Claim claim,
@@ -94,7 +95,7 @@ final class ReplacementRule {
         .or(() -> workload.get().otherReplicas().isEmpty() ? Optional.empty() : unread(CSI_NODES))
         .or(() -> DisruptionBudgets.objection(users(), list(DISRUPTION_BUDGETS)))
         .or(this::unreadyReplica)
-        .or(() -> policy.copies.isPresent() ? Optional.empty() : copies().objectionByAge())
+        .or(() -> policy.copies.isPresent() ? Optional.empty() : copies.get().objectionByAge())
         .or(
             () ->
                 heartbeats.objectionToAge(
@@ -105,9 +106,9 @@ final class ReplacementRule {
 
   /** Asks the policy which replicas have the data. It no longer reads the view when it runs. */
   Supplier<Decision> lastCheck() {
-    Copies copies = copies();
+    Copies found = copies.get();
     Decision safe = Decisions.of(Reason.SAFE, age.message() + ", and all other checks passed");
-    return () -> policy.copies.flatMap(copies::objectionGiven).orElse(safe);
+    return () -> policy.copies.flatMap(found::objectionGiven).orElse(safe);
   }
 
   private Instant failedSince() {
@@ -226,7 +227,7 @@ final class ReplacementRule {
                         .formatted(pod.name())));
   }
 
-  private Copies copies() {
+  private Copies findCopies() {
     Instant trouble =
         users().stream()
             .map(pod -> pod.troubleSince(claim.name()))

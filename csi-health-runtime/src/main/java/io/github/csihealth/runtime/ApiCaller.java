@@ -25,16 +25,21 @@ record ApiCaller(KubernetesApi api) {
   /** Sends JSON, or nothing. Fails if the status is neither 2xx nor an expected error. */
   ApiAnswer send(String method, String path, String json, int... expectedErrors)
       throws ApiException, InterruptedException {
-    ApiAnswer response;
-    try {
-      response = api.send(method, path, "application/json", json);
-    } catch (IOException | RuntimeException e) {
-      throw ApiException.of(e);
-    }
+    ApiAnswer response = exchange(method, path, json);
     if (response.status() / 100 != 2 && !Ints.contains(expectedErrors, response.status())) {
       throw ApiException.of(response);
     }
     return response;
+  }
+
+  /** Like {@link #send}, but returns the response whatever its status. */
+  ApiAnswer exchange(String method, String path, String json)
+      throws ApiException, InterruptedException {
+    try {
+      return api.send(method, path, "application/json", json);
+    } catch (IOException | RuntimeException e) {
+      throw ApiException.of(e);
+    }
   }
 
   /**

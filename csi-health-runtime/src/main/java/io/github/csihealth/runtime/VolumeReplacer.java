@@ -8,7 +8,6 @@ import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.ReplacementEngine;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.reconcile.ReplacementStep;
-import java.io.IOException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -102,11 +101,6 @@ public final class VolumeReplacer {
   }
 
   private ApiAnswer send(ControllerRequest request) throws ApiException, InterruptedException {
-    try {
-      return health.api.send(
-          request.method(), request.path(), request.contentType(), request.body());
-    } catch (IOException | RuntimeException e) {
-      throw ApiException.of(e); // The original may quote credentials.
-    }
+    return new ApiCaller(health.api).exchange(request.method(), request.path(), request.body());
   }
 }

@@ -2,10 +2,11 @@ package io.github.csihealth.testkit.apiserver;
 
 import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.VOLUMES;
+import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.github.csihealth.testkit.internal.VolumeObjects;
 import java.util.HashMap;
 import java.util.List;
@@ -22,8 +23,8 @@ final class FakeVolumes {
   private final FakeNodes nodes;
   private final List<String> destroyed = new CopyOnWriteArrayList<>();
 
-  /** The descriptions of the PVs of the last round, by UID. */
-  private Map<String, String> known = Map.of();
+  /** The PVs of the last round, by UID. */
+  private Map<String, ObjectNode> known = Map.of();
 
   volatile boolean areLocal;
 
@@ -97,18 +98,20 @@ final class FakeVolumes {
   }
 
   private void noteDeletions() {
-    var present = new HashMap<String, String>();
-    for (ObjectNode volume : server.trees(VOLUMES)) {
-      JsonNode claim = volume.at("/spec/claimRef");
-      present.put(
-          Json.metadata(volume, "uid"),
-          "%s of PVC %s/%s"
-              .formatted(
-                  Json.metadata(volume, "name"),
-                  claim.path("namespace").asText(),
-                  claim.path("name").asText()));
+    var present = new HashMap<String, ObjectNode>();
+    server.trees(VOLUMES).forEach(volume -> present.put(Json.metadata(volume, "uid"), volume));
+    for (String uid : Sets.difference(known.keySet(), present.keySet())) {
+      destroyed.add(describe(requireNonNull(known.get(uid))));
     }
-    destroyed.addAll(Maps.difference(known, present).entriesOnlyOnLeft().values());
     known = present;
+  }
+
+  private static String describe(JsonNode volume) {
+    JsonNode claim = volume.at("/spec/claimRef");
+    return "%s of PVC %s/%s"
+        .formatted(
+            Json.metadata(volume, "name"),
+            claim.path("namespace").asText(),
+            claim.path("name").asText());
   }
 }

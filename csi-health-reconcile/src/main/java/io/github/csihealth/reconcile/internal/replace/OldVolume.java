@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.reconcile.internal.queue.Response;
+import io.github.csihealth.reconcile.internal.safety.ObjectFields;
 import io.github.csihealth.reconcile.internal.safety.Owner;
-import io.github.csihealth.reconcile.internal.safety.Times;
 import java.time.Instant;
 import java.util.List;
 
@@ -95,7 +95,7 @@ public record OldVolume(JsonNode json) {
   }
 
   boolean isTerminating() {
-    return json.path("metadata").hasNonNull("deletionTimestamp");
+    return ObjectFields.isTerminating(json);
   }
 
   /** Whether it outlives its PVC. */
@@ -105,7 +105,7 @@ public record OldVolume(JsonNode json) {
   }
 
   Instant since() {
-    return Times.read(annotations().path(SINCE));
+    return ObjectFields.time(annotations().path(SINCE));
   }
 
   String workload() {

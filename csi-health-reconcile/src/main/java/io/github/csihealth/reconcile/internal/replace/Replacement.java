@@ -5,6 +5,7 @@ import static io.github.csihealth.reconcile.internal.replace.Steps.declined;
 import static io.github.csihealth.reconcile.internal.replace.Steps.pause;
 import static io.github.csihealth.reconcile.internal.replace.Steps.step;
 import static io.github.csihealth.reconcile.internal.replace.Steps.waiting;
+import static io.github.csihealth.reconcile.internal.safety.ObjectFields.isTerminating;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.Claim;
@@ -351,10 +352,6 @@ public record Replacement(
   private static boolean isAbout(Decision decision, JsonNode claim) {
     return decision.claimVersion().isEmpty()
         || decision.claimVersion().equals(claim.at("/metadata/resourceVersion").asText());
-  }
-
-  private static boolean isTerminating(JsonNode claim) {
-    return claim.path("metadata").hasNonNull("deletionTimestamp");
   }
 
   private ReplacementStep take(ReplacementStep step, Runnable write) {

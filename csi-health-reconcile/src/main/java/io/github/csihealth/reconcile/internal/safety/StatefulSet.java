@@ -20,7 +20,7 @@ record StatefulSet(
         metadata.path("name").asText(),
         metadata.path("uid").asText(),
         json.at("/spec/ordinals/start").asLong(0),
-        metadata.hasNonNull("deletionTimestamp") ? 0 : json.at("/spec/replicas").asLong(1),
+        ObjectFields.isTerminating(json) ? 0 : json.at("/spec/replicas").asLong(1),
         Streams.stream(json.at("/spec/volumeClaimTemplates"))
             .map(template -> template.at("/metadata/name").asText())
             .toList());

@@ -130,9 +130,7 @@ public record Workload(
     Set<String> volumes = user.volumesOf(claim);
     return new Workload(
         Optional.empty(),
-        siblings.stream()
-            .filter(pod -> !pod.uses(claim) && !pod.claimsIn(volumes).isEmpty())
-            .toList(),
+        siblings.stream().filter(pod -> !pod.uses(claim) && pod.hasClaimIn(volumes)).toList(),
         volumes);
   }
 

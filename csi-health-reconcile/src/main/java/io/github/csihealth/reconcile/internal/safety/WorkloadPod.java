@@ -38,7 +38,7 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
   }
 
   Instant created() {
-    return Times.read(json.at("/metadata/creationTimestamp"));
+    return ObjectFields.time(json.at("/metadata/creationTimestamp"));
   }
 
   public boolean isReady() {
@@ -46,12 +46,12 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
   }
 
   public boolean isTerminating() {
-    return json.path("metadata").hasNonNull("deletionTimestamp");
+    return ObjectFields.isTerminating(json);
   }
 
   /** Whether it is Terminating, and its grace period is over. */
   public boolean isOverdue(Instant now) {
-    return Times.read(json.at("/metadata/deletionTimestamp")).isBefore(now);
+    return ObjectFields.time(json.at("/metadata/deletionTimestamp")).isBefore(now);
   }
 
   /**
@@ -75,7 +75,9 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
    */
   public Instant troubleSince(String claim) {
     Instant since =
-        isTrue("Ready") ? Instant.MAX : Times.read(condition("Ready").path("lastTransitionTime"));
+        isTrue("Ready")
+            ? Instant.MAX
+            : ObjectFields.time(condition("Ready").path("lastTransitionTime"));
     for (String volume : volumesOf(claim)) {
       for (var reports : List.of(pod.volumeHealth(), pod.annotatedHealth())) {
         VolumeHealthStatus health = reports.getOrDefault(volume, VolumeHealthStatus.ABSENT);
@@ -118,10 +120,9 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
         .toList();
   }
 
-  /** The names of the PVCs in its volumes with these names. */
-  List<String> claimsIn(Set<String> volumes) {
-    return claims().stream()
-        .filter(claim -> volumesOf(claim).stream().anyMatch(volumes::contains))
-        .toList();
+  /** Whether it has a PVC in one of the volumes with these names. */
+  boolean hasClaimIn(Set<String> volumes) {
+    return pod.volumes().stream()
+        .anyMatch(volume -> volumes.contains(volume.name()) && !volume.claimName().isEmpty());
   }
 }

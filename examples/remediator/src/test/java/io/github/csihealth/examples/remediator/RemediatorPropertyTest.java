@@ -1,13 +1,10 @@
 package io.github.csihealth.examples.remediator;
 
-import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.runtime.HealthWatcher;
-import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.support.StorageAccidents;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,7 +27,7 @@ class RemediatorPropertyTest {
   @MethodSource("io.github.csihealth.testkit.support.StorageAccidents#seeds")
   void failedVolumesAreReplacedAndNoneIsDestroyed(int seed) {
     try (var accidents = new StorageAccidents(seed);
-        var client = client(accidents.server)) {
+        var client = RunningRemediator.clientOf(accidents.server)) {
       accidents.server.create(
           """
           {"kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "db"},
@@ -39,12 +36,6 @@ class RemediatorPropertyTest {
               .formatted(TEMPLATE.formatted("data"), TEMPLATE.formatted("log")));
       accidents.play(() -> start(client, accidents));
     }
-  }
-
-  private static KubernetesClient client(InMemoryApiServer server) {
-    Config config = Config.fromKubeconfig(server.kubeconfig());
-    config.setRequestRetryBackoffLimit(0);
-    return new KubernetesClientBuilder().withConfig(config).build();
   }
 
   private static StorageAccidents.Controller start(

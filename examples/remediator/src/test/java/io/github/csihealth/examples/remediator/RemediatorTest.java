@@ -4,9 +4,7 @@ import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -45,22 +43,17 @@ class RemediatorTest {
   private final InMemoryApiServer server =
       InMemoryApiServer.start(() -> Instant.now().minus(Duration.ofDays(1)));
 
-  private final KubernetesClient client = client();
+  private final KubernetesClient client = RunningRemediator.clientOf(server);
   private final Database database = new Database(client);
   private RunningRemediator operator;
-
-  private KubernetesClient client() {
-    Config config = Config.fromKubeconfig(server.kubeconfig());
-    config.setRequestRetryBackoffLimit(0);
-    return new KubernetesClientBuilder().withConfig(config).build();
-  }
 
   private void startRemediator(boolean isDryRun) {
     startRemediator(isDryRun ? "--dry-run" : "--act", "--settle-time=0s");
   }
 
   private void startRemediator(String... flags) {
-    operator = RunningRemediator.start(client(), Duration.ofMillis(20), flags);
+    operator =
+        RunningRemediator.start(RunningRemediator.clientOf(server), Duration.ofMillis(20), flags);
   }
 
   @AfterEach

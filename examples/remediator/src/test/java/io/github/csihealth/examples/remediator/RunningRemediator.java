@@ -1,8 +1,11 @@
 package io.github.csihealth.examples.remediator;
 
+import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.HealthWatcher;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.javaoperatorsdk.operator.Operator;
 import java.time.Duration;
 
@@ -22,6 +25,13 @@ record RunningRemediator(Operator operator, HealthWatcher health) {
     } catch (ApiException | InterruptedException e) {
       throw new AssertionError(e);
     }
+  }
+
+  /** A client that does not retry, so that an injected fault reaches its caller. */
+  static KubernetesClient clientOf(InMemoryApiServer server) {
+    Config config = Config.fromKubeconfig(server.kubeconfig());
+    config.setRequestRetryBackoffLimit(0);
+    return new KubernetesClientBuilder().withConfig(config).build();
   }
 
   void stop() {

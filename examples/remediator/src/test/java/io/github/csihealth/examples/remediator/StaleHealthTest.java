@@ -3,9 +3,7 @@ package io.github.csihealth.examples.remediator;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.runtime.VolumeReplacer;
@@ -44,7 +42,7 @@ class StaleHealthTest {
 
   private final InMemoryApiServer server =
       InMemoryApiServer.start(() -> Instant.now().minus(Duration.ofDays(1)));
-  private final KubernetesClient client = client();
+  private final KubernetesClient client = RunningRemediator.clientOf(server);
   private final Database database = new Database(client);
   private RunningRemediator operator;
   private Monitor monitor;
@@ -167,18 +165,12 @@ class StaleHealthTest {
     assertThat(database.events()).doesNotContain("KeepingVolume", "ReplacingVolume");
   }
 
-  private KubernetesClient client() {
-    Config config = Config.fromKubeconfig(server.kubeconfig());
-    config.setRequestRetryBackoffLimit(0);
-    return new KubernetesClientBuilder().withConfig(config).build();
-  }
-
   private void start(String flags) {
     start(flags, Duration.ofMillis(20));
   }
 
   private void start(String flags, Duration pause) {
-    operator = RunningRemediator.start(client(), pause, flags.split(" "));
+    operator = RunningRemediator.start(RunningRemediator.clientOf(server), pause, flags.split(" "));
   }
 
   private void expectBlocked(String message) throws InterruptedException {
