@@ -17,6 +17,7 @@ import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.Status;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -62,6 +63,12 @@ final class Backend {
   private boolean isVendorApiUsed;
   private int listsInMode;
   private final Multiset<String> aborts = HashMultiset.create();
+
+  /**
+   * By token, the entry that a page repeats. It keeps its health, because a controller may store
+   * both if a list says two things about one volume.
+   */
+  private final Map<String, VolumeHealth> repeats = new HashMap<>();
 
   /** Since {@link #resetPolls}, the calls that do not count as polls. */
   private final Set<String> otherCalls = new TreeSet<>();
@@ -194,15 +201,20 @@ final class Backend {
       return FakeDriver.page("page-3");
     }
     failIf(mode == Mode.LAST_PAGE_FAILS, Status.INTERNAL);
+    VolumeHealth repeat = repeats.get(token);
+    if (repeat != null) {
+      return FakeDriver.page(repeat.getVolumeId(), repeat);
+    }
     List<VolumeHealth> rest =
         volumes.keySet().stream()
-            .filter(handle -> handle.compareTo(token) > 0 || token.equals(handle + AGAIN))
+            .filter(handle -> handle.compareTo(token) > 0)
             .map(this::health)
             .filter(health -> health.getHealthStatusesCount() > 0 || mode == Mode.HEALTHY_LISTED)
             .toList();
     if (mode == Mode.REPEATED && !rest.isEmpty()) {
-      String first = rest.get(0).getVolumeId();
-      return FakeDriver.page(token.endsWith(AGAIN) ? first : first + AGAIN, rest.get(0));
+      String again = rest.get(0).getVolumeId() + AGAIN;
+      repeats.put(again, rest.get(0));
+      return FakeDriver.page(again, rest.get(0));
     }
     int size =
         request.getMaxEntries() > 0 ? Math.min(request.getMaxEntries(), rest.size()) : rest.size();
