@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Decision.Reason;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ActionGuardTest {
   private final ActionGuard guard = new ActionGuard();
@@ -285,5 +287,68 @@ class ActionGuardTest {
   void aNegativeSettleTimeIsRejected() {
     assertThatThrownBy(() -> new ActionGuard(Duration.ofSeconds(-1)))
         .hasMessageContaining("settleTime");
+  }
+
+  @Test
+  void criteriaThatProveNothingAreRejected() {
+    var unknown = Set.of(VolumeHealthStatusType.UNKNOWN);
+    var negative = Duration.ofSeconds(-1);
+    Claim claim = failed("a0", 0);
+    assertThatThrownBy(() -> guard.checkAge(claim, unknown, Duration.ZERO, at(0)))
+        .hasMessageContaining("UNKNOWN");
+    assertThatThrownBy(() -> guard.checkAge(claim, Set.of(INACCESSIBLE), negative, at(0)))
+        .hasMessageContaining("minAge");
+    assertThatThrownBy(() -> ReplacementPolicy.after(negative, Set.of(INACCESSIBLE)))
+        .hasMessageContaining("minAge");
+    assertThatThrownBy(() -> ReplacementPolicy.after(Duration.ZERO, Set.of()))
+        .hasMessageContaining("at least one status");
+  }
+
+  @Test
+  void aHealthyPvcIsNotPartOfAnOutage() {
+    watch(failed("a1", 0), 0);
+    watch(failed("a2", 0), 0);
+    expect(watch(healthy("a0"), 0), 1, Reason.NOT_FAILED);
+  }
+
+  @Test
+  void aNodeThatSawItHealthyCountsAfterItHasStoppedChecking() {
+    Claim disputed = onNodes("a0", 0, node("unhealthy", 0, 24), node("healthy", 0, 20));
+    expect(watch(disputed, 26), 26, Reason.TOO_EARLY);
+    Claim agreed = onNodes("b0", 0, node("unhealthy", 0, 24), node("unhealthy", 0, 20));
+    expect(watch(agreed, 26), 26, Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"since", "lastChecked"})
+  void aNodeReportWithoutATimeProvesNothing(String field) {
+    String report = node("unhealthy", 0, 60).replace(field, "other");
+    expect(watch(onNodes("a0", 0, report), 60), 60, Reason.UNPROVEN);
+  }
+
+  @Test
+  void aHealthyNodeDoesNotRenewTheFaultOfAnother() {
+    addHealthy(5);
+    Claim claim = watch(failed("a0", 0), 0);
+    watch(onNodes("a1", 0, node("unhealthy", 0, 1), node("healthy", 0, 1)), 1);
+    watch(onNodes("a1", 0, node("unhealthy", 0, 1), node("healthy", 0, 5)), 5);
+    expect(claim, 6, Reason.OUTAGE);
+    expect(claim, 7, Reason.SETTLING);
+  }
+
+  @Test
+  void aReplicaWorksIfItsPvcIsBoundAndAtWorstDegraded() {
+    Claim slow =
+        Claim.parse(
+            """
+            {"metadata": {"uid": "a1"}, "status": {"phase": "Bound",
+              "healthStatus": {"healthConditions": [{"status": "Degraded", "reason": "Slow"}]}}}
+            """);
+    Claim pending = Claim.parse("{\"metadata\": {\"uid\": \"a1\"}}");
+    for (Claim claim : List.of(slow, pending)) {
+      var replica = new Disruption.Replica("db-1", true, List.of(claim));
+      assertThat(new Disruption(List.of(replica), List.of()).check().isSafe())
+          .isEqualTo(claim.isBound());
+    }
   }
 }

@@ -14,6 +14,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -177,5 +180,37 @@ class FreshnessTest {
         "{'status': {'healthStatus': {'healthConditions': [{'status': 'Unknown', 'reason': 'New'}]}}}");
     rig.run(30);
     assertOnlyDataIsStale();
+  }
+
+  @Test
+  void onlyTheHeartbeatOfItsDriverVouchesAndOnlyForItsOwnPv() {
+    ObjectNode foreign = rig.api.lease.deepCopy();
+    foreign.withObject("/metadata/annotations").put("csihealth.github.io/driver", "another");
+    assertThat(check(Set.of("storage"), foreign)).isEqualTo(NO_HEARTBEAT);
+    assertThat(check(rig.api.claim("data"), rig.api.volume("other"))).isEqualTo(STALE);
+  }
+
+  @Test
+  void aPvcWithoutAVersionOrWithVsphereHealthIsNotCovered() {
+    Claim withoutVersion = Pvcs.healthy("a0");
+    Claim ofVsphere = Pvcs.vsphere("a0", 0, "inaccessible", 0);
+    var volume =
+        new PersistentVolume("pv", Cluster.DRIVER, "", "a0", true, Set.of(), VolumeMode.FILESYSTEM);
+    assertThat(check(withoutVersion, volume)).isEqualTo(STALE);
+    assertThat(check(ofVsphere, volume)).isEqualTo(NO_HEARTBEAT);
+  }
+
+  @Test
+  void aHeartbeatExpiresExactlyAMinuteAfterItsRenewal() {
+    Heartbeat heartbeat = Heartbeat.parseList(rig.api.lease.toString()).get(0);
+    rig.now = heartbeat.renewTime().plusMillis(59_999);
+    assertThat(rig.freshness("data")).isEqualTo(FRESH);
+    rig.now = heartbeat.renewTime().plusSeconds(60);
+    assertThat(rig.freshness("data")).isEqualTo(STALE);
+  }
+
+  private Freshness check(Claim claim, PersistentVolume volume) {
+    return Freshness.of(
+        claim, volume, Heartbeat.parseList(rig.api.lease.toString()), Set.of("storage"), rig.now);
   }
 }

@@ -7,6 +7,7 @@ import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
 import static io.github.csihealth.reconcile.Shop.DATABASE;
 import static io.github.csihealth.reconcile.Shop.STATEFUL_SET;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -558,5 +559,19 @@ class ReplacementEngineTest {
   void noFaultIsInventedForAHealthyVolume() {
     assertThat(expect(DATA, Kind.RETAINING_VOLUME).message())
         .isEqualTo("Volume %s is replaced, and kept with its data".formatted(volume));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', data-db-0", "shop, ''"})
+  void aPvcNeedsANamespaceAndAName(String namespace, String name) {
+    assertThatThrownBy(() -> engine.reconcile(namespace, name, () -> SAFE, api, shop.now))
+        .hasMessageContaining("the namespace and the name");
+  }
+
+  @Test
+  void podsWithoutAnOwnerTakeTurnsWithEveryWorkload() {
+    shop.pod("db-0", "", DATA);
+    expect(Kind.RETAINING_VOLUME);
+    expect("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, volume);
   }
 }

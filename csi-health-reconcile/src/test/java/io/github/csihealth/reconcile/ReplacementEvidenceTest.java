@@ -317,4 +317,19 @@ class ReplacementEvidenceTest extends ReplacementFixture {
     shop.remove(CLAIMS, "m");
     expect(Reason.INCOMPLETE_VIEW, "catch up");
   }
+
+  @Test
+  void theContactsOfTwoLeasesInFormat4AreNotMixed() {
+    storeHeartbeatsWithout(POLL_START);
+    fail();
+    shop.poll();
+    ObjectNode other = shop.heartbeat().deepCopy();
+    other.withObject("/metadata").put("name", "zzz");
+    other.withObject("/metadata/annotations").put("csihealth.github.io/driver", "another");
+    for (int i = 0; i < 4; i++) {
+      other.withObject("/metadata/annotations").put(LAST_CONTACT, shop.now.toString());
+      shop.put(HEARTBEATS, other.deepCopy());
+      assertDecision(renewAndCheck(), Reason.STALE, "next poll");
+    }
+  }
 }

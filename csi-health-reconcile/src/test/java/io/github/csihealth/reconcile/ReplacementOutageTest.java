@@ -402,4 +402,16 @@ class ReplacementOutageTest extends ReplacementFixture {
     shop.pass(10);
     expect(Reason.SAFE);
   }
+
+  @Test
+  void aVolumeThatTurnsStaleASecondTimeCountsFromThen() {
+    shop.tenants(5);
+    shop.reports.put("t0", null);
+    shop.pass(70);
+    shop.reports.clear();
+    shop.pass(30);
+    shop.reports.put("t0", null);
+    fail();
+    expect(Reason.OUTAGE, "turned stale");
+  }
 }

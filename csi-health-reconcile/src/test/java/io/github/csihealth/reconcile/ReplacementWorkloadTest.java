@@ -414,4 +414,24 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     policy = POLICY.allowingOnlyCopy();
     expect(Reason.SAFE);
   }
+
+  @Test
+  void theControllerOfAPodIsItsOwnerWhereverItIsListed() {
+    String other = owner("Job").replace("'controller': true", "'controller': false");
+    shop.database(other + ", " + DATABASE, 2, "data");
+    fail();
+    expect(Reason.UNKNOWN_WORKLOAD, "Database");
+    policy = OF_DATABASE;
+    expect(Reason.SAFE);
+  }
+
+  @Test
+  void aFaultOfItsNodesDriverCountsForAReplica() {
+    failDatabase("StatefulSet", 2);
+    shop.put(
+        CSI_NODES,
+        Shop.json(
+            "{'metadata': {'name': 'node-of-db-1'}, 'spec': {'drivers': [{'name': 'disk'}]}, 'status': {'storageHealth': [{'name': 'disk', 'healthConditions': [{'status': 'StorageUnreachable', 'reason': 'X'}]}]}}"));
+    expect(Reason.REPLICA_UNAVAILABLE, "in pod db-1");
+  }
 }
