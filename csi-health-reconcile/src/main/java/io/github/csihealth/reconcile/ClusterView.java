@@ -199,7 +199,10 @@ public final class ClusterView {
               Reason.NO_CLAIM, "There is no PVC " + key + ". Check its namespace and name");
     }
     if (claims.isTerminating(claim)) {
-      return () -> Decisions.of(Reason.NO_CLAIM, "The PVC is being deleted");
+      return () ->
+          Decisions.of(
+              Reason.NO_CLAIM,
+              "The PVC is being deleted. Waiting until it is gone and has been created again");
     }
     var heartbeats = new HeartbeatEvidence(snapshot, trustedNamespaces, claims, policy, now);
     snapshot.list(Resource.HEARTBEATS).ifPresent(unused -> pollStarts.observe(heartbeats.all));

@@ -52,7 +52,10 @@ public record Decision(
     /** The API server would not evict a pod that uses the PVC, usually because of a budget. */
     DISRUPTION_BUDGET,
 
-    /** Another replica is not Ready, or none has a working volume. */
+    /**
+     * Another replica is not Ready or none has a working volume, or the PVC's pod does not
+     * terminate.
+     */
     REPLICA_UNAVAILABLE,
 
     /** Something that the decision needs is missing, cannot be read, or is not up to date. */

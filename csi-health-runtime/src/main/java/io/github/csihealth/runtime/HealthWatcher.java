@@ -252,9 +252,10 @@ public final class HealthWatcher implements AutoCloseable {
   private Decision unreadable(Decision incomplete, Resource resource, ApiException error) {
     log.warnRarely("cannot list " + resource + ": " + error.getMessage());
     String cause = error.status() == 0 ? "the API server does not respond" : error.getMessage();
+    String remedy = error.status() == 403 ? ". Grant the permission to list them" : "";
     return new Decision(
         incomplete.reason(),
-        incomplete.message() + ", because it cannot be read: " + cause,
+        incomplete.message() + ", because it cannot be read: " + cause + remedy,
         incomplete.checkAgain(),
         incomplete.claimUid(),
         incomplete.claimVersion());
