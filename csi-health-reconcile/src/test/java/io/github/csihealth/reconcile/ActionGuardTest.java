@@ -351,4 +351,42 @@ class ActionGuardTest {
           .isEqualTo(claim.isBound());
     }
   }
+
+  @Test
+  void aListedChangeDoesNotInheritAnAge() {
+    watch(failed("a0", 0), 0);
+    guard.observeListed(Pvcs.failedAndDegraded("a0", 90), at(90));
+    expect(Pvcs.failedAndDegraded("a0", 90), 90, Reason.TOO_EARLY);
+  }
+
+  @Test
+  void aNodeReportBelongsToTheOutageInWhichItWasFirstSeen() {
+    addHealthy(5);
+    watch(onNodes("a1", 0, node("unhealthy", 0, 0)), 0);
+    watch(onNodes("a1", 0, node("healthy", 1, 1)), 1);
+    Claim claim = watch(failed("a0", 2000), 2000);
+    for (int minute = 2000; minute <= 4000; minute += 4) {
+      watch(onNodes("a1", 0, node("unhealthy", 2000, minute)), minute);
+    }
+    expect(claim, 4000, Reason.OUTAGE);
+  }
+
+  @Test
+  void aRecoveryCountsFromWhenItWasFirstSeen() {
+    Claim claim = watch(failed("a0", 0), 0);
+    watch(failed("a1", 0), 0);
+    watch(healthy("a1"), 20);
+    watch(healthy("a1"), 29);
+    expect(claim, 30, Reason.SAFE);
+  }
+
+  @Test
+  void aVolumeThatMayHaveRecoveredBeforeTheFailureMakesNoStraggler() {
+    addHealthy(50);
+    IntStream.range(2, 5).forEach(i -> watch(failed("a" + i, 0), 0));
+    Claim claim = watch(failed("a0", 5), 5);
+    watch(failed("a1", 5), 5);
+    IntStream.range(2, 5).forEach(i -> guard.observeListed(healthy("a" + i), at(60)));
+    expect(claim, 90, Reason.OUTAGE);
+  }
 }

@@ -192,11 +192,12 @@ class FreshnessTest {
 
   @Test
   void aPvcWithoutAVersionOrWithVsphereHealthIsNotCovered() {
-    Claim withoutVersion = Pvcs.healthy("a0");
+    ObjectNode json = rig.api.claims.get("data").deepCopy();
+    json.withObject("/metadata").remove("resourceVersion");
     Claim ofVsphere = Pvcs.vsphere("a0", 0, "inaccessible", 0);
     var volume =
         new PersistentVolume("pv", Cluster.DRIVER, "", "a0", true, Set.of(), VolumeMode.FILESYSTEM);
-    assertThat(check(withoutVersion, volume)).isEqualTo(STALE);
+    assertThat(check(Claim.fromTree(json), rig.api.volume("data"))).isEqualTo(STALE);
     assertThat(check(ofVsphere, volume)).isEqualTo(NO_HEARTBEAT);
   }
 

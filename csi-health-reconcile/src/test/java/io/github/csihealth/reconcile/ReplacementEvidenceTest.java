@@ -332,4 +332,12 @@ class ReplacementEvidenceTest extends ReplacementFixture {
       assertDecision(renewAndCheck(), Reason.STALE, "next poll");
     }
   }
+
+  @Test
+  void aCheckThatReadNoHeartbeatIsNotTheFirstOfTwo() {
+    fail();
+    shop.poll();
+    shop.view.checkReplacement("shop", DATA, policy, ClusterSnapshot.EMPTY, shop.now);
+    assertDecision(shop.check(DATA, policy), Reason.STALE, "next heartbeat");
+  }
 }

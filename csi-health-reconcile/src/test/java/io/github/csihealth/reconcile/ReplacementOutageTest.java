@@ -414,4 +414,24 @@ class ReplacementOutageTest extends ReplacementFixture {
     fail();
     expect(Reason.OUTAGE, "turned stale");
   }
+
+  @Test
+  void aTerminatingPvcIsNoWitness() {
+    shop.tenants(2);
+    shop.terminate(CLAIMS, "t0");
+    shop.unselected.addAll(List.of("t1", "log-db-0"));
+    fail();
+    expect(Reason.STALE, "all other volumes");
+  }
+
+  @Test
+  void aPvcThatWasRecreatedTwiceLeavesNoWorkingVolumeBehind() {
+    shop.tenants(2);
+    shop.claim("bank", "t0");
+    shop.claim("bank", "t0");
+    shop.health("t1", INACCESSIBLE);
+    shop.pass(2000);
+    fail();
+    expect(Reason.OUTAGE);
+  }
 }

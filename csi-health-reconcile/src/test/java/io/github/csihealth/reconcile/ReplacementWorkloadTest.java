@@ -425,13 +425,22 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     expect(Reason.SAFE);
   }
 
-  @Test
-  void aFaultOfItsNodesDriverCountsForAReplica() {
+  @ParameterizedTest
+  @CsvSource({"disk, REPLICA_UNAVAILABLE", "nfs, SAFE"})
+  void aFaultOfAReplicasNodeCountsForTheDriverOfItsVolume(String driver, Reason reason) {
     failDatabase("StatefulSet", 2);
     shop.put(
         CSI_NODES,
         Shop.json(
-            "{'metadata': {'name': 'node-of-db-1'}, 'spec': {'drivers': [{'name': 'disk'}]}, 'status': {'storageHealth': [{'name': 'disk', 'healthConditions': [{'status': 'StorageUnreachable', 'reason': 'X'}]}]}}"));
-    expect(Reason.REPLICA_UNAVAILABLE, "in pod db-1");
+            "{'metadata': {'name': 'node-of-db-1'}, 'spec': {'drivers': [{'name': '%s'}]}, 'status': {'storageHealth': [{'name': '%1$s', 'healthConditions': [{'status': 'StorageUnreachable', 'reason': 'X'}]}]}}",
+            driver));
+    expect(reason);
+  }
+
+  @Test
+  void anInlineVolumeOfTheSameNameIsNoCopy() {
+    failDatabase("Database", 2);
+    shop.set(PODS, "db-1", "/spec", "{'volumes': [{'name': 'data', 'csi': {'driver': 'disk'}}]}");
+    expect(Reason.ONLY_COPY);
   }
 }
