@@ -1,8 +1,10 @@
 package io.github.csihealth.csi.mount;
 
 import io.github.csihealth.model.VolumeHealthReport;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -11,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  * A block device or a path to one, and the rules by which its state follows from its parts.
  *
  * @param node its name in {@code /dev}; empty for a btrfs pool, which is no device itself
+ * @param home its directory in sysfs; empty if it is gone, or no block device
  * @param name what users call it
  * @param problem why it is not up, or what it has lost; otherwise empty
  * @param loss the fault of a device that works although it has lost a part
  */
 record Device(
     String node,
+    Optional<Path> home,
     String name,
     String type,
     State state,
@@ -43,26 +47,48 @@ record Device(
     DOWN
   }
 
+  static final String MULTIPATH = "multipath";
+  static final String PARTITION = "partition";
+
   private static final int NAMES_IN_A_MESSAGE = 4;
 
-  static Device of(String node, String name, String type, List<Device> parts) {
-    return new Device(node, name, type, State.UP, "", null, Link.NONE, parts);
+  static Device of(Path home, String name, String type, List<Device> parts) {
+    return up(Sysfs.name(home), Optional.of(home), name, type, parts);
   }
 
-  static Device of(String name, String type) {
-    return of(name, name, type, List.of());
+  static Device of(Path home, String type, List<Device> parts) {
+    return of(home, Sysfs.name(home), type, parts);
+  }
+
+  static Device pool(String name, List<Device> members) {
+    return up("", Optional.empty(), name, "btrfs pool", members);
+  }
+
+  static Device server(String share, String type) {
+    return up(share, Optional.empty(), share, type, List.of());
   }
 
   static Device detached(String name) {
-    return of(name, "disk").in(State.DETACHED, "device " + name + " is detached");
+    return up(name, Optional.empty(), name, "disk", List.of())
+        .in(State.DETACHED, "device " + name + " is detached");
+  }
+
+  private static Device up(
+      String node, Optional<Path> home, String name, String type, List<Device> parts) {
+    return new Device(node, home, name, type, State.UP, "", null, Link.NONE, parts);
   }
 
   Device in(State state, String problem) {
-    return new Device(node, name, type, state, problem, null, link, parts);
+    return new Device(node, home, name, type, state, problem, null, link, parts);
+  }
+
+  Device ifResumed() {
+    return state == State.SUSPENDED ? in(State.UP, "") : this;
   }
 
   Device asLink(boolean isUp) {
-    return new Device(node, name, type, state, problem, loss, isUp ? Link.UP : Link.DOWN, parts);
+    return new Device(
+        node, home, name, type, state, problem, loss, isUp ? Link.UP : Link.DOWN, parts);
   }
 
   /** For a device that needs one of its paths. Without any, it queues I/O, or may. */
@@ -79,6 +105,9 @@ record Device(
 
   /** For a device whose parts each hold some of its data. The rest can still be read. */
   Device onAllParts() {
+    if (!parts.isEmpty() && parts.stream().allMatch(part -> part.state == State.SUSPENDED)) {
+      return in(State.SUSPENDED, parts.get(0).problem);
+    }
     List<Device> down = down(parts);
     if (down.isEmpty()) {
       return this;
@@ -107,7 +136,7 @@ record Device(
   }
 
   Device losing(@Nullable MountFault fault, String text) {
-    return new Device(node, name, type, state, text, fault, link, parts);
+    return new Device(node, home, name, type, state, text, fault, link, parts);
   }
 
   boolean isPool() {
@@ -116,6 +145,28 @@ record Device(
 
   boolean isUp() {
     return state == State.UP;
+  }
+
+  /** A suspension is no fault by itself, since ordinary maintenance needs it. */
+  boolean isDown() {
+    return state != State.UP && state != State.SUSPENDED;
+  }
+
+  boolean isMultipath() {
+    return type.equals(MULTIPATH);
+  }
+
+  boolean isPartition() {
+    return type.equals(PARTITION);
+  }
+
+  boolean isBottom() {
+    return parts.isEmpty();
+  }
+
+  /** The block devices that a file system on this one uses. */
+  List<Device> members() {
+    return isPool() ? parts : List.of(this);
   }
 
   boolean queues() {
@@ -138,8 +189,8 @@ record Device(
               : MountFault.UNRESPONSIVE.report(problem);
       case UP ->
           parts.stream()
-              .filter(Device::isUp)
-              .map(part -> part.report(false))
+              .filter(part -> !part.isDown())
+              .map(part -> part.ifResumed().report(false))
               .reduce(
                   loss == null ? VolumeHealthReport.HEALTHY : loss.report(problem),
                   VolumeHealthReport::plus);
@@ -153,7 +204,7 @@ record Device(
   }
 
   static List<Device> down(List<Device> devices) {
-    return devices.stream().filter(device -> !device.isUp()).toList();
+    return devices.stream().filter(Device::isDown).toList();
   }
 
   /** Such as "1 of 2 paths is down (sdb)". */

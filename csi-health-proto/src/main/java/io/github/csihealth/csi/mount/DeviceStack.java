@@ -2,14 +2,15 @@ package io.github.csihealth.csi.mount;
 
 import static io.github.csihealth.csi.mount.Sysfs.list;
 import static io.github.csihealth.csi.mount.Sysfs.name;
+import static io.github.csihealth.csi.mount.Sysfs.number;
 import static io.github.csihealth.csi.mount.Sysfs.text;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
-import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import io.github.csihealth.csi.mount.Device.State;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,49 +27,103 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeviceStack {
 
-  /** How many devices each btrfs profile can lose. */
-  private static final Map<String, Integer> BTRFS_PROFILES =
-      Map.of(
-          "single", 0, "dup", 0, "raid0", 0, "raid1", 1, "raid10", 1, "raid5", 1, "raid1c3", 2,
-          "raid6", 2, "raid1c4", 3);
+  private static final Pattern LVM_IMAGE = Pattern.compile(".*_[rm]image_[0-9]+");
 
-  private final Path sysfs;
+  /** LVM's RAID 0 has images too, but no metadata. */
+  private static final Pattern LVM_REDUNDANCY = Pattern.compile(".*_([rm]meta|mimage)_[0-9]+");
+
+  private final Path root;
+  private final MountTable table;
   private final Disks disks = new Disks();
   private final Map<Path, Device> known = new ConcurrentHashMap<>();
-  private @Nullable Map<String, Path> btrfsByMember;
+  private @Nullable Map<String, Path> linksByNumber;
+  private @Nullable BtrfsPools btrfs;
 
-  DeviceStack(Path sysfs) {
-    this.sysfs = sysfs;
+  /** The root is where {@code sys} and {@code dev} are. */
+  DeviceStack(Path root, MountTable table) {
+    this.root = root;
+    this.table = table;
   }
 
   /** The device with this {@code major:minor}. */
   Device numbered(String number) throws IOException {
-    Path devices = sysfs.resolve("dev/block");
-    Device device = at(devices.resolve(number));
-    if (!device.isUp() && !Files.isDirectory(devices)) {
-      throw new NoSuchFileException(devices.toString());
+    Path link = root.resolve("sys/dev/block/" + number);
+    Device device = at(link);
+    if (device.home().isPresent()) {
+      return device;
     }
-    return device;
+    if (Files.isSymbolicLink(link) && !Files.exists(link)) {
+      throw new IOException("the directory of " + device.name() + " is hidden");
+    }
+    return at(linkTo(number));
+  }
+
+  /** Some container runtimes hide {@code dev/block}, but not {@code class/block}. */
+  Path linkTo(String number) throws IOException {
+    Path link = root.resolve("sys/dev/block/" + number);
+    if (link.toFile().exists() || !list(root, "sys/dev/block").isEmpty()) {
+      return link;
+    }
+    return linksByNumber().getOrDefault(number, link);
+  }
+
+  private synchronized Map<String, Path> linksByNumber() throws IOException {
+    if (linksByNumber == null) {
+      var links = new HashMap<String, Path>();
+      for (Path link : list(root, "sys/class/block")) {
+        links.put(text(link, "dev"), link);
+      }
+      links.remove("");
+      if (links.isEmpty()) {
+        throw new IOException("dev/block and class/block are empty or hidden");
+      }
+      linksByNumber = links;
+    }
+    return linksByNumber;
   }
 
   /**
-   * Empty if a btrfs was mounted by a name that sysfs does not know.
+   * Empty if the mount is one of several btrfs file systems, all of which work.
    *
    * @param tested the members of a btrfs about which more is known than sysfs shows, by name
    */
   Optional<Device> under(Mount mount, Map<String, Device> tested) throws IOException {
-    if (!mount.type().equals("btrfs")) {
-      Device device = numbered(mount.device());
-      // Only the mount table still knows the name of a device that is gone.
-      boolean isNameless =
-          !device.isUp()
-              && device.name().equals(mount.device())
-              && mount.source().startsWith("/dev/");
-      return Optional.of(
-          isNameless ? Device.detached(mount.source().substring("/dev/".length())) : device);
+    if (mount.type().equals("btrfs")) {
+      return pool(mount, tested);
     }
-    Path pool = btrfsByMember().get(mount.source());
-    return pool == null ? Optional.empty() : Optional.of(btrfs(pool, tested));
+    Device device = numbered(mount.device());
+    // Only the mount table still knows the name of a device that is gone.
+    boolean isNameless =
+        !device.isUp()
+            && device.name().equals(mount.device())
+            && mount.source().startsWith("/dev/");
+    return Optional.of(
+        isNameless ? Device.detached(mount.source().substring("/dev/".length())) : device);
+  }
+
+  private Optional<Device> pool(Mount mount, Map<String, Device> tested) throws IOException {
+    var pools = new ArrayList<Device>();
+    for (Path pool : btrfs().candidates(mount)) {
+      List<Device> members =
+          allAt(list(pool, "devices")).stream()
+              .map(member -> tested.getOrDefault(member.node(), member))
+              .toList();
+      pools.add(BtrfsPools.read(pool, members));
+    }
+    if (pools.size() == 1) {
+      return Optional.of(pools.get(0));
+    }
+    if (!pools.isEmpty() && pools.stream().allMatch(pool -> pool.report(false).isHealthy())) {
+      return Optional.empty();
+    }
+    throw new IOException("cannot tell which btrfs is on " + mount.source());
+  }
+
+  private synchronized BtrfsPools btrfs() throws IOException {
+    if (btrfs == null) {
+      btrfs = new BtrfsPools(root, table);
+    }
+    return btrfs;
   }
 
   /** A link to a device stays while something holds the device, but dangles once that is gone. */
@@ -92,17 +148,36 @@ final class DeviceStack {
   private Device read(Path home) throws IOException {
     String node = name(home);
     if (home.resolve("partition").toFile().exists()) {
-      return Device.of(node, node, "partition", List.of(at(requireNonNull(home.getParent()))))
-          .onAllParts();
+      Device disk = at(requireNonNull(home.getParent()));
+      return Device.of(home, Device.PARTITION, List.of(disk)).onAllParts();
     }
     String size = text(home, "size");
+    if (size.equals("0") && node.startsWith("dm-")) { // A table that is being loaded may name it.
+      return Device.of(home, "device-mapper", List.of())
+          .in(State.SUSPENDED, node + " has no active table");
+    }
     if (size.isEmpty() || size.equals("0")) {
       return Device.detached(node);
     }
     if (node.startsWith("dm-")) {
       return mapper(home);
     }
-    return node.startsWith("md") ? array(home) : disks.read(home);
+    if (node.startsWith("md")) {
+      return array(home);
+    }
+    List<Device> parts = allAt(list(home, "slaves"));
+    return parts.isEmpty() ? disks.read(home) : stacked(home, parts);
+  }
+
+  /** Such as bcache. DRBD alone keeps working without its disk, since it has a peer. */
+  private static Device stacked(Path home, List<Device> parts) {
+    String type = name(home).replaceFirst("[0-9]+$", "");
+    Device device = Device.of(home, type, parts);
+    List<Device> down = Device.down(parts);
+    if (type.equals("drbd") && !down.isEmpty()) {
+      return device.losing(MountFault.RAID_DEGRADED, down.get(0).problem());
+    }
+    return device.onAllParts();
   }
 
   /** Only root may read the table, so the UUID and the names of the parts tell what it does. */
@@ -115,37 +190,49 @@ final class DeviceStack {
     if (uuid.startsWith("mpath-") || home.resolve("mq").toFile().exists()) {
       List<Device> paths =
           parts.stream()
-              .map(path -> path.link() == Device.Link.NONE ? path.asLink(path.isUp()) : path)
+              .map(path -> path.link() == Device.Link.NONE ? path.asLink(!path.isDown()) : path)
               .toList();
-      device = Device.of(name(home), name, "multipath", paths).onAnyPath();
+      device = Device.of(home, name, Device.MULTIPATH, paths).onAnyPath();
     } else {
       String type =
           uuid.startsWith("LVM-")
               ? "LVM"
               : uuid.startsWith("CRYPT-") ? "dm-crypt" : "device-mapper";
-      device = Device.of(name(home), name, type, parts);
+      device = Device.of(home, name, type, parts);
       // A table without devices has the target "error", or "zero", which sparse snapshots sit on.
       boolean isError =
           parts.isEmpty()
               && Files.isDirectory(home.resolve("slaves"))
               && !name.matches(".*(zero|_vorigin).*");
-      device = isError ? device.in(State.FAILED, name + " maps to no device") : mapping(device);
+      device =
+          isError ? device.in(State.FAILED, name + " maps to no device") : mapping(home, device);
     }
     return device.isUp() && text(home, "dm/suspended").equals("1")
         ? device.in(State.SUSPENDED, name + " is suspended")
         : device;
   }
 
-  private static Device mapping(Device device) {
-    List<Device> images = named(device, ".*_[rm]image_[0-9]+");
-    // LVM's RAID 0 has images too, but no metadata. The other levels cannot be told apart.
-    return images.size() < 2 || named(device, ".*_([rm]meta|mimage)_[0-9]+").isEmpty()
-        ? device.onAllParts()
-        : device.asArray(Device.down(images), 0, images.size(), images.size() - 1);
+  /** Sysfs does not show the level of an LVM RAID, but its size tells how many images it needs. */
+  private static Device mapping(Path home, Device device) throws IOException {
+    List<Device> images = named(device, LVM_IMAGE);
+    List<Device> down = Device.down(images);
+    if (down.isEmpty() || images.size() < 2 || named(device, LVM_REDUNDANCY).isEmpty()) {
+      return device.onAllParts();
+    }
+    double imageSize = 0;
+    for (Device image : images) {
+      imageSize = Math.max(imageSize, sectors(home.resolve("slaves/" + image.node())));
+    }
+    int needed = imageSize == 0 ? 1 : (int) Math.max(1, Math.round(sectors(home) / imageSize));
+    return device.asArray(down, 0, images.size(), images.size() - needed);
   }
 
-  private static List<Device> named(Device device, String pattern) {
-    return device.parts().stream().filter(part -> part.name().matches(pattern)).toList();
+  private static long sectors(Path home) throws IOException {
+    return requireNonNullElse(Longs.tryParse(text(home, "size")), 0L);
+  }
+
+  private static List<Device> named(Device device, Pattern pattern) {
+    return device.parts().stream().filter(part -> pattern.matcher(part.name()).matches()).toList();
   }
 
   /** An idle array has not noticed that a member is gone, so each member is asked too. */
@@ -157,21 +244,21 @@ final class DeviceStack {
       String role = text(home, "md/dev-" + member.node() + "/state");
       boolean isFaulty = role.contains("faulty");
       members.add(
-          isFaulty && member.isUp()
+          isFaulty && !member.isDown()
               ? member.in(State.FAILED, member.name() + " is faulty")
               : member);
-      if (isFaulty || (role.contains("in_sync") && !member.isUp())) {
+      if (isFaulty || (role.contains("in_sync") && member.isDown())) {
         down.add(members.get(members.size() - 1));
         unnoticed += isFaulty ? 0 : 1;
       }
     }
     String level = text(home, "md/level");
-    Device array = Device.of(name(home), name(home), "MD " + level, members);
+    Device array = Device.of(home, "MD " + level, members);
     if (!level.startsWith("raid")) {
       return array.onAllParts();
     }
-    int size = number(text(home, "md/raid_disks"));
-    int lost = unnoticed + number(text(home, "md/degraded"));
+    int size = number(home, "md/raid_disks");
+    int lost = unnoticed + number(home, "md/degraded");
     int tolerance =
         switch (level) {
           case "raid0" -> 0;
@@ -181,49 +268,15 @@ final class DeviceStack {
         };
     // A faulty member stays listed after a spare has replaced it.
     List<Device> named = down.subList(0, Math.min(lost, down.size()));
-    return array.asArray(named, lost - named.size(), size, tolerance);
-  }
-
-  private Device btrfs(Path pool, Map<String, Device> tested) throws IOException {
-    List<Device> members =
-        allAt(list(pool, "devices")).stream()
-            .map(member -> tested.getOrDefault(member.node(), member))
-            .toList();
-    Device device = Device.of("", name(pool), "btrfs pool", members);
-    List<Device> down = Device.down(members);
-    int absent = 0;
-    for (Path member : list(pool, "devinfo")) {
-      absent += number(text(member, "missing"));
+    Device judged = array.asArray(named, lost - named.size(), size, tolerance);
+    if (judged.loss() != null
+        && named.isEmpty()
+        && text(home, "md/sync_action").equals("recover")) {
+      return array.losing(
+          MountFault.RAID_DEGRADED,
+          "%s is rebuilding, with %s of %s RAID members in sync"
+              .formatted(array.name(), size - lost, size));
     }
-    int tolerance = Integer.MAX_VALUE;
-    for (String use : List.of("data", "metadata")) {
-      for (Path profile : list(pool, "allocation/" + use)) {
-        tolerance = Math.min(tolerance, BTRFS_PROFILES.getOrDefault(name(profile), tolerance));
-      }
-    }
-    // A file system that was mounted degraded works with what it has.
-    return down.size() < members.size() && down.size() <= tolerance
-        ? device.asArray(down, absent, members.size() + absent, tolerance + absent)
-        : device.onAllParts();
-  }
-
-  /** The mount table has no device number for btrfs, only the name of one member. */
-  private synchronized Map<String, Path> btrfsByMember() throws IOException {
-    if (btrfsByMember == null) {
-      var pools = new HashMap<String, Path>();
-      for (Path pool : list(sysfs, "fs/btrfs")) {
-        for (Path member : list(pool, "devices")) {
-          pools.put("/dev/" + name(member), pool);
-          pools.put("/dev/mapper/" + text(member, "dm/name"), pool);
-        }
-      }
-      btrfsByMember = pools;
-    }
-    return btrfsByMember;
-  }
-
-  /** During a reshape, the old value follows the new one. */
-  private static int number(String text) {
-    return Optional.ofNullable(Ints.tryParse(text.replaceAll(" .*", ""))).orElse(0);
+    return judged;
   }
 }

@@ -38,18 +38,31 @@ final class DirectRead {
   private DirectRead() {}
 
   /**
-   * A direct read first writes back what the device's page cache has changed there. XFS and btrfs
-   * have caches of their own, but others keep their superblock in it.
-   */
-  static long offsetFor(Mount mount) {
-    return mount.type().equals("xfs") || mount.type().equals("btrfs") ? 0 : QUIET_OFFSET;
-  }
-
-  /**
+   * Reads the device of a file system.
+   *
    * @return the device, with what the read has shown
    * @throws IOException if it fails for a reason that says nothing about the device
    */
-  static Device of(Device device, Path file, long offset) throws IOException {
+  static Device under(Mount mount, Device device, Path file) throws IOException {
+    // A direct read first writes back what the device's page cache has changed there. XFS and btrfs
+    // have caches of their own, but others keep their superblock in it.
+    boolean hasOwnCache = mount.type().equals("xfs") || mount.type().equals("btrfs");
+    try {
+      return probe(device, file, hasOwnCache ? 0 : QUIET_OFFSET);
+    } catch (IOException e) {
+      if (SystemError.of(e) != SystemError.RESERVED) {
+        throw e;
+      }
+      return device.in(Device.State.FAILED, "another host has reserved " + device.name());
+    }
+  }
+
+  /** The same for a raw block volume, which the standby of a cluster may expect to be reserved. */
+  static Device raw(Device device, Path file) throws IOException {
+    return probe(device, file, 0);
+  }
+
+  private static Device probe(Device device, Path file, long offset) throws IOException {
     try (FileChannel channel = FileChannel.open(file, direct())) {
       long position = Math.max(0, Math.min(offset, (channel.size() / BLOCK - 1) * BLOCK));
       try {

@@ -5,9 +5,12 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import com.google.common.collect.Maps;
 import io.github.csihealth.csi.mount.Finding.Content;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -15,6 +18,7 @@ import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The checks of a mounted file system that write nothing. They block if it hangs. */
 record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Options options) {
@@ -27,6 +31,14 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
   /** XFS and btrfs reject writes while they still report a little free space. */
   private static final long FULL_BELOW_BYTES = 2 << 20;
 
+  /** A constant of {@link MountFault} would break the exhaustive switches of its users. */
+  private static final VolumeHealthReport REPLACED =
+      VolumeHealthReport.of(
+          new VolumeHealthCondition(
+              VolumeHealthStatusType.DEGRADED,
+              "MountSourceReplaced",
+              "the mounted file was replaced or deleted; the mount keeps its old content"));
+
   static int typeOf(Path path) throws IOException {
     return (int) Files.getAttribute(path, "unix:mode", NOFOLLOW_LINKS) & FILE_TYPE;
   }
@@ -34,7 +46,7 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
   /**
    * Stops at the first call that fails, since each may take a timeout of the file system to do so.
    */
-  Finding run() {
+  Finding run(@Nullable Device device, Round round) {
     if (mount.flags().contains("shutdown")) {
       return Finding.of(shutDown());
     }
@@ -42,17 +54,24 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
     if (found.content() == Content.NOT_SEEN || found.content() == Content.BLOCK_DEVICE) {
       return found;
     }
-    // NFS also unlinks entries that still exist. It reports a deleted one as stale.
-    if (mount.isSourceUnlinked() && !mount.isNfs()) {
+    if (KubeletPaths.showsStagingDirectory(mount)) {
       return found.plus(
-          MountFault.SOURCE_DELETED.report("the source of the bind mount was deleted"));
+          MountFault.MISSING.report(
+              "the volume was not staged, so the mount shows the node's disk"));
+    }
+    // With a server or daemon, the kernel also unlinks a source whose lookup has failed once.
+    if (mount.isSourceUnlinked() && !mount.isServed()) {
+      return found.plus(
+          found.content() == Content.FILE
+              ? REPLACED
+              : MountFault.SOURCE_DELETED.report("the source of the bind mount was deleted"));
     }
     if (found.content() == Content.FILE) {
       return found;
     }
     found = found.plus(open());
     if (mount.isExt()) {
-      found = found.plus(ext4());
+      found = found.plus(ext4(device, round));
     } else if (mount.type().equals("overlay") && hasShutDown()) {
       found =
           found.plus(
@@ -78,22 +97,35 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
               path, mount.isServed() ? "unix:mode,uid,gid,nlink" : "unix:mode", NOFOLLOW_LINKS);
       history.permissions = Maps.filterKeys(attributes, name -> !name.equals("nlink"));
       history.hasAllowedStat = true;
-      // A daemon that passes calls through keeps serving a deleted directory. Others never count
-      // links.
-      boolean hasLinks = !Objects.equals(attributes.get("nlink"), 0);
-      if (mount.isFuse() && history.hadLinks && !hasLinks) {
-        return Finding.of(deleted());
-      }
-      history.hadLinks = hasLinks;
-      return Finding.of(
-          HEALTHY,
+      Content content =
           switch ((int) Objects.requireNonNull(attributes.get("mode")) & FILE_TYPE) {
             case DIRECTORY -> Content.DIRECTORY;
             case BLOCK_DEVICE -> Content.BLOCK_DEVICE;
             default -> Content.FILE;
-          });
+          };
+      // A daemon that passes calls through keeps serving what was deleted. Others never count
+      // links.
+      boolean hasLinks = !Objects.equals(attributes.get("nlink"), 0);
+      if (mount.isFuse() && !hasLinks && (history.hadLinks || mount.isSourceUnlinked())) {
+        if (content != Content.DIRECTORY) {
+          return Finding.of(REPLACED, content);
+        }
+        if (!hasEntries()) {
+          return Finding.of(deleted());
+        }
+      }
+      history.hadLinks = hasLinks;
+      return Finding.of(HEALTHY, content);
     } catch (IOException e) {
       return Finding.of(statFailed(e));
+    }
+  }
+
+  private boolean hasEntries() {
+    try (var entries = Files.newDirectoryStream(path)) {
+      return entries.iterator().hasNext();
+    } catch (IOException | DirectoryIteratorException e) {
+      return false;
     }
   }
 
@@ -126,27 +158,31 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
           mount.isServed()
               && history.permissions.equals(history.openedWith)
               && !(isDenied && mount.isNfs());
+      if (e instanceof NoSuchFileException && mount.isSourceUnlinked()) {
+        return deleted();
+      }
       return isDenied && !hasWorked && (mount.isServed() || !options.isPrivileged())
           ? HEALTHY
           : SystemError.report("opening the directory", e, hasWorked);
     }
   }
 
-  private VolumeHealthReport ext4() {
-    if (hasShutDown()) {
-      return shutDown();
+  /** Without a device, the check of sysfs has failed and says so. */
+  private VolumeHealthReport ext4(@Nullable Device device, Round round) {
+    if (device == null) {
+      return HEALTHY;
     }
     try {
-      // The mount's source can be an alias, such as /dev/mapper/NAME for dm-3.
-      Path sysfs = options.sysfs();
-      Path name =
-          Files.readSymbolicLink(sysfs.resolve("dev/block/" + mount.device())).getFileName();
-      return Files.readString(sysfs.resolve("fs/ext4/" + name + "/errors_count"))
-              .strip()
-              .equals("0")
-          ? HEALTHY
-          : MountFault.ERRORS.report(
-              "errors were recorded since the last fsck; unmount and run e2fsck");
+      Path counter = options.root().resolve("sys/fs/ext4/" + device.node() + "/errors_count");
+      boolean hasErrors = !Files.readString(counter).strip().equals("0");
+      // The test for a shutdown reads the inode from the device if it is not cached.
+      if ((hasErrors || options.mayRead(device, round)) && hasShutDown()) {
+        return shutDown();
+      }
+      return hasErrors
+          ? MountFault.ERRORS.report(
+              "errors were recorded since the last fsck; unmount and run e2fsck")
+          : HEALTHY;
     } catch (IOException e) {
       return MountFault.CHECK_FAILED.report(
           "cannot read errors_count in /sys/fs/ext4: " + SystemError.text(e));

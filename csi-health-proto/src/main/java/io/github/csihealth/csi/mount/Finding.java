@@ -44,6 +44,10 @@ record Finding(
     return new Finding(report, content, null, HEALTHY, null, false);
   }
 
+  Finding withContent(Content seen) {
+    return new Finding(ofMount, seen, mount, ofDevice, device, isStuck);
+  }
+
   Finding through(Mount used) {
     return new Finding(ofMount, content, used, ofDevice, device, isStuck);
   }
@@ -84,7 +88,11 @@ record Finding(
         report(), List.of(new StorageLayer(name, mount.type(), fault, devices)), isStuck);
   }
 
+  /** A check that failed stays visible beside a fault that another one found. */
   private static VolumeHealthReport sum(VolumeHealthReport one, VolumeHealthReport other) {
-    return other.isHealthy() ? one : one.isHealthy() ? other : one.plus(other);
+    if (one.isHealthy() || other.isHealthy()) {
+      return one.isHealthy() ? other : one;
+    }
+    return VolumeHealthReport.combine(List.of(one, other));
   }
 }

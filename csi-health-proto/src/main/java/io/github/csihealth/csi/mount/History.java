@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a volume's directory has done so far. The same error is a fault in a call that worked
- * before, and a missing permission in one that never did.
+ * What a volume's directory or device has done so far. The same error is a fault in a call that
+ * worked before, and a missing permission in one that never did.
  */
 final class History {
 
@@ -20,12 +20,21 @@ final class History {
 
     private final Map<Mount.Place, History> byPlace =
         CacheBuilder.newBuilder()
-            .maximumSize(MountHealth.REMEMBERED_PATHS)
+            .maximumSize(2L * MountHealth.REMEMBERED_PATHS) // A directory and a device for each.
             .<Mount.Place, History>build()
             .asMap();
 
     History of(Mount mount, Path path) {
-      History history = byPlace.computeIfAbsent(mount.placeOf(path), unused -> new History());
+      return at(mount.placeOf(path), mount);
+    }
+
+    /** One for all mounts of a file system. */
+    History ofDeviceUnder(Mount mount) {
+      return at(new Mount.Place(mount.device(), mount.type(), mount.source(), ""), mount);
+    }
+
+    private History at(Mount.Place place, Mount mount) {
+      History history = byPlace.computeIfAbsent(place, unused -> new History());
       history.mounts.put(mount.id(), mount);
       return history;
     }
@@ -59,8 +68,10 @@ final class History {
 
   volatile @Nullable SlowStatfs statfs;
 
-  /** By the ticker; null while its device does not queue I/O. */
-  volatile @Nullable Long queuingSince;
+  /** What sysfs last showed of a device. */
+  volatile Finding lastLook = Finding.NOTHING;
+
+  volatile Stalls stalls = Stalls.NONE;
 
   private History() {}
 }

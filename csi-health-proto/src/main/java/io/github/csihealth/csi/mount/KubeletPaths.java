@@ -29,7 +29,21 @@ final class KubeletPaths {
   private static final Pattern PUBLISHED_DEVICE =
       Pattern.compile("(.*/volumeDevices)/publish/([^/]+)/[^/]+");
 
+  private static final Pattern IN_STAGING =
+      Pattern.compile(
+          ".*/kubernetes\\.io/csi/([^/]+/[^/]+/globalmount|volumeDevices/staging/[^/]+)(/.*)?");
+
   private KubeletPaths() {}
+
+  /**
+   * Whether a mount shows the staging directory itself, which is on the node's disk, instead of a
+   * volume that is mounted there. A driver may bind that directory onto itself, and mount below it.
+   */
+  static boolean showsStagingDirectory(Mount mount) {
+    return mount.root().contains("/kubernetes.io/csi/")
+        && IN_STAGING.matcher(mount.root()).matches()
+        && !IN_STAGING.matcher(mount.point()).matches();
+  }
 
   /** The name of the driver that has staged or published a mount; empty for other mounts. */
   static String driverOf(Mount mount) throws IOException {

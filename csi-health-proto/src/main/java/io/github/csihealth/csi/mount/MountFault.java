@@ -13,17 +13,17 @@ import io.github.csihealth.model.VolumeHealthStatusType;
  * constants. None is DataLoss, because a node cannot know what the backend still has.
  */
 public enum MountFault {
-  /** The directory exists, but nothing is mounted on it. */
+  /** The directory exists, but nothing is mounted on it, or only the node's staging directory. */
   MISSING(INACCESSIBLE, "MountMissing"),
   /** The server no longer recognizes the file handle (ESTALE). */
   STALE(INACCESSIBLE, "MountStale"),
   /** The FUSE daemon or the server is gone (ENOTCONN and similar errors). */
   DISCONNECTED(INACCESSIBLE, "MountDisconnected"),
-  /** A system call has not returned within the timeout, or the device queues all I/O. */
+  /** A system call has not returned within the timeout, or the device's I/O is stuck. */
   UNRESPONSIVE(DEGRADED, "MountUnresponsive"),
   /** Reads are still unresponsive a minute later. */
   HUNG(INACCESSIBLE, "MountHung"),
-  /** The source of a bind mount, the target of a symbolic link, or a share was deleted. */
+  /** The directory of a bind mount, the target of a symbolic link, or a share was deleted. */
   SOURCE_DELETED(INACCESSIBLE, "MountSourceDeleted"),
   /** The kernel has shut the file system down. */
   SHUT_DOWN(INACCESSIBLE, "FilesystemShutDown"),
@@ -49,7 +49,7 @@ public enum MountFault {
   ACCESS_LOST(INACCESSIBLE, "MountAccessLost"),
   /** A path of a multipath device is down, and another one works. */
   PATH_DOWN(DEGRADED, "StoragePathDown"),
-  /** An MD, LVM or btrfs array has lost redundancy. */
+  /** An MD, LVM or btrfs array has lost redundancy, or a DRBD device its local disk. */
   RAID_DEGRADED(DEGRADED, "RaidDegraded"),
   /** One of several devices that each hold a part of the volume, such as an LVM PV, is down. */
   MEMBER_FAILED(DEGRADED, "MemberDeviceFailed");

@@ -4,13 +4,13 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import com.google.common.base.Ticker;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.csi.driver.HealthSource;
+import io.github.csihealth.csi.mount.PathCheck.Mode;
 import io.github.csihealth.csi.mount.PathCheck.Options;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
@@ -42,9 +43,9 @@ import org.jspecify.annotations.Nullable;
  * HealthService.on(threads).nodeVolumes(mounts).storage(mounts.storageOf("csi.vendor.com")).addTo(node);
  * }</pre>
  *
- * <p>By default nothing is written, and no file stays open. Instances are thread-safe. Keep one for
- * all volumes: it knows what each has allowed so far, and starts no second thread for one that
- * hangs.
+ * <p>By default nothing is written, no file stays open, and no device is read that could make the
+ * read wait without end. Instances are thread-safe. Keep one for all volumes: it knows what each
+ * has allowed so far, and starts no second thread for one that hangs.
  */
 public final class MountHealth implements HealthSource<Optional<VolumeHealthReport>> {
 
@@ -82,14 +83,14 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
     this.checks = new PathCheck(options);
   }
 
-  /** All checks that write nothing, with a timeout of 5 seconds. */
+  /** All checks that write nothing and cannot block a detach, with a timeout of 5 seconds. */
   public static MountHealth defaults() {
-    return new MountHealth(
-        new Options(Path.of("/"), Ticker.systemTicker(), DEFAULT_TIMEOUT, false, true));
+    return new MountHealth(new Options(Path.of("/"), new Time(), DEFAULT_TIMEOUT, Set.of()));
   }
 
   /**
-   * Sets the time after which a mount is unresponsive. Keep it below the timeout of the RPC.
+   * Sets the time after which a system call, or pending I/O without progress, makes a volume
+   * unresponsive. Keep it below the timeout of the RPC.
    *
    * @throws IllegalArgumentException if it is not positive
    */
@@ -97,9 +98,7 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
     checkArgument(
         timeout.compareTo(Duration.ZERO) > 0, "the timeout must be positive, not %s", timeout);
     return new MountHealth(
-        new Options(
-            options.root(), options.ticker(), timeout, options.writes(), options.isPrivileged()),
-        access);
+        new Options(options.root(), options.time(), timeout, options.modes()), access);
   }
 
   /**
@@ -109,10 +108,19 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
    * that refuses to delete the file.
    */
   public MountHealth withWriteProbe() {
-    return new MountHealth(
-        new Options(
-            options.root(), options.ticker(), options.timeout(), true, options.isPrivileged()),
-        access);
+    return new MountHealth(options.with(Mode.WRITE_PROBE), access);
+  }
+
+  /**
+   * Also reads devices that may queue a request instead of failing it, such as multipath, Ceph RBD,
+   * NBD, NVMe over Fabrics and virtio disks. This finds a lost backend while the volume is idle,
+   * and one that fails each request, such as that of a blocklisted RBD client.
+   *
+   * <p><b>A read that is queued cannot be cancelled.</b> Until the backend returns, the device
+   * cannot be detached, and this process survives even SIGKILL.
+   */
+  public MountHealth withReadsOfAllDevices() {
+    return new MountHealth(options.with(Mode.READ_ALL_DEVICES), access);
   }
 
   /**
@@ -131,9 +139,7 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
    * unknown. The other checks still run, and need no capability.
    */
   public MountHealth unprivileged() {
-    return new MountHealth(
-        new Options(options.root(), options.ticker(), options.timeout(), options.writes(), false),
-        access);
+    return new MountHealth(options.with(Mode.UNPRIVILEGED), access);
   }
 
   /**
@@ -330,7 +336,7 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
 
   private Map<Path, Finding> checkOnce(
       Collection<Path> paths, MountTable mounts, Function<Path, VolumeAccess> access) {
-    var round = new Round(mounts, new DeviceStack(options.sysfs()));
+    var round = new Round(mounts, new DeviceStack(options.root(), mounts));
     var started = new LinkedHashMap<Path, CompletableFuture<Finding>>();
     var places = new Semaphore(CONCURRENT_CHECKS);
     for (Path path : paths) {
@@ -348,9 +354,9 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   }
 
   private synchronized MountTable table(Duration maxAge) throws IOException {
-    if (table == null || options.ticker().read() - tableRead >= maxAge.toNanos()) {
+    if (table == null || options.time().read() - tableRead >= maxAge.toNanos()) {
       table = MountTable.read(options.root().resolve("proc/self/mountinfo"));
-      tableRead = options.ticker().read();
+      tableRead = options.time().read();
       checks.histories.retain(table);
     }
     return table;

@@ -3,14 +3,17 @@ package io.github.csihealth.csi.mount;
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.common.base.Ticker;
+import com.google.common.collect.Sets;
 import io.github.csihealth.csi.mount.Finding.Content;
 import io.github.csihealth.csi.mount.Watchdog.Kind;
 import io.github.csihealth.csi.mount.Watchdog.Step;
 import io.github.csihealth.model.VolumeHealthReport;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a resolved path from the bottom up: its devices, reading it, and then writing to it. All
@@ -21,11 +24,27 @@ final class PathCheck {
   /**
    * @param root where {@code proc}, {@code sys} and {@code dev} are
    */
-  record Options(Path root, Ticker ticker, Duration timeout, boolean writes, boolean isPrivileged) {
+  record Options(Path root, Time time, Duration timeout, Set<Mode> modes) {
 
-    Path sysfs() {
-      return root.resolve("sys");
+    Options with(Mode mode) {
+      return new Options(root, time, timeout, Sets.union(modes, Set.of(mode)).immutableCopy());
     }
+
+    boolean isPrivileged() {
+      return !modes.contains(Mode.UNPRIVILEGED);
+    }
+
+    /** Whether a check may cause I/O on this device. */
+    boolean mayRead(Device device, Round round) throws IOException {
+      return modes.contains(Mode.READ_ALL_DEVICES) || !QueuingDevices.mayQueue(device, round);
+    }
+  }
+
+  /** The ways in which checks can differ from the default. */
+  enum Mode {
+    WRITE_PROBE,
+    READ_ALL_DEVICES,
+    UNPRIVILEGED
   }
 
   private record Target(
@@ -50,7 +69,7 @@ final class PathCheck {
 
   PathCheck(Options options) {
     this.options = options;
-    watchdog = new Watchdog(options.timeout, options.ticker);
+    watchdog = new Watchdog(options.timeout, options.time);
     devices = new DeviceCheck(options, watchdog);
   }
 
@@ -81,31 +100,34 @@ final class PathCheck {
   private CompletableFuture<Finding> read(Target target) {
     CompletableFuture<Finding> found =
         target.mount.isOnDisk() && !target.isDeviceFile
-            ? devices.under(target.mount, target.round).thenCompose(below -> readOn(below, target))
-            : readMount(target);
+            ? devices
+                .under(target.mount, histories.ofDeviceUnder(target.mount), target.round)
+                .thenCompose(below -> readOn(below, target))
+            : readMount(target, null);
     return found.thenApply(each -> each.mount() == null ? each.through(target.mount) : each);
   }
 
-  private CompletableFuture<Finding> readOn(Finding seen, Target target) {
-    Finding below = devices.judge(seen, target.history);
+  private CompletableFuture<Finding> readOn(Finding below, Target target) {
     return below.isUnreadable()
         ? completedFuture(below)
-        : readMount(target)
+        : readMount(target, below.device())
             .thenApply(
                 found -> found.device() == null ? found.on(below.device(), below.report()) : found);
   }
 
-  private CompletableFuture<Finding> readMount(Target target) {
+  private CompletableFuture<Finding> readMount(Target target, @Nullable Device device) {
     return watchdog.run(
         target.step(Kind.READ),
         target.round.table,
         () -> {
           Finding found =
-              new FilesystemCheck(target.path, target.mount, target.history, options).run();
-          if (found.content() == Content.BLOCK_DEVICE) {
-            found = devices.judge(devices.at(target.path, target.round), target.history);
-          }
-          return completedFuture(found.through(target.mount));
+              new FilesystemCheck(target.path, target.mount, target.history, options)
+                  .run(device, target.round);
+          CompletableFuture<Finding> all =
+              found.content() == Content.BLOCK_DEVICE
+                  ? devices.at(target.path, target.history, target.round)
+                  : completedFuture(found);
+          return all.thenApply(each -> each.through(target.mount));
         });
   }
 
@@ -115,7 +137,7 @@ final class PathCheck {
     }
     VolumeHealthReport obstacle = obstacleToWrites(target.mount, access, found.content());
     // Lost redundancy does not stop the probe, but any fault of the file system does.
-    if (!options.writes
+    if (!options.modes.contains(Mode.WRITE_PROBE)
         || found.content() != Content.DIRECTORY
         || target.mount.isObjectStore()
         || !obstacle.isHealthy()

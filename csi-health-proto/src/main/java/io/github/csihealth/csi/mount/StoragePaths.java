@@ -62,7 +62,7 @@ final class StoragePaths {
     Mount mount = volume.mount();
     if (mount != null && mount.isOnNetwork()) {
       boolean isUp = NO_SERVER.stream().noneMatch(fault -> fault.isIn(volume.report()));
-      return Stream.of(Device.of(mount.share(), mount.type()).asLink(isUp));
+      return Stream.of(Device.server(mount.share(), mount.type()).asLink(isUp));
     }
     return Optional.ofNullable(volume.device()).stream()
         .flatMap(Device::all)

@@ -1,5 +1,8 @@
 package io.github.csihealth.csi.mount;
 
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.common.primitives.Ints;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -16,8 +19,8 @@ import java.util.stream.Stream;
  */
 final class Sysfs {
 
-  /** More than the longest name or UUID. Sysfs returns it in one read. */
-  private static final int MAX_BYTES = 256;
+  /** More than the longest UUID or line of counters. Sysfs returns it in one read. */
+  private static final int MAX_BYTES = 512;
 
   private Sysfs() {}
 
@@ -36,6 +39,11 @@ final class Sysfs {
       }
       return "";
     }
+  }
+
+  /** The first number in a file, or 0. During a reshape, MD adds the old value to the new one. */
+  static int number(Path directory, String name) throws IOException {
+    return requireNonNullElse(Ints.tryParse(text(directory, name).replaceAll(" .*", "")), 0);
   }
 
   /** Where a link in a real directory leads, without a system call for each part of the path. */

@@ -16,6 +16,8 @@ enum SystemError {
       ".*not connected|Host is (down|unreachable)|No route to host|.*[Cc]onnection (abort|reset|refused).*"
           + "|.*timed out|Cannot send after .*shutdown|Network is (down|unreachable)|Link has been severed"),
   IO("Input/output error|.*I/O error|Structure needs cleaning|Bad message|No data available"),
+  /** A SCSI or NVMe reservation excludes this host. */
+  RESERVED("Invalid exchange"),
   NO_DEVICE("No such device.*|No medium found"),
   NO_SPACE("No space left on device|.*[Qq]uota exceeded"),
   READ_ONLY("Read-only file system"),
@@ -75,7 +77,7 @@ enum SystemError {
         switch (of(error)) {
           case STALE -> MountFault.STALE;
           case DISCONNECTED -> MountFault.DISCONNECTED;
-          case IO, NO_DEVICE -> MountFault.UNREADABLE;
+          case IO, NO_DEVICE, RESERVED -> MountFault.UNREADABLE;
           case OF_THIS_PROCESS -> MountFault.CHECK_FAILED;
           default -> hasWorked ? MountFault.ACCESS_LOST : MountFault.CHECK_FAILED;
         };

@@ -1,17 +1,17 @@
 package io.github.csihealth.csi.mount;
 
+import static io.github.csihealth.csi.mount.RecordedNode.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.io.MoreFiles;
 import io.github.csihealth.csi.driver.HealthRequest;
-import io.github.csihealth.model.HealthReport;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ class DeviceStackTest {
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
     node = new RecordedNode(folder);
-    mounts = node.checks(Duration.ofDays(1));
+    mounts = node.checks(Duration.ofSeconds(50));
   }
 
   @ParameterizedTest(name = "{0} {1}")
@@ -51,6 +51,8 @@ class DeviceStackTest {
           lvm-partial | | Degraded/MemberDeviceFailed: 1 of 2 devices is down (sd.)
           lvm-raid-disk-unplugged | | Degraded/RaidDegraded: 1 of 2 RAID members is down (lvm_raid_disk_unplugged-lv_rimage_1)
           lvm-raid-disk-unplugged | dm-0/dm/name=a; dm-3/dm/name=b | Degraded/MemberDeviceFailed: 2 of 4 devices are down (b, .*)
+          lvm-raid-disk-unplugged | dm-5/size=196608 | Inaccessible/BlockDeviceMissing: 1 of 2 RAID members is down .*
+          lvm-raid-disk-unplugged | dm-3/size=0; dm-4/size=0 | Healthy
           lvm-raid-disk-unplugged | loop0/size=0 | Inaccessible/BlockDeviceMissing: 2 of 2 RAID members are down .*
           md-check | | Healthy
           md-check | loop0/size=0 | Healthy
@@ -64,6 +66,7 @@ class DeviceStackTest {
           md-raid5-disk-unplugged | loop0/size=0; level=raid6 | Degraded/RaidDegraded: 2 of 3 .*
           multipath-all-down-queue | | Degraded/MountUnresponsive: 2 of 2 paths are down (sd., sd.)
           multipath-under-lvm | | Degraded/StoragePathDown: 1 of 2 paths is down (sda)
+          multipath-under-lvm | dm-0/dm/suspended=1 | Degraded/MountUnresponsive: multipath-under-lvm is suspended
           multipath-under-lvm | 0:0:0:0/state=running; session2./state=LOGGED_IN | Healthy
           nvme-one-path-down | | Degraded/StoragePathDown: 1 of 2 paths is down (nvme0)
           nvme-one-path-down | nvme0/state=live | Healthy
@@ -168,11 +171,104 @@ class DeviceStackTest {
     return text(mounts.storageOf(driver).get(new HealthRequest("", "", "", Map.of())));
   }
 
-  private static String text(HealthReport<?> report) {
-    return report.isHealthy()
-        ? "Healthy"
-        : Stream.concat(report.conditions().stream(), report.unknownConditions().stream())
-            .map(Object::toString)
-            .collect(Collectors.joining(" + "));
+  @Test
+  void aFaultThatEndsWithinOneLookIsNotReported() throws IOException {
+    Path volume = node.stage("driver", "lvm-raid-disk-unplugged");
+    node.inEachWait =
+        () -> Files.delete(node.root.resolve("sys/devices/virtual/block/dm-5/slaves/dm-4"));
+    Files.delete(node.root.resolve("sys/devices/virtual/block/dm-5/slaves/dm-3"));
+    assertThat(text(mounts.check(volume))).isEqualTo("Healthy");
+  }
+
+  @Test
+  void aFaultThatIsKnownCostsNoWait() throws IOException {
+    Path volume = node.stage("driver", "md-degraded");
+    var first = mounts.check(volume);
+    Duration elapsed = node.elapsed();
+    assertThat(mounts.check(volume)).isEqualTo(first);
+    assertThat(node.elapsed()).isEqualTo(elapsed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "active/optimized, standby, Healthy",
+    "standby, transitioning, Healthy",
+    "active/optimized, unavailable, Degraded/StoragePathDown",
+    "offline, unavailable, Degraded/MountUnresponsive"
+  })
+  void aluaStatesCount(String first, String second, String expected) throws IOException {
+    Path volume = node.stage("driver", "multipath-under-lvm");
+    node.change("0:0:0:0/state=running; session2./state=LOGGED_IN");
+    node.write("sys/devices/virtual/block/dm-0/slaves/sda/device/access_state", first);
+    node.write("sys/devices/virtual/block/dm-0/slaves/sdb/device/access_state", second);
+    assertThat(text(mounts.check(volume))).startsWith(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "bcache0, Inaccessible/BlockDeviceUnreadable: device sda is offline",
+    "drbd0, Degraded/RaidDegraded: device sda is offline"
+  })
+  void theSlavesOfAnyDeviceAreFollowed(String name, String expected) throws IOException {
+    node.write("sys/devices/" + name + "/size", "8");
+    node.write("sys/devices/" + name + "/slaves/sda/size", "8");
+    node.write("sys/devices/" + name + "/slaves/sda/device/state", "offline");
+    Files.createSymbolicLink(
+        node.root.resolve("sys/dev/block/9:9"), Path.of("../../devices", name));
+    assertThat(text(mounts.check(node.mount("v", "9:9 / @ rw - xfs a rw")))).isEqualTo(expected);
+  }
+
+  @Test
+  void aDiskWithoutAHandlerHasNoAluaState() throws IOException {
+    Path volume = node.stage("driver", "iscsi-blocked");
+    Path device = node.root.resolve("sys/dev/block/8:16/device");
+    Files.createDirectory(device.resolve("access_state")); // The kernel fails to read it too.
+    Files.writeString(device.resolve("dh_state"), "detached");
+    assertThat(text(mounts.check(volume))).contains("is blocked");
+  }
+
+  @Test
+  void aNewMirrorIsRebuilding() throws IOException {
+    Path volume = node.stage("driver", "md-check");
+    node.change("degraded=1; raid_disks=3");
+    node.write("sys/devices/virtual/block/md2/md/sync_action", "recover");
+    assertThat(text(mounts.check(volume)))
+        .isEqualTo("Degraded/RaidDegraded: md2 is rebuilding, with 2 of 3 RAID members in sync");
+  }
+
+  @Test
+  void aHiddenDirectoryOfSysfsDetachesNoDevice() throws IOException {
+    Path volume = node.mount("v", "8:0 / @ rw - xfs /dev/sda rw");
+    MoreFiles.deleteDirectoryContents(node.root.resolve("sys/dev/block"));
+    assertThat(text(mounts.check(volume))).contains("MountCheckFailed", "empty or hidden");
+
+    node.write("sys/class/block/sdb/dev", "8:16");
+    assertThat(text(mounts.check(volume))).endsWith("device sda is detached");
+    node.write("sys/class/block/sda/dev", "8:0");
+    node.write("sys/class/block/sda/size", "8");
+    assertThat(text(mounts.check(volume))).isEqualTo("Healthy");
+
+    Files.createSymbolicLink(node.root.resolve("sys/dev/block/8:0"), Path.of("../../hidden/sda"));
+    assertThat(text(mounts.check(volume))).contains("MountCheckFailed", "sda is hidden");
+  }
+
+  @Test
+  void aBtrfsWithAnUnknownSourceIsThePoolThatNoOtherMountNames() throws IOException {
+    Path volume = node.mount("v", "0:99 / @ rw - btrfs /dev/longhorn/v rw");
+    assertThat(text(mounts.check(volume))).contains("MountCheckFailed", "/dev/longhorn/v");
+    for (String disk : List.of("sdx", "sdy")) {
+      node.write("sys/fs/btrfs/" + disk + "/devices/" + disk + "/size", "8");
+      node.write("sys/fs/btrfs/" + disk + "/devices/" + disk + "/device/state", "running");
+    }
+    assertThat(text(mounts.check(volume))).isEqualTo("Healthy");
+    node.change("sdx/device/state=offline");
+    assertThat(text(mounts.check(volume))).contains("MountCheckFailed", "which btrfs");
+
+    Path other = node.mount("w", "0:98 / @ rw - btrfs /dev/sdy rw");
+    assertThat(text(mounts.check(volume))).endsWith("device sdx is offline");
+    node.unmount(other);
+    node.write("dev/longhorn/v", ""); // A plain file has the number 0:0.
+    node.write("sys/fs/btrfs/sdx/devices/sdx/dev", "0:0");
+    assertThat(text(mounts.check(volume))).endsWith("device sdx is offline");
   }
 }

@@ -4,8 +4,6 @@ import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.common.base.Ticker;
-import com.google.common.collect.Iterables;
 import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -18,8 +16,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,16 +45,15 @@ class MountHealthTest {
   void start(@TempDir Path folder) throws IOException {
     root = folder.toRealPath();
     volume = Files.createDirectories(root.resolve("pod/volume"));
-    var ticker =
-        new Ticker() {
+    var time =
+        new Time() {
           @Override
           public long read() {
             return Duration.ofSeconds(seconds.get()).toNanos();
           }
         };
     mounts =
-        new MountHealth(
-            new PathCheck.Options(root, ticker, Duration.ofDays(1_000_000), false, true));
+        new MountHealth(new PathCheck.Options(root, time, Duration.ofDays(1_000_000), Set.of()));
     write("sys/fs/ext4/dm-3/errors_count", "0");
     write("sys/dev/dm-3/size", "8");
     write("sys/dev/block/8:1/size", "8");
@@ -73,7 +73,7 @@ class MountHealthTest {
       FilesystemReadOnly | 2 1 253:3 / @ rw - ext4 /dev/mapper/a ro
       FilesystemShutDown | 2 1 253:3 / @ ro - ext4 /dev/mapper/a rw,shutdown
       MountCheckFailed | 2 1 8:1 / @ rw - ext4 /dev/sda1 rw
-      FilesystemReadOnly | 2 1 8:1 / @ rw - ext4 /dev/sda1 ro
+      FilesystemReadOnly + MountCheckFailed | 2 1 8:1 / @ rw - ext4 /dev/sda1 ro
       healthy | 2 1 8:1 / @ ro - xfs /dev/sda1 ro
       healthy | 2 1 7:0 / @ rw - squashfs /dev/loop0 ro
       healthy | 2 1 8:1 / /staging ro - xfs a ro; 3 1 8:1 / @ rw - xfs a ro
@@ -86,6 +86,13 @@ class MountHealthTest {
       MountSourceDeleted | 2 1 8:1 /a//deleted @ rw - xfs a rw
       healthy | 2 1 8:1 /a/deleted @ rw - xfs a rw
       healthy | 2 1 0:9 /a//deleted @ rw - nfs4 a:/ rw
+      healthy | 2 1 0:9 /a//deleted @ rw - fuse.sshfs a:/ rw
+      healthy | 2 1 0:9 /a//deleted @ rw - cifs //a/b rw
+      MountMissing | 2 1 8:1 /var/lib/kubelet/plugins/kubernetes.io/csi/d/1f/globalmount @ rw - xfs a rw
+      MountMissing | 2 1 0:9 /plugins/kubernetes.io/csi/pv/a/globalmount/vol-1 @ rw - tmpfs a rw
+      MountMissing | 2 1 8:1 /k/plugins/kubernetes.io/csi/volumeDevices/staging/a/disk @ rw - xfs a rw
+      healthy | 2 1 8:1 /var/lib/kubelet/plugins/hostpath/data/a @ rw - xfs a rw
+      healthy | 2 1 8:1 /a/b/globalmount @ rw - xfs a rw
       BlockDeviceMissing | 2 1 8:2 / @ rw - xfs a rw
           MountCheckFailed | password=hunter2
       """)
@@ -93,6 +100,21 @@ class MountHealthTest {
     table(lines);
     assertThat(reason(mounts.check(volume))).isEqualTo(reason);
     assertThat(mounts.check(volume).toString()).doesNotContain("hunter2");
+  }
+
+  @Test
+  void aFileThatWasReplacedCanStillBeRead() throws IOException {
+    Path file = write("pod/settings.ini", "");
+    table("2 1 0:9 /..first/settings.ini//deleted " + file + " rw - tmpfs a rw");
+    assertThat(RecordedNode.text(mounts.check(file))).startsWith("Degraded/MountSourceReplaced");
+  }
+
+  @Test
+  void aDriverMayBindItsStagingDirectoryOntoItself() throws IOException {
+    Path staging =
+        Files.createDirectories(root.resolve("plugins/kubernetes.io/csi/d/1f/globalmount"));
+    table("2 1 8:1 " + staging + " " + staging + " rw - xfs a rw");
+    assertThat(request("", staging)).isEqualTo("healthy");
   }
 
   @Test
@@ -315,9 +337,9 @@ class MountHealthTest {
   private static String reason(VolumeHealthReport report) {
     return report.isHealthy()
         ? "healthy"
-        : Iterables.getOnlyElement(
-                Iterables.concat(report.conditions(), report.unknownConditions()))
-            .reason();
+        : Stream.concat(report.conditions().stream(), report.unknownConditions().stream())
+            .map(VolumeHealthCondition::reason)
+            .collect(Collectors.joining(" + "));
   }
 
   /** In the lines, "@" is the volume and "^" is its parent. */

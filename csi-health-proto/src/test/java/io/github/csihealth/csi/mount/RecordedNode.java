@@ -1,14 +1,22 @@
 package io.github.csihealth.csi.mount;
 
-import com.google.common.base.Ticker;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.github.csihealth.model.HealthReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /**
  * A node whose sysfs was recorded by {@code examples/end-to-end/kernel/run --record}. The first
@@ -17,25 +25,40 @@ import java.util.stream.Stream;
  */
 final class RecordedNode {
 
-  private final Path root;
-  private final AtomicLong seconds = new AtomicLong();
+  volatile ThrowingCallable inEachWait = () -> {};
+
+  final Path root;
+  private final AtomicLong nanos = new AtomicLong();
+  private final Map<Path, Integer> ids = new HashMap<>();
   private final List<String> mounts = new ArrayList<>(List.of("1 1 0:1 / / rw - rootfs none rw"));
 
   RecordedNode(Path folder) throws IOException {
     root = folder.toRealPath();
-    Files.createDirectories(root.resolve("sys/dev/block"));
+    write("sys/dev/block/1:0/size", "8"); // Every node has some other device.
     write("proc/self/mountinfo", mounts.get(0));
   }
 
+  /** Its waits take no real time. */
   MountHealth checks(Duration timeout) {
-    var ticker =
-        new Ticker() {
+    var time =
+        new Time() {
           @Override
           public long read() {
-            return Duration.ofSeconds(seconds.get()).toNanos();
+            return nanos.get();
+          }
+
+          @Override
+          CompletableFuture<Void> after(Duration delay) {
+            nanos.addAndGet(delay.toNanos());
+            return CompletableFuture.runAsync(
+                () -> assertThatCode(inEachWait).doesNotThrowAnyException());
           }
         };
-    return new MountHealth(new PathCheck.Options(root, ticker, timeout, false, true));
+    return new MountHealth(new PathCheck.Options(root, time, timeout, Set.of()));
+  }
+
+  Duration elapsed() {
+    return Duration.ofNanos(nanos.get());
   }
 
   /**
@@ -72,7 +95,9 @@ final class RecordedNode {
     Path point = Files.createDirectories(root.resolve(directory));
     mounts.removeIf(mount -> mount.contains(" " + point + " "));
     mounts.add(
-        (Math.abs(point.hashCode() / 2) + 2) + " 1 " + line.replace(" @ ", " " + point + " "));
+        ids.computeIfAbsent(point, unused -> ids.size() + 2)
+            + " 1 "
+            + line.replace(" @ ", " " + point + " "));
     write("proc/self/mountinfo", String.join("\n", mounts));
     return point;
   }
@@ -98,8 +123,16 @@ final class RecordedNode {
     }
   }
 
-  void advance(int by) {
-    seconds.addAndGet(by);
+  void advance(int seconds) {
+    nanos.addAndGet(Duration.ofSeconds(seconds).toNanos());
+  }
+
+  static String text(HealthReport<?> report) {
+    return report.isHealthy()
+        ? "Healthy"
+        : Stream.concat(report.conditions().stream(), report.unknownConditions().stream())
+            .map(Object::toString)
+            .collect(Collectors.joining(" + "));
   }
 
   Path write(String name, String text) throws IOException {

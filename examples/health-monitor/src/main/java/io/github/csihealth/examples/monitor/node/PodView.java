@@ -5,6 +5,7 @@ import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import io.github.csihealth.csi.mount.MountEntry;
 import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.examples.monitor.node.PodMounts.Use;
@@ -37,8 +38,9 @@ record PodView(
 
   /** The reasons that this class can report. */
   static final Set<String> REASONS =
-      Stream.concat(
+      Streams.concat(
               Stream.of(MountFault.values()).map(MountFault::reason),
+              Stream.of("MountSourceReplaced"),
               Stream.of(AgentReason.values()).map(AgentReason::reason))
           .collect(ImmutableSet.toImmutableSet());
 

@@ -23,9 +23,19 @@ public final class MountFlags {
               + " Default: false.")
   private boolean writeProbe;
 
+  @Option(
+      names = "--read-all-devices",
+      description =
+          "Also read devices that may queue I/O, such as multipath or RBD. A queued read blocks"
+              + " the detach of the device. Default: false.")
+  private boolean readsAllDevices;
+
   /** New checks with these options. */
   public MountHealth checks() {
     MountHealth mounts = MountHealth.defaults().withTimeout(timeout);
+    if (readsAllDevices) {
+      mounts = mounts.withReadsOfAllDevices();
+    }
     return writeProbe ? mounts.withWriteProbe() : mounts;
   }
 }

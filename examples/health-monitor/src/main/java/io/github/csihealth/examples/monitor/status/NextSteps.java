@@ -21,6 +21,9 @@ final class NextSteps {
               AgentReason.HOST_MOUNT_MISSING.reason(),
               "Recreate the pod before a container restarts onto the empty directory.")
           .put(
+              "MountSourceReplaced",
+              "Restart the container if it needs the new content. A subPath never receives updates.")
+          .put(
               "VolumeNotFound",
               "Check whether the volume was deleted on the backend, and restore it.")
           .put(
