@@ -7,9 +7,11 @@ import static io.github.csihealth.csi.mount.Sysfs.text;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
 import io.github.csihealth.csi.mount.Device.State;
 import java.io.IOException;
+import java.math.RoundingMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -219,12 +221,12 @@ final class DeviceStack {
     if (down.isEmpty() || images.size() < 2 || named(device, LVM_REDUNDANCY).isEmpty()) {
       return device.onAllParts();
     }
-    double imageSize = 0;
+    long imageSize = 1;
     for (Device image : images) {
       imageSize = Math.max(imageSize, sectors(home.resolve("slaves/" + image.node())));
     }
-    int needed = imageSize == 0 ? 1 : (int) Math.max(1, Math.round(sectors(home) / imageSize));
-    return device.asArray(down, 0, images.size(), images.size() - needed);
+    long needed = Math.max(1, LongMath.divide(sectors(home), imageSize, RoundingMode.HALF_UP));
+    return device.asArray(down, 0, images.size(), (int) Math.max(0, images.size() - needed));
   }
 
   private static long sectors(Path home) throws IOException {
