@@ -6,9 +6,11 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -28,6 +30,7 @@ final class MountTable {
 
   private final Map<Place, Mount> byPlace = new HashMap<>();
   private final Map<String, Mount> originalByDevice = new HashMap<>();
+  private final Set<String> servedPoints = new HashSet<>();
 
   private final Map<String, Mount> byId;
 
@@ -36,6 +39,9 @@ final class MountTable {
     for (Mount mount : byId.values()) {
       boolean hasParent = byId.containsKey(mount.parent()) && !mount.parent().equals(mount.id());
       byPlace.put(new Place(hasParent ? mount.parent() : OUTSIDE, mount.point()), mount);
+      if (mount.isServed()) {
+        servedPoints.add(mount.point());
+      }
       // In a container, mounts are not listed in the order in which they were made.
       if (!KubeletPaths.isOfAPod(mount)) {
         originalByDevice.putIfAbsent(mount.device(), mount);
@@ -90,6 +96,12 @@ final class MountTable {
       top = Optional.of(above);
     }
     return top;
+  }
+
+  /** Whether a server or daemon has a mount above this path, even one that another covers. */
+  boolean isBelowServedMount(Path path) {
+    return Stream.iterate(path, Objects::nonNull, Path::getParent)
+        .anyMatch(parent -> servedPoints.contains(parent.toString()));
   }
 
   Optional<Mount> at(Path path) {

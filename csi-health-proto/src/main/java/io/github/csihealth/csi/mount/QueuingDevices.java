@@ -48,12 +48,15 @@ final class QueuingDevices {
     return false;
   }
 
-  /** The name is from the namespace that set the loop device up, so it may not exist here. */
+  /** The name is from when and where the loop device was set up, so it may lead elsewhere now. */
   private static boolean mayFileQueue(String name, Round round) throws IOException {
     Path file;
     try {
       file = Path.of(name);
     } catch (InvalidPathException e) {
+      return true;
+    }
+    if (round.table.isBelowServedMount(file)) {
       return true;
     }
     Optional<Mount> mount = round.table.containing(file);

@@ -51,7 +51,7 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
               : VolumeHealthReport.HEALTHY;
       case DENIED -> denied(message);
       case OF_THIS_PROCESS -> MountFault.CHECK_FAILED.report(message);
-      case AMBIGUOUS, UNSUPPORTED, OTHER ->
+      case AMBIGUOUS, RESERVED, UNSUPPORTED, OTHER ->
           (hasWorked ? MountFault.WRITE_FAILED : MountFault.CHECK_FAILED).report(message);
       default -> MountFault.WRITE_FAILED.report(message);
     };

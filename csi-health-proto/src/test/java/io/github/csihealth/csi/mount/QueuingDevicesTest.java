@@ -1,6 +1,7 @@
 package io.github.csihealth.csi.mount;
 
 import static io.github.csihealth.csi.mount.RecordedNode.text;
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -113,6 +114,17 @@ class QueuingDevicesTest {
   void anIscsiSessionMustTimeOut(String timeout, boolean isRead) throws IOException {
     node.write("sys/devices/host0/session1/iscsi_session/session1/recovery_tmo", timeout);
     assertIsRead(mount("9:9", "host0/session1/target0/block/sda"), "9:9", isRead);
+  }
+
+  @Test
+  void aMountThatCoversTheFileOfALoopDeviceSaysNothingAboutIt() throws IOException {
+    Path folder = node.mount("files", "0:9 / @ rw - fuse a rw");
+    Path mountinfo = node.root.resolve("proc/self/mountinfo");
+    Path image = Files.createFile(folder.resolve("image"));
+    node.write("sys/devices/loop0/loop/backing_file", image.toString());
+    Path volume = mount("9:9", "loop0");
+    Files.writeString(mountinfo, "\n99 2 0:11 / " + folder + " rw - tmpfs a rw", APPEND);
+    assertIsRead(volume, "9:9", false);
   }
 
   @ParameterizedTest
