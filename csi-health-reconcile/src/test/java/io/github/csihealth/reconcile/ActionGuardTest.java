@@ -389,4 +389,14 @@ class ActionGuardTest {
     IntStream.range(2, 5).forEach(i -> guard.observeListed(healthy("a" + i), at(60)));
     expect(claim, 90, Reason.OUTAGE);
   }
+
+  @Test
+  void aPvcThatWasRecreatedTwiceLeavesNoWorkingVolumeBehind() {
+    for (String uid : List.of("a2", "a3", "a4")) {
+      String json = "{'metadata': {'name': 'same', 'uid': '%s'}, 'status': {'phase': 'Bound'}}";
+      watch(Claim.parse(json.formatted(uid).replace('\'', '"')), 0);
+    }
+    watch(failed("a1", 0), 0);
+    expect(watch(failed("a0", 2000), 2000), 2005, Reason.OUTAGE);
+  }
 }

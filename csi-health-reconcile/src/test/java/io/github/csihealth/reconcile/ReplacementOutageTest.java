@@ -423,15 +423,4 @@ class ReplacementOutageTest extends ReplacementFixture {
     fail();
     expect(Reason.STALE, "all other volumes");
   }
-
-  @Test
-  void aPvcThatWasRecreatedTwiceLeavesNoWorkingVolumeBehind() {
-    shop.tenants(2);
-    shop.claim("bank", "t0");
-    shop.claim("bank", "t0");
-    shop.health("t1", INACCESSIBLE);
-    shop.pass(2000);
-    fail();
-    expect(Reason.OUTAGE);
-  }
 }
