@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * The kernel's counters for a device at one moment. Reading them needs no privilege and does no
@@ -52,13 +51,13 @@ record Activity(long completed, boolean isPending, boolean isOnlyWriting, List<C
 
   /** A device without a connection may fail each request at once, and counts that as completed. */
   private static List<Path> countingHomes(Device device) {
-    Stream<Device> counting;
-    if (device.state() == State.WAITING) {
-      counting = device.all().filter(Device::isBottom);
-    } else {
-      counting = device.members().stream();
-    }
-    return counting.flatMap(each -> each.home().stream()).toList();
+    List<Device> counting =
+        device.state() == State.WAITING
+            ? device.all().filter(Device::isBottom).toList()
+            : device.members();
+    var homes = new ArrayList<Path>();
+    counting.forEach(each -> each.home().ifPresent(homes::add));
+    return homes;
   }
 
   /** A standby path rejects commands until a request activates it. */
@@ -120,7 +119,7 @@ record Activity(long completed, boolean isPending, boolean isOnlyWriting, List<C
 
   private static List<Long> numbers(Path home, String name) throws IOException {
     var numbers = new ArrayList<Long>();
-    for (String word : WORDS.split(Sysfs.text(home, name))) {
+    for (String word : WORDS.split(Sysfs.common(home, name))) {
       try {
         numbers.add(Long.decode(word));
       } catch (NumberFormatException e) {

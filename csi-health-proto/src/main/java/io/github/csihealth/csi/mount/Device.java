@@ -187,14 +187,17 @@ record Device(
           hasQueuedForLong
               ? MountFault.HUNG.report(problem + "; no I/O for more than a minute")
               : MountFault.UNRESPONSIVE.report(problem);
-      case UP ->
-          parts.stream()
-              .filter(part -> !part.isDown())
-              .map(part -> part.ifResumed().report(false))
-              .reduce(
-                  loss == null ? VolumeHealthReport.HEALTHY : loss.report(problem),
-                  VolumeHealthReport::plus);
+      case UP -> losses();
     };
+  }
+
+  private VolumeHealthReport losses() {
+    VolumeHealthReport all = loss == null ? VolumeHealthReport.HEALTHY : loss.report(problem);
+    for (Device part : parts) {
+      VolumeHealthReport below = part.isDown() ? VolumeHealthReport.HEALTHY : part.losses();
+      all = below.isHealthy() ? all : all.plus(below);
+    }
+    return all;
   }
 
   StorageLayer toLayer() {

@@ -15,7 +15,7 @@ final class DeviceFiles {
     Path file = root.resolve("dev/" + device.node().replace('!', '/'));
     Optional<String> number = numberIfVisible(file);
     boolean isOwn =
-        number.isPresent() && number.get().equals(Sysfs.text(device.home().orElseThrow(), "dev"));
+        number.isPresent() && number.get().equals(Sysfs.common(device.home().orElseThrow(), "dev"));
     return isOwn ? Optional.of(file) : Optional.empty();
   }
 

@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.mount;
 
+import static io.github.csihealth.csi.mount.Sysfs.common;
 import static io.github.csihealth.csi.mount.Sysfs.list;
 import static io.github.csihealth.csi.mount.Sysfs.name;
 import static io.github.csihealth.csi.mount.Sysfs.number;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * reads each device once, so use one instance for one round.
  */
 final class DeviceStack {
+
+  /** Listing their slaves would only cost time. */
+  private static final Pattern NEVER_STACKED = Pattern.compile("sd|vd|xvd|nvme|loop|rbd");
 
   private static final Pattern LVM_IMAGE = Pattern.compile(".*_[rm]image_[0-9]+");
 
@@ -153,7 +157,7 @@ final class DeviceStack {
       Device disk = at(requireNonNull(home.getParent()));
       return Device.of(home, Device.PARTITION, List.of(disk)).onAllParts();
     }
-    String size = text(home, "size");
+    String size = common(home, "size");
     if (size.equals("0") && node.startsWith("dm-")) { // A table that is being loaded may name it.
       return Device.of(home, "device-mapper", List.of())
           .in(State.SUSPENDED, node + " has no active table");
@@ -166,6 +170,9 @@ final class DeviceStack {
     }
     if (node.startsWith("md")) {
       return array(home);
+    }
+    if (NEVER_STACKED.matcher(node).lookingAt()) {
+      return disks.read(home);
     }
     List<Device> parts = allAt(list(home, "slaves"));
     return parts.isEmpty() ? disks.read(home) : stacked(home, parts);
@@ -184,8 +191,8 @@ final class DeviceStack {
 
   /** Only root may read the table, so the UUID and the names of the parts tell what it does. */
   private Device mapper(Path home) throws IOException {
-    String name = text(home, "dm/name");
-    String uuid = text(home, "dm/uuid");
+    String name = common(home, "dm/name");
+    String uuid = common(home, "dm/uuid");
     List<Device> parts = allAt(list(home, "slaves"));
     Device device;
     // Multipath is the only target that has request queues.
@@ -209,7 +216,7 @@ final class DeviceStack {
       device =
           isError ? device.in(State.FAILED, name + " maps to no device") : mapping(home, device);
     }
-    return device.isUp() && text(home, "dm/suspended").equals("1")
+    return device.isUp() && common(home, "dm/suspended").equals("1")
         ? device.in(State.SUSPENDED, name + " is suspended")
         : device;
   }

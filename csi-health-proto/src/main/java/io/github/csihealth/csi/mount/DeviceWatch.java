@@ -107,6 +107,7 @@ final class DeviceWatch {
   private boolean awaitsProgress(Finding seen, long firstLook) {
     Device device = seen.device();
     return device != null
+        && history.stalls.hasAny()
         && !device.isDown()
         && history.stalls.all().noneMatch(this::isConfirmed)
         && history

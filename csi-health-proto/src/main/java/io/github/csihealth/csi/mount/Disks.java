@@ -63,10 +63,11 @@ final class Disks {
   private static Device scsi(Path home) throws IOException {
     String name = name(home);
     String state = text(home, "device/state");
-    String session = ofSession(home, "state");
+    boolean isIscsi =
+        home.toString().contains("/session") && SESSION.matcher(home.toString()).matches();
+    String session = isIscsi ? ofSession(home, "state") : "";
     String access = state.isEmpty() ? "" : accessState(home);
     boolean isUnavailable = access.equals("unavailable") || access.equals("offline");
-    boolean isIscsi = SESSION.matcher(home.toString()).matches();
     boolean isSessionLost = !session.isEmpty() && !session.equals("LOGGED_IN");
     boolean isFibreChannel = home.toString().contains("/rport-");
     String why = isSessionLost ? ": its iSCSI session is lost" : "";

@@ -31,6 +31,10 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
   /** XFS and btrfs reject writes while they still report a little free space. */
   private static final long FULL_BELOW_BYTES = 2 << 20;
 
+  /** From Linux 6.15 on, ext4 has the mount option {@code shutdown}. */
+  private static final boolean TABLE_SHOWS_SHUTDOWN =
+      System.getProperty("os.version", "").matches("(6\\.(1[5-9]|[2-9]\\d)|[7-9]|\\d\\d)\\b.*");
+
   /** A constant of {@link MountFault} would break the exhaustive switches of its users. */
   private static final VolumeHealthReport REPLACED =
       VolumeHealthReport.of(
@@ -173,10 +177,10 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
       return HEALTHY;
     }
     try {
-      Path counter = options.root().resolve("sys/fs/ext4/" + device.node() + "/errors_count");
-      boolean hasErrors = !Files.readString(counter).strip().equals("0");
+      String counter = "sys/fs/ext4/" + device.node() + "/errors_count";
+      boolean hasErrors = !Sysfs.required(options.root(), counter).equals("0");
       // The test for a shutdown reads the inode from the device if it is not cached.
-      if ((hasErrors || options.mayRead(device, round)) && hasShutDown()) {
+      if (!TABLE_SHOWS_SHUTDOWN && (hasErrors || options.mayRead(device, round)) && hasShutDown()) {
         return shutDown();
       }
       return hasErrors

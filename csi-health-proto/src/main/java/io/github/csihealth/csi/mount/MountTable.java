@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -100,8 +99,8 @@ final class MountTable {
 
   /** Whether a server or daemon has a mount above this path, even one that another covers. */
   boolean isBelowServedMount(Path path) {
-    return Stream.iterate(path, Objects::nonNull, Path::getParent)
-        .anyMatch(parent -> servedPoints.contains(parent.toString()));
+    Path parent = path.getParent();
+    return servedPoints.contains(path.toString()) || (parent != null && isBelowServedMount(parent));
   }
 
   Optional<Mount> at(Path path) {

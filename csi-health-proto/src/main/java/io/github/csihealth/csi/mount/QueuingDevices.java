@@ -1,6 +1,6 @@
 package io.github.csihealth.csi.mount;
 
-import static io.github.csihealth.csi.mount.Sysfs.text;
+import static io.github.csihealth.csi.mount.Sysfs.common;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ final class QueuingDevices {
     }
     Path home = device.home().orElseThrow();
     if (node.startsWith("loop")) {
-      return mayFileQueue(text(home, "loop/backing_file"), round);
+      return mayFileQueue(common(home, "loop/backing_file"), round);
     }
     return !node.startsWith("sd") || !Disks.timesOut(home);
   }

@@ -36,6 +36,10 @@ record Stalls(@Nullable Activity last, Optional<Stall> pending, Optional<Stall> 
             .or(() -> fresh.filter(stall -> hasRejected)));
   }
 
+  boolean hasAny() {
+    return pending.isPresent() || rejecting.isPresent();
+  }
+
   Stream<Stall> all() {
     return Stream.concat(pending.stream(), rejecting.stream());
   }

@@ -27,9 +27,23 @@ final class Sysfs {
   /** Empty if there is no such file. */
   static String text(Path directory, String name) throws IOException {
     File file = directory.resolve(name).toFile();
-    if (!file.exists()) {
-      return "";
+    return file.exists() ? textIfPresent(file) : "";
+  }
+
+  /** The same, and faster for a file that every device has until it leaves. */
+  static String common(Path directory, String name) throws IOException {
+    return textIfPresent(directory.resolve(name).toFile());
+  }
+
+  static String required(Path directory, String name) throws IOException {
+    String text = common(directory, name);
+    if (text.isEmpty()) {
+      throw new NoSuchFileException(name);
     }
+    return text;
+  }
+
+  private static String textIfPresent(File file) throws IOException {
     try (var in = new FileInputStream(file)) {
       byte[] bytes = new byte[MAX_BYTES];
       return new String(bytes, 0, Math.max(0, in.read(bytes)), StandardCharsets.UTF_8).strip();
