@@ -161,8 +161,9 @@ final class StepPlayer {
   }
 
   private void shareVolume() throws Exception {
+    List<VolumeHealthCondition> earlier = claim().truth();
     claim().report(step.report());
-    TestClaim twin = claims.addTwin(claim());
+    TestClaim twin = claims.addTwin(claim(), earlier);
     awaitTruth();
     claims.remove(twin);
   }

@@ -91,13 +91,23 @@ final class TestClaims {
     }
   }
 
-  /** A second PVC on the volume, as static provisioning allows, and the PV of a deleted one. */
-  synchronized TestClaim addTwin(TestClaim original) {
+  /**
+   * A second PVC on the volume, as static provisioning allows, and the PV of a deleted one.
+   *
+   * @param earlier what the controller last heard of the volume, and may store until it polls again
+   */
+  synchronized TestClaim addTwin(TestClaim original, List<VolumeHealthCondition> earlier) {
     for (String name : List.of("0-released", "z-released")) {
       unchecked(name, original.handle).createVolume(environment.driverName(), "Released");
     }
     TestClaim twin = replace("twin", original.handle);
-    twin.report(original.truth());
+    List<VolumeHealthCondition> truth = original.truth();
+    twin.report(truth);
+    twin.tolerate(
+        stored ->
+            stored.isHealthy()
+                || Laws.sameKeys(stored.conditions(), earlier)
+                || Laws.sameKeys(stored.conditions(), truth));
     twin.createBound(environment.driverName(), VolumeHealthStatus.ABSENT);
     return twin;
   }
