@@ -556,6 +556,7 @@
                   <exclude>io.github.csihealth.reconcile.ControllerRequest#ControllerRequest(java.lang.String,java.lang.String,java.lang.String,java.util.function.Consumer)</exclude>
                   <exclude>io.github.csihealth.reconcile.HealthController#HealthController()</exclude>
                   <exclude>io.github.csihealth.reconcile.Heartbeat#Heartbeat(java.lang.String,java.lang.String,java.time.Instant,java.lang.String,java.util.BitSet)</exclude>
+                  <exclude>io.github.csihealth.testkit.apiserver.FakeMonitor#FakeMonitor(io.github.csihealth.testkit.apiserver.InMemoryApiServer)</exclude>
                 </excludes>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
