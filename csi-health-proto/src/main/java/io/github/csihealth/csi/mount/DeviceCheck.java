@@ -62,6 +62,7 @@ final class DeviceCheck {
         .thenApply(found -> found.withContent(content));
   }
 
+  /** Never reads a path of a multipath device: reading a standby can make an array fail over. */
   private CompletableFuture<Finding> readUnder(Mount mount, Finding seen, Round round) {
     Device device = seen.device();
     if (device == null || !device.isUp()) {

@@ -103,24 +103,28 @@ final class DeviceWatch {
     return !device.ifResumed().report(false).isHealthy();
   }
 
-  /** A stall that began after the first look follows progress, which ends the check. */
   private boolean awaitsProgress(Finding seen, long firstLook) {
     Device device = seen.device();
-    return device != null
-        && history.stalls.hasAny()
-        && !device.isDown()
-        && history.stalls.all().noneMatch(this::isConfirmed)
-        && history
-            .stalls
-            .all()
-            .anyMatch(stall -> stall.since() - firstLook <= 0 && !hasTimedOut(stall.since()));
+    Stalls stalls = history.stalls;
+    if (device == null || device.isDown()) {
+      return false;
+    }
+    if (timedOut(stalls.pending()).isPresent() || timedOut(stalls.stillRejecting()).isPresent()) {
+      return false;
+    }
+    return isUndecided(stalls.pending(), firstLook) || isUndecided(stalls.rejecting(), firstLook);
   }
 
-  private boolean isConfirmed(Stall stall) {
-    Stalls stalls = history.stalls;
-    return hasTimedOut(stall.since())
-        && (stalls.pending().equals(Optional.of(stall))
-            || stalls.stillRejecting().equals(Optional.of(stall)));
+  /** A stall that began after the first look follows progress, which ends the check. */
+  private boolean isUndecided(Optional<Stall> stall, long firstLook) {
+    return stall
+        .map(Stall::since)
+        .filter(since -> since - firstLook <= 0 && !hasTimedOut(since))
+        .isPresent();
+  }
+
+  private Optional<Stall> timedOut(Optional<Stall> stall) {
+    return stall.filter(each -> hasTimedOut(each.since()));
   }
 
   private Finding judge(Finding seen) {
@@ -132,12 +136,12 @@ final class DeviceWatch {
     if (device.isDown()) {
       return found(device, stalls.pending());
     }
-    Optional<Stall> rejecting = stalls.stillRejecting().filter(this::isConfirmed);
+    Optional<Stall> rejecting = timedOut(stalls.stillRejecting());
     if (rejecting.isPresent()) {
       String problem = "all paths of " + device.name() + " reject commands";
       return found(device.in(State.WAITING, problem), rejecting);
     }
-    Optional<Stall> pending = stalls.pending().filter(this::isConfirmed);
+    Optional<Stall> pending = timedOut(stalls.pending());
     if (pending.isEmpty()) {
       return seen.on(device, device.ifResumed().report(false));
     }

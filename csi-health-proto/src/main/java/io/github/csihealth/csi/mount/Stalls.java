@@ -1,7 +1,6 @@
 package io.github.csihealth.csi.mount;
 
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,14 +33,6 @@ record Stalls(@Nullable Activity last, Optional<Stall> pending, Optional<Stall> 
         rejecting
             .filter(stall -> activity.hasAcceptedNothingSince(stall.first))
             .or(() -> fresh.filter(stall -> hasRejected)));
-  }
-
-  boolean hasAny() {
-    return pending.isPresent() || rejecting.isPresent();
-  }
-
-  Stream<Stall> all() {
-    return Stream.concat(pending.stream(), rejecting.stream());
   }
 
   /** The errors that began the stall may have been single ones, so it takes more. */
