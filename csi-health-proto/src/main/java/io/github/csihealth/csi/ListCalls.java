@@ -55,7 +55,8 @@ final class ListCalls {
     }
 
     boolean namesTheSame(Result other) {
-      return reports.keySet().equals(other.reports.keySet())
+      // An unchanged list is the same map, and so equal at once.
+      return (reports.equals(other.reports) || reports.keySet().equals(other.reports.keySet()))
           && withoutHealth.equals(other.withoutHealth);
     }
 

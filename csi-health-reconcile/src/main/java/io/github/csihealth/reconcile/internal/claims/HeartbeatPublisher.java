@@ -51,6 +51,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   private final int[] claimsPerBit = new int[HeartbeatLease.FILTER_BITS];
   private final BitSet exceptions = new BitSet();
   private String upToVersion = "";
+  private boolean mayHaveGoneBack;
   private Instant pollExpires = Instant.MIN;
 
   /** Of the Lease: null if it has to be read, empty if there is none. */
@@ -88,10 +89,15 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     return lastPoll == null ? time.wall().minus(maxPollAge) : lastPoll.end;
   }
 
+  /** A cluster that is restored from a backup has older versions of PVCs, or lacks the newest. */
+  void versionsMayHaveGoneBack() {
+    mayHaveGoneBack = true;
+  }
+
   void polled(Collection<TrackedClaim> claims, Collection<TrackedClaim> changed, Instant start) {
     Set<String> uncheckedIds =
         claims.stream()
-            .filter(claim -> claim.wasMonitoredAt(start) && !claim.works() && !claim.isCurrent())
+            .filter(claim -> !claim.works() && claim.wasMonitoredAt(start) && !claim.isCurrent())
             .map(claim -> UncheckedVolumes.id(claim.uid()))
             .collect(toSet());
     lastPoll = new Poll(start, time.wall(), uncheckedIds);
@@ -99,8 +105,11 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
       sendWithin(WITHDRAWAL);
     }
     pollExpires = time.after(maxPollAge);
-    upToVersion = ""; // Versions go back when a cluster is restored from a backup.
-    claims.forEach(this::raiseVersion);
+    if (mayHaveGoneBack) {
+      mayHaveGoneBack = false;
+      upToVersion = "";
+      claims.forEach(this::raiseVersion);
+    }
     changed.forEach(this::update);
     if (claims.stream().anyMatch(TrackedClaim::works)
         || claims.stream().noneMatch(TrackedClaim::isMonitored)) {

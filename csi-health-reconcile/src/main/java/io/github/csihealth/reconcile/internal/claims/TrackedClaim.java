@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.internal.claims;
 
+import com.google.common.collect.Iterables;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.HealthState;
@@ -68,6 +69,10 @@ final class TrackedClaim {
   private boolean isConfirmed;
   private boolean isMissing;
 
+  // As of the last update. Each poll reads them for every PVC.
+  private boolean isUnhealthy;
+  private boolean isKnownUsable;
+
   TrackedClaim(
       String uid,
       ClaimStorage storage,
@@ -113,6 +118,8 @@ final class TrackedClaim {
       health = health.since(stored.lastTransitionTime());
       hasUnstoredTransition = false;
     }
+    isUnhealthy = !health.isHealthy() || !visible().isHealthy() || isUnknown();
+    isKnownUsable = !isUnknown() && isUsable(health.conditions());
     return isForeignChange && report != null;
   }
 
@@ -217,7 +224,7 @@ final class TrackedClaim {
   }
 
   boolean isUnhealthy() {
-    return !health.isHealthy() || !visible().isHealthy() || isUnknown();
+    return isUnhealthy;
   }
 
   /** Returns whether that is a change. */
@@ -242,13 +249,13 @@ final class TrackedClaim {
   }
 
   private static boolean isUsable(List<VolumeHealthCondition> conditions) {
-    return conditions.stream()
-        .allMatch(condition -> condition.status() == VolumeHealthStatusType.DEGRADED);
+    return Iterables.all(
+        conditions, condition -> condition.status() == VolumeHealthStatusType.DEGRADED);
   }
 
   /** Whether the last poll found the volume accessible and intact. */
   boolean works() {
-    return isConfirmed && !isUnknown() && isUsable(health.conditions());
+    return isConfirmed && isKnownUsable;
   }
 
   VolumeHealthStatus visible() {

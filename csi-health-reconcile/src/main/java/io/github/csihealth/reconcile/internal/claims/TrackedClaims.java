@@ -4,8 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Preconditions;
 import com.google.common.collect.HashMultiset;
-import com.google.common.collect.ListMultimap;
-import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
@@ -18,11 +17,12 @@ import io.github.csihealth.reconcile.internal.claims.TrackedClaim.Binding;
 import io.github.csihealth.reconcile.internal.events.EventRecorder;
 import io.github.csihealth.reconcile.internal.queue.ControllerLog;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
+import io.github.csihealth.reconcile.internal.queue.ResourceVersions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -42,8 +42,6 @@ public final class TrackedClaims {
   /** A report waits this long for its PVC to be bound. */
   private static final Duration MAX_REPORT_AGE = Duration.ofMinutes(10);
 
-  private record Arrival(VolumeHealthReport report, Instant time) {}
-
   private final ClaimStorage storage;
   private final RequestQueue queue;
   private final ControllerLog log;
@@ -53,15 +51,14 @@ public final class TrackedClaims {
   private final SetupCheck setup;
   private final Map<String, TrackedClaim> byUid = new LinkedHashMap<>();
   private final Map<String, String> uidByName = new HashMap<>();
-  private final ListMultimap<String, TrackedClaim> byHandle =
-      MultimapBuilder.hashKeys().arrayListValues(1).build();
+
+  /** Those with a PVC or a report. Each poll visits all, and so allocates nothing for one. */
+  private final Map<String, TrackedVolume> byHandle = new LinkedHashMap<>();
+
   private final Map<String, PersistentVolume> volumes = new HashMap<>();
 
   /** The PVC UIDs that the driver's bound PVs name. */
   private final Multiset<String> reserved = HashMultiset.create();
-
-  /** By volume handle, for PVCs that are bound before the next poll. */
-  private final Map<String, Arrival> lastPoll = new HashMap<>();
 
   private long unknownReports;
   private long conflicts;
@@ -105,6 +102,9 @@ public final class TrackedClaims {
         claim.name(),
         claim.problems());
     TrackedClaim tracked = track(claim.uid());
+    if (ResourceVersions.isOlder(claim.resourceVersion(), tracked.observed().resourceVersion())) {
+      heartbeat.ifPresent(HeartbeatPublisher::versionsMayHaveGoneBack);
+    }
     tracked.writer.observe(storage.annotates ? claim : withoutOtherAnnotations(claim), false);
     String predecessor = uidByName.put(tracked.toString(), tracked.uid());
     if (predecessor != null && !predecessor.equals(claim.uid())) {
@@ -140,6 +140,7 @@ public final class TrackedClaims {
     TrackedClaim claim = byUid.get(uid);
     if (claim != null) {
       uidByName.remove(claim.toString(), uid);
+      heartbeat.ifPresent(HeartbeatPublisher::versionsMayHaveGoneBack);
       boolean wasObserved = claim.isObserved();
       rebind(claim, false);
       if (wasObserved) {
@@ -171,8 +172,25 @@ public final class TrackedClaims {
   }
 
   private void forgetReport(String handle) {
-    if (!byHandle.containsKey(handle)) {
-      lastPoll.remove(handle);
+    if (claimsOf(handle).isEmpty()) {
+      byHandle.remove(handle);
+    }
+  }
+
+  private List<TrackedClaim> claimsOf(String handle) {
+    TrackedVolume volume = byHandle.get(handle);
+    return volume == null ? List.of() : volume.claims;
+  }
+
+  private boolean isInLastPoll(String handle) {
+    TrackedVolume volume = byHandle.get(handle);
+    return volume != null && volume.report != null;
+  }
+
+  private void detach(TrackedClaim claim) {
+    TrackedVolume volume = byHandle.get(claim.handle());
+    if (volume != null && volume.claims.remove(claim) && volume.report == null) {
+      forgetReport(volume.handle);
     }
   }
 
@@ -202,7 +220,7 @@ public final class TrackedClaims {
       bind(claim, volume.volumeHandle());
       return;
     }
-    byHandle.remove(claim.handle(), claim);
+    detach(claim);
     if (isObserved) {
       claim.unbind(
           volume == null || volume.driver().equals(storage.driver)
@@ -222,27 +240,28 @@ public final class TrackedClaims {
       refresh(claim);
       return;
     }
-    byHandle.remove(claim.handle(), claim);
-    byHandle.put(handle, claim);
+    detach(claim);
+    TrackedVolume volume = byHandle.computeIfAbsent(handle, TrackedVolume::new);
+    volume.claims.add(claim);
     claim.bind(handle, queue.time.wall());
     log.debug(() -> "PVC " + claim + " is bound to volume " + handle);
     refresh(claim);
-    Arrival arrival = lastPoll.get(handle);
-    if (arrival != null && isRecent(arrival)) {
-      apply(claim, arrival.report, arrival.time);
+    if (volume.report != null && isRecent(volume)) {
+      apply(claim, volume.report, volume.reportedAt);
     }
   }
 
-  private boolean isRecent(Arrival arrival) {
-    return arrival.time.plus(MAX_REPORT_AGE).isAfter(queue.time.wall());
+  private boolean isRecent(TrackedVolume volume) {
+    return volume.reportedAt.plus(MAX_REPORT_AGE).isAfter(queue.time.wall());
   }
 
   /** Call this about once a minute. */
   public void tidyUp() {
-    lastPoll
-        .entrySet()
-        .removeIf(entry -> !isRecent(entry.getValue()) && !byHandle.containsKey(entry.getKey()));
-    setup.check(byUid.values(), volumes.values(), lastPoll.keySet());
+    byHandle.values().removeIf(volume -> volume.claims.isEmpty() && !isRecent(volume));
+    setup.check(
+        byUid.values(),
+        volumes.values(),
+        Maps.filterValues(byHandle, volume -> volume.report != null).keySet());
   }
 
   private void responded(TrackedClaim claim, Reason reason) {
@@ -274,7 +293,7 @@ public final class TrackedClaims {
 
   /** Follows a change of the PVC, its binding, its report, or what its writer knows. */
   private void refresh(TrackedClaim claim) {
-    if (claim.update(lastPoll.containsKey(claim.handle()))) {
+    if (claim.update(isInLastPoll(claim.handle()))) {
       conflicts++;
       log.warn(
           "conflict: another writer removed or replaced the health of PVC "
@@ -290,30 +309,40 @@ public final class TrackedClaims {
   }
 
   public void report(Map<String, VolumeHealthReport> reports, Instant now) {
-    lastPoll.keySet().retainAll(reports.keySet());
+    byHandle.values().removeIf(volume -> !reports.containsKey(volume.handle) && dropReport(volume));
     reports.forEach((handle, report) -> report(handle, report, now));
   }
 
+  /** Returns whether nothing is left of the volume. */
+  private static boolean dropReport(TrackedVolume volume) {
+    volume.report = null;
+    return volume.claims.isEmpty();
+  }
+
   public void report(String handle, VolumeHealthReport report, Instant now) {
-    lastPoll.put(
-        handle,
-        new Arrival(
-            Preconditions.checkNotNull(
-                report, "the report for volume %s is null; omit the volume instead", handle),
-            now));
-    byHandle.get(handle).forEach(claim -> apply(claim, report, now));
+    Preconditions.checkNotNull(
+        report, "the report for volume %s is null; omit the volume instead", handle);
+    TrackedVolume volume = byHandle.computeIfAbsent(handle, TrackedVolume::new);
+    if (volume.report == null) {
+      volume.handle = handle;
+    }
+    volume.report = report;
+    volume.reportedAt = now;
+    for (TrackedClaim claim : volume.claims) {
+      apply(claim, report, now);
+    }
   }
 
   public void reportFailure(String handle) {
-    for (TrackedClaim claim : byHandle.get(handle)) {
+    for (TrackedClaim claim : claimsOf(handle)) {
       claim.confirm(false);
       refresh(claim);
     }
   }
 
   public void reportMissing(String handle, boolean asCondition, Instant now) {
-    lastPoll.remove(handle);
-    for (TrackedClaim claim : byHandle.get(handle)) {
+    byHandle.computeIfPresent(handle, (key, volume) -> dropReport(volume) ? null : volume);
+    for (TrackedClaim claim : claimsOf(handle)) {
       if (!claim.isMissing()) {
         log.warn(
             "the driver no longer finds the volume of PVC "
@@ -358,33 +387,41 @@ public final class TrackedClaims {
   /** Notes which volumes the last poll checked, for the heartbeat. */
   public void confirm(Predicate<String> isConfirmed, Instant pollStart) {
     var changed = new ArrayList<TrackedClaim>();
-    for (TrackedClaim claim : byUid.values()) {
-      // Absence from a list confirms only that a healthy volume still is.
-      if (claim.isMonitored()
-          && claim.confirm(
-              isConfirmed.test(claim.handle())
-                  && (lastPoll.containsKey(claim.handle()) || !claim.isUnhealthy()))) {
-        changed.add(claim);
+    for (TrackedVolume volume : byHandle.values()) {
+      for (TrackedClaim claim : volume.claims) {
+        // Absence from a list confirms only that a healthy volume still is.
+        if (claim.confirm(
+            isConfirmed.test(volume.handle) && (volume.report != null || !claim.isUnhealthy()))) {
+          changed.add(claim);
+        }
       }
     }
     heartbeat.ifPresent(publisher -> publisher.polled(byUid.values(), changed, pollStart));
   }
 
   public List<String> volumes() {
-    return handles(monitored().sorted(Comparator.comparing(TrackedClaim::isReported)));
+    return handles(claim -> !claim.isReported(), claim -> true);
   }
 
   public List<String> unhealthyVolumes() {
     return handles(
-        Stream.concat(
-            monitored()
-                .filter(
-                    claim -> claim.isUnhealthy() || events.history.hasWarning(claim.reference())),
-            monitored().filter(claim -> storage.awaitsHealthyReport(claim.newest()))));
+        claim -> claim.isUnhealthy() || events.history.hasWarning(claim.reference()),
+        claim -> storage.isExplicit && storage.awaitsHealthyReport(claim.newest()));
   }
 
-  private static List<String> handles(Stream<TrackedClaim> claims) {
-    return claims.map(TrackedClaim::handle).distinct().toList();
+  /** The volumes with a PVC that passes the first test, and then those for the second. */
+  private List<String> handles(Predicate<TrackedClaim> first, Predicate<TrackedClaim> second) {
+    var handles = new ArrayList<String>(byHandle.size());
+    var later = new ArrayList<String>();
+    for (TrackedVolume volume : byHandle.values()) {
+      if (volume.hasClaim(first)) {
+        handles.add(volume.handle);
+      } else if (volume.hasClaim(second)) {
+        later.add(volume.handle);
+      }
+    }
+    handles.addAll(later);
+    return Collections.unmodifiableList(handles);
   }
 
   private Stream<TrackedClaim> monitored() {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -42,7 +43,7 @@ public record UncheckedVolumes(Map<String, Gap> gapsById) {
   }
 
   static String id(String uid) {
-    return "%08x".formatted((int) HeartbeatLease.hash(uid));
+    return HexFormat.of().toHexDigits((int) HeartbeatLease.hash(uid));
   }
 
   /** Empty if the text is damaged. */

@@ -25,7 +25,7 @@ public final class MonitorBenchmark {
   public static void main(String[] args) throws Exception {
     int claims = args.length == 0 ? 3000 : Integer.parseInt(args[0]);
     List<String> monitor = MonitorProcess.monitor();
-    warmUp(monitor, claims);
+    warmUp(monitor, Math.min(claims, 3000));
     Cost ours = measure(monitor, claims, QUIET);
     if (args.length > 1) {
       System.out.println(args[1] + ":");
