@@ -1,9 +1,30 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Streams;
+
 /** What csi-external-health-monitor-controller leaves in a cluster. */
 public final class UpstreamSidecar {
 
+  /** The name of its image, and of its field manager. */
+  public static final String NAME = "csi-external-health-monitor-controller";
+
   private UpstreamSidecar() {}
+
+  /** Whether it has written the health that this PVC has. A recovery leaves no such trace. */
+  public static boolean hasWritten(JsonNode claim) {
+    return Streams.stream(claim.at("/metadata/managedFields"))
+        .anyMatch(
+            entry ->
+                entry.path("manager").asText().equals(NAME)
+                    && entry.at("/fieldsV1/f:status").has("f:healthStatus"));
+  }
+
+  /** Whether a container of this pod has its image, also from a mirror. */
+  public static boolean runsIn(JsonNode pod) {
+    return Streams.stream(pod.at("/spec/containers"))
+        .anyMatch(container -> container.path("image").asText().contains(NAME));
+  }
 
   /** Its Lease. It keeps upper-case letters, so for some drivers it is not a valid object name. */
   public static String leaseName(String driver) {

@@ -23,7 +23,11 @@ enum Cause {
   NOT_CONFIRMED(
       "The sidecar has not confirmed them: they are new or excluded, their health is not stored, or polls or writes fail. Check its log."),
   NO_HEARTBEAT(
-      "A sidecar holds the leader election Lease but has no heartbeat. Upgrade it, or grant it access to the heartbeat Lease."),
+      "A sidecar holds the leader election Lease but has no heartbeat. If it is csi-external-health-monitor-controller, that is normal, and nothing shows whether its calls succeed. If it is this project's, upgrade it, or grant it access to the heartbeat Lease."),
+  UPSTREAM_SIDECAR(
+      "csi-external-health-monitor-controller writes their health. It has no heartbeat, so a PVC without a condition may be one that it has failed to check, and AGE starts again with each new message. Watch its pod and its log."),
+  UNATTRIBUTED_SIDECAR(
+      "csi-external-health-monitor-controller runs in {detail}, but neither a Lease nor a PVC shows that it monitors this driver. If it does, set its --leader-election. Otherwise install a sidecar or the node agent."),
   SIDECAR_STOPPED("The sidecar no longer renews its Lease. Check its pod and its driver."),
   INCOMPLETE_INPUT("Include Leases, PVs and pods to see what monitors them.");
 
@@ -39,6 +43,10 @@ enum Cause {
 
   Cause(String text) {
     this.text = text;
+  }
+
+  Unverified alone() {
+    return on("", "");
   }
 
   Unverified on(String node, String detail) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
+import io.github.csihealth.examples.monitor.kubernetes.UpstreamSidecar;
 import io.github.csihealth.model.Claim;
 import java.util.Map;
 
@@ -13,8 +14,14 @@ import java.util.Map;
  *
  * @param provisioner stands in for the driver if the PV cannot be read; may be empty
  * @param isLost whether its PV no longer exists
+ * @param isWrittenByUpstream whether its health is from the upstream sidecar
  */
-record ClaimEntry(Claim claim, Map<String, String> labels, String provisioner, boolean isLost) {
+record ClaimEntry(
+    Claim claim,
+    Map<String, String> labels,
+    String provisioner,
+    boolean isLost,
+    boolean isWrittenByUpstream) {
 
   private static final Interner<Map<String, String>> LABELS = Interners.newWeakInterner();
 
@@ -44,7 +51,8 @@ record ClaimEntry(Claim claim, Map<String, String> labels, String provisioner, b
             whole.ownerPodUid()),
         LABELS.intern(labels.buildOrThrow()),
         whole.annotations().getOrDefault("volume.kubernetes.io/storage-provisioner", "").intern(),
-        json.at("/status/phase").asText().equals("Lost"));
+        json.at("/status/phase").asText().equals("Lost"),
+        UpstreamSidecar.hasWritten(json));
   }
 
   /** One outage gives many PVCs the same reason and message. */

@@ -5,6 +5,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
+import io.github.csihealth.examples.monitor.kubernetes.UpstreamSidecar;
 import io.github.csihealth.examples.monitor.status.Cause.Unverified;
 import io.github.csihealth.model.Pod;
 import java.util.ArrayList;
@@ -27,12 +28,13 @@ final class Coverage {
   /** A PVC or a mount that nothing vouches for. */
   private record Open<T>(T subject, Unverified why) {}
 
-  private static final Unverified NOT_MOUNTED = Cause.NOT_MOUNTED.on("", "");
+  private static final Unverified NOT_MOUNTED = Cause.NOT_MOUNTED.alone();
 
   private final Snapshot snapshot;
   private final Scope scope;
   private final Selection selection;
   private final NodeAgents agents;
+  private final List<String> upstreamPods;
   private final Set<ClaimEntry> awaited;
   private final ListMultimap<ClaimEntry, Mount> mounts = ArrayListMultimap.create();
 
@@ -41,6 +43,14 @@ final class Coverage {
     this.scope = scope;
     this.selection = selection;
     agents = selection.agents;
+    upstreamPods =
+        snapshot
+            .objects()
+            .pods
+            .all()
+            .filter(PodEntry::runsUpstreamSidecar)
+            .map(entry -> entry.pod().namespace() + "/" + entry.pod().name())
+            .toList();
     awaited =
         selection
             .unfinishedPods()
@@ -95,9 +105,8 @@ final class Coverage {
   }
 
   private DriverCoverage of(String driver, List<ClaimEntry> claims) {
-    Sidecars sidecars = Sidecars.of(driver, snapshot, scope);
-    Optional<Unverified> ofSidecars =
-        causeOf(driver, sidecars.state()).map(cause -> cause.on("", ""));
+    Sidecars sidecars = Sidecars.of(driver, claims, snapshot, scope);
+    Optional<Unverified> ofSidecars = causeOf(driver, sidecars);
     var storedIn = new TreeSet<String>();
     var open = new ArrayList<Open<ClaimEntry>>();
     int fresh = 0;
@@ -129,6 +138,7 @@ final class Coverage {
         claims.size(),
         sidecars.state(),
         sidecars.namespaces(),
+        sidecars.isUpstream() ? UpstreamSidecar.NAME : "",
         fresh,
         checked,
         storedIn,
@@ -141,25 +151,32 @@ final class Coverage {
   }
 
   /** Empty if it is up to the node agents. */
-  private Optional<Cause> causeOf(String driver, Sidecars.State state) {
+  private Optional<Unverified> causeOf(String driver, Sidecars sidecars) {
     if (driver.equals(DriverCoverage.NOT_CSI)) {
-      return Optional.of(Cause.NOT_CSI);
+      return Optional.of(Cause.NOT_CSI.alone());
     }
-    return switch (state) {
+    boolean hasVolumes = snapshot.kinds().contains(Kind.VOLUME);
+    return switch (sidecars.state()) {
       case RUNNING ->
+          Optional.of((hasVolumes ? Cause.NOT_CONFIRMED : Cause.INCOMPLETE_INPUT).alone());
+      case NO_HEARTBEAT ->
           Optional.of(
-              snapshot.kinds().contains(Kind.VOLUME)
-                  ? Cause.NOT_CONFIRMED
-                  : Cause.INCOMPLETE_INPUT);
-      case NO_HEARTBEAT -> Optional.of(Cause.NO_HEARTBEAT);
-      case STOPPED -> Optional.of(Cause.SIDECAR_STOPPED);
-      case UNKNOWN -> Optional.of(Cause.INCOMPLETE_INPUT);
-      case NOT_FOUND ->
-          agents.isInstalled()
-              ? Optional.of(Cause.INCOMPLETE_INPUT)
-                  .filter(cause -> !snapshot.kinds().contains(Kind.POD))
-              : Optional.of(Cause.NO_MONITOR);
+              (sidecars.isUpstream() ? Cause.UPSTREAM_SIDECAR : Cause.NO_HEARTBEAT).alone());
+      case STOPPED -> Optional.of(Cause.SIDECAR_STOPPED.alone());
+      case UNKNOWN -> Optional.of(Cause.INCOMPLETE_INPUT.alone());
+      case NOT_FOUND -> causeWithoutSidecar();
     };
+  }
+
+  private Optional<Unverified> causeWithoutSidecar() {
+    if (agents.isInstalled()) {
+      boolean hasPods = snapshot.kinds().contains(Kind.POD);
+      return hasPods ? Optional.empty() : Optional.of(Cause.INCOMPLETE_INPUT.alone());
+    }
+    if (!upstreamPods.isEmpty()) {
+      return Optional.of(Cause.UNATTRIBUTED_SIDECAR.on("", Gap.firstOf(upstreamPods)));
+    }
+    return Optional.of(Cause.NO_MONITOR.alone());
   }
 
   /** Empty if it is mounted, and each mount is checked. */
@@ -168,7 +185,7 @@ final class Coverage {
         ? mounts.get(entry).stream()
             .flatMap(mount -> whyUnchecked(mount).stream())
             .min(Comparator.comparing(Unverified::cause))
-        : Optional.of(awaited.contains(entry) ? Cause.NOT_MOUNTED_YET.on("", "") : NOT_MOUNTED);
+        : Optional.of(awaited.contains(entry) ? Cause.NOT_MOUNTED_YET.alone() : NOT_MOUNTED);
   }
 
   private Optional<Unverified> whyUnchecked(Mount mount) {

@@ -1,6 +1,7 @@
 package io.github.csihealth.examples.monitor.status;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Set;
@@ -9,6 +10,7 @@ import java.util.stream.Collectors;
 /**
  * How well the PVCs of one driver are monitored.
  *
+ * @param writer the name of the upstream sidecar, if that writes the health; otherwise empty
  * @param fresh the PVCs that a heartbeat vouches for
  * @param nodeAgent the PVCs whose mounts are all checked by node agents
  * @param storedIn where health was found, such as {@code status} or {@code pod-event}
@@ -19,6 +21,7 @@ record DriverCoverage(
     int pvcs,
     Sidecars.State sidecar,
     Set<String> sidecarNamespaces,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String writer,
     int fresh,
     int nodeAgent,
     Set<String> storedIn,

@@ -18,6 +18,7 @@ import java.util.Optional;
 record LeaseEntry(
     String namespace,
     String name,
+    String holder,
     Instant renewTime,
     Duration duration,
     List<Heartbeat> heartbeats,
@@ -28,6 +29,7 @@ record LeaseEntry(
     return new LeaseEntry(
         json.at("/metadata/namespace").asText(),
         json.at("/metadata/name").asText(),
+        spec.path("holderIdentity").asText(""),
         renewTimeOf(spec),
         Duration.ofSeconds(
             spec.path("holderIdentity").asText("").isEmpty()

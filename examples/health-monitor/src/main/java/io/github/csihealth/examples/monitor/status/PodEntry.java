@@ -3,6 +3,7 @@ package io.github.csihealth.examples.monitor.status;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.collect.Streams;
+import io.github.csihealth.examples.monitor.kubernetes.UpstreamSidecar;
 import io.github.csihealth.model.LabelSelector;
 import io.github.csihealth.model.Pod;
 import java.time.DateTimeException;
@@ -18,6 +19,7 @@ import java.util.Set;
  * @param waitingSince present while it is on a node that has yet to mount its volumes; the far
  *     future if the time is not known
  * @param isNodeAgent whether it is a node agent that is Ready
+ * @param runsUpstreamSidecar whether it is running, and has that container
  */
 record PodEntry(
     Pod pod,
@@ -25,7 +27,8 @@ record PodEntry(
     boolean isFinished,
     boolean hasMounts,
     Optional<Instant> waitingSince,
-    boolean isNodeAgent) {
+    boolean isNodeAgent,
+    boolean runsUpstreamSidecar) {
 
   static final String NODE_AGENTS = "app.kubernetes.io/name=csi-health-node";
   private static final LabelSelector IS_NODE_AGENT = LabelSelector.parse(NODE_AGENTS);
@@ -45,7 +48,8 @@ record PodEntry(
         isWaiting ? Optional.of(withoutSandboxSince(json)) : Optional.empty(),
         IS_NODE_AGENT.matches(pod.labels())
             && pod.isRunning()
-            && conditionOf(json, "Ready").path("status").asText().equals("True"));
+            && conditionOf(json, "Ready").path("status").asText().equals("True"),
+        pod.isRunning() && UpstreamSidecar.runsIn(json));
   }
 
   /** A Deployment names its ReplicaSets after itself and the hash of the pod template. */

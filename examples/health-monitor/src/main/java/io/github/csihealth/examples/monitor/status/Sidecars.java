@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What Leases show about the health monitors of one driver.
+ * What Leases and PVCs show about the health monitors of one driver.
  *
  * @param namespaces of these Leases
+ * @param isUpstream whether the monitor is known to be the upstream sidecar
  */
-record Sidecars(State state, Set<String> namespaces, List<Heartbeat> heartbeats) {
+record Sidecars(
+    State state, Set<String> namespaces, List<Heartbeat> heartbeats, boolean isUpstream) {
 
   enum State {
     RUNNING,
@@ -33,7 +35,7 @@ record Sidecars(State state, Set<String> namespaces, List<Heartbeat> heartbeats)
     }
   }
 
-  static Sidecars of(String driver, Snapshot snapshot, Scope scope) {
+  static Sidecars of(String driver, List<ClaimEntry> claims, Snapshot snapshot, Scope scope) {
     Set<String> leaderLeases =
         ImmutableSet.of(LeaderElection.defaultLeaseName(driver), UpstreamSidecar.leaseName(driver));
     List<LeaseEntry> leases =
@@ -51,8 +53,13 @@ record Sidecars(State state, Set<String> namespaces, List<Heartbeat> heartbeats)
             .toList();
     List<Heartbeat> heartbeats =
         leases.stream().flatMap(lease -> lease.heartbeats().stream()).toList();
+    boolean isUpstream =
+        leases.stream().anyMatch(lease -> isHeldByUpstream(lease, snapshot))
+            || (heartbeats.isEmpty() && claims.stream().anyMatch(ClaimEntry::isWrittenByUpstream));
     State state;
-    if (leases.isEmpty()) {
+    if (leases.isEmpty() && isUpstream) {
+      state = State.NO_HEARTBEAT; // Its leader election is disabled by default.
+    } else if (leases.isEmpty()) {
       state =
           snapshot.kinds().contains(Kind.LEASE) && !driver.equals(DriverCoverage.UNKNOWN)
               ? State.NOT_FOUND
@@ -68,7 +75,18 @@ record Sidecars(State state, Set<String> namespaces, List<Heartbeat> heartbeats)
     return new Sidecars(
         state,
         leases.stream().map(LeaseEntry::namespace).collect(ImmutableSet.toImmutableSet()),
-        heartbeats);
+        heartbeats,
+        isUpstream);
+  }
+
+  /** Its identity is the host name, which is the name of its pod. */
+  private static boolean isHeldByUpstream(LeaseEntry lease, Snapshot snapshot) {
+    return lease.isHeld(snapshot.time())
+        && snapshot
+            .objects()
+            .pods
+            .named(lease.namespace(), lease.holder())
+            .anyMatch(PodEntry::runsUpstreamSidecar);
   }
 
   /**

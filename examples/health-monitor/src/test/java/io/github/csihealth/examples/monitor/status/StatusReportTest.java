@@ -165,6 +165,37 @@ class StatusReportTest {
   }
 
   @Test
+  void upstreamsSidecarIsNamedByItsPodItsLeaseOrItsWrites() throws Exception {
+    server.create(
+        """
+        {"kind": "Pod", "metadata": {"namespace": "storage", "name": "a"}, "status": {"phase": "Running"},
+         "spec": {"containers": [{"name": "m", "image": "mirror.example/csi-external-health-monitor-controller:v0.19.0"}]}}
+        """);
+    assertThat(table()).contains("runs in storage/a", "not-found").doesNotContain("Install");
+
+    String leaseName = "external-health-monitor-leader-disk-example-com";
+    lease("storage", leaseName, Instant.now());
+    assertThat(table())
+        .contains("no-heartbeat(storage)", "csi-external-health-monitor-controller writes")
+        .doesNotContain("pgrade", "Install");
+
+    server.delete("leases", "storage", leaseName);
+    server.delete("pods", "storage", "a");
+    try (var client = Cluster.client(Config.fromKubeconfig(server.kubeconfig()))) {
+      Cluster.api(client)
+          .send(
+              "PATCH",
+              "/api/v1/namespaces/shop/persistentvolumeclaims/orders/status?fieldManager=csi-external-health-monitor-controller",
+              "application/merge-patch+json",
+              """
+              {"status": {"healthStatus": {"healthConditions": [{"status": "Degraded", "reason": "Slow"}]}}}""");
+    }
+    JsonNode report = JSON.readTree(status("-o", "json").out());
+    assertThat(report.at("/drivers/0/writer").asText()).startsWith("csi-external-health-monitor");
+    assertThat(report.at("/gapDetails/0/cause").asText()).isEqualTo("upstream-sidecar");
+  }
+
+  @Test
   void aPodThatWaitsForAVolumeIsAGapThatNoSidecarCloses() throws Exception {
     monitor();
     pod("web", "Pending");
