@@ -15,6 +15,7 @@ import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /** Runs each database in one pod, and gives it a new volume when its disk has failed. */
 public class DatabaseReconciler implements Reconciler<Database> {
@@ -30,17 +31,25 @@ public class DatabaseReconciler implements Reconciler<Database> {
     this.resync = resync;
   }
 
-  /** Takes the namespace of the health monitor. */
+  /** Takes the namespace of the health monitor. The README explains the environment variables. */
   public static void main(String[] args) throws Exception {
+    String namespace = System.getenv("WATCH_NAMESPACE");
+    String trustedDriver = System.getenv("TRUSTED_DRIVER");
     var operator = new Operator();
     var client = operator.getKubernetesClient();
-    var watcher =
-        HealthWatcher.builder(Fabric8.api(client))
-            .trustHeartbeatsIn(args.length == 0 ? "storage" : args[0])
-            .podSelector(Manifests.LABEL)
-            .start();
+    var watcher = HealthWatcher.builder(Fabric8.api(client)).podSelector(Manifests.LABEL);
+    if (namespace != null) {
+      watcher.inNamespaces(namespace);
+    }
+    if (trustedDriver != null) {
+      watcher.trustWithoutHeartbeat(trustedDriver);
+    }
+    if (trustedDriver == null || args.length > 0) {
+      watcher.trustHeartbeatsIn(args.length == 0 ? "storage" : args[0]);
+    }
     operator.register(
-        new DatabaseReconciler(client, new StorageHealth(watcher), Duration.ofMinutes(1)));
+        new DatabaseReconciler(client, new StorageHealth(watcher.start()), Duration.ofMinutes(1)),
+        options -> Optional.ofNullable(namespace).ifPresent(options::settingNamespace));
     operator.start();
   }
 

@@ -28,7 +28,8 @@ class StorageHealth {
   /** Reconciles a database when the storage health of its pod changes. */
   SimpleInboundEventSource<Database> changes() {
     var source = new SimpleInboundEventSource<Database>();
-    watcher.onChange(pod -> source.propagateEvent(new ResourceID(pod.name(), pod.namespace())));
+    watcher.onOwnerChange(
+        owner -> source.propagateEvent(new ResourceID(owner.name(), owner.namespace())));
     return source;
   }
 

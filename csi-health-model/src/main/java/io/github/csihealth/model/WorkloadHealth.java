@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * StatusCondition condition = health.toCondition("StorageHealthy", generation, previous);
  * }</pre>
  *
- * @param pods by name
+ * @param pods by name. A PVC that none of the pods uses has the key {@code pvc/NAME}, and no pod
+ *     UID
  */
 public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observedAt) {
   private static final Pattern VALID_REASON = Pattern.compile("[A-Za-z]([\\w,:]{0,1022}\\w)?");
@@ -31,7 +32,10 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
     @Override
     public String toString() {
       HealthCondition<?> condition = finding.condition();
-      String text = "pod %s, volume %s: %s".formatted(pod, finding.volume(), condition);
+      String text =
+          pod.startsWith("pvc/")
+              ? "PVC %s: %s".formatted(finding.claimName(), condition)
+              : "pod %s, volume %s: %s".formatted(pod, finding.volume(), condition);
       return text.codePointCount(0, text.length()) <= MAX_FINDING_LENGTH
           ? text
           : text.substring(0, text.offsetByCodePoints(0, MAX_FINDING_LENGTH)) + "...";

@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
@@ -9,13 +11,17 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.WorkloadHealth;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.FormerPods.OwnedPod;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
+import io.github.csihealth.reconcile.internal.safety.Owner;
 import io.github.csihealth.reconcile.internal.safety.WorkloadPod;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumSet;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,18 +34,22 @@ import java.util.function.Supplier;
  * and whether a volume may be replaced. It does no I/O, reads no clock, and is thread-safe.
  *
  * <p>Most users want {@code HealthWatcher} in {@code csi-health-runtime}, which feeds it. It needs
- * the PVCs and PersistentVolumes of the whole cluster, and for {@link #ofPods} also pods, CSINodes
- * and heartbeats.
+ * the PersistentVolumes, and the PVCs of the cluster or of {@linkplain #setNamespaces some
+ * namespaces}, and for {@link #ofPods} also pods, CSINodes and heartbeats.
  */
 public final class ClusterView {
-  private final Set<String> trustedNamespaces;
+  /** One list and its watch. The namespace is empty for the whole cluster. */
+  private record Listing(Resource resource, String namespace) {}
+
+  private final ViewOptions options;
   private final Duration settleTime;
   private final ObservedFailures failures;
-  private final ObservedClaims claims = new ObservedClaims();
+  private final ObservedClaims claims;
+  private final ClaimDoubts doubts;
   private final ObservedPods pods;
   private final PollStarts pollStarts = new PollStarts();
-  private final Set<Resource> listing = EnumSet.noneOf(Resource.class);
-  private final Set<Resource> listed = EnumSet.noneOf(Resource.class);
+  private final Set<Listing> listing = new HashSet<>();
+  private final Set<Listing> listed = new HashSet<>();
 
   /** By PVC key, until the PVC's health changes: the heartbeats that were not enough. */
   private final Map<String, Set<Instant>> earlierRenewals = new HashMap<>();
@@ -51,29 +61,92 @@ public final class ClusterView {
    * @param settleTime see {@link ActionGuard#ActionGuard(Duration)}
    */
   public ClusterView(Set<String> trustedNamespaces, Duration settleTime) {
-    this.trustedNamespaces = Set.copyOf(trustedNamespaces);
     this.settleTime = settleTime;
+    options = new ViewOptions(trustedNamespaces);
+    claims = new ObservedClaims(options);
     failures = new ObservedFailures(settleTime);
-    pods = new ObservedPods(claims, this.trustedNamespaces);
+    doubts = new ClaimDoubts(claims, options);
+    pods = new ObservedPods(claims, doubts);
+  }
+
+  /**
+   * Declares, before any list, that you pass only the PVCs and pods of these namespaces. A query
+   * about another then causes an {@link IllegalArgumentException}.
+   */
+  public synchronized void setNamespaces(Set<String> namespaces) {
+    options.namespaces = Set.copyOf(namespaces);
+  }
+
+  /**
+   * Declares that you cannot list PersistentVolumes. The provisioner of a PVC then stands in for
+   * its driver, and no volume may be replaced.
+   */
+  public synchronized void setVolumesForbidden() {
+    options.areVolumesForbidden = true;
+  }
+
+  /** Sets the drivers whose stored health counts as fresh while they have no heartbeat. */
+  public synchronized void setDriversWithoutHeartbeat(Set<String> drivers) {
+    options.driversWithoutHeartbeat = Set.copyOf(drivers);
+  }
+
+  /**
+   * Sets the drivers whose volumes count for a workload's health only if something is reported
+   * about them. The empty name stands for volumes without CSI.
+   */
+  public synchronized void setUnmonitoredDrivers(Set<String> drivers) {
+    options.unmonitoredDrivers = Set.copyOf(drivers);
   }
 
   /** Call this before the objects of each list, since changes before it may have been missed. */
-  public synchronized void listStarted(Resource resource) {
-    listing.add(resource);
+  public void listStarted(Resource resource) {
+    listStarted(resource, "");
+  }
+
+  /** Like {@link #listStarted(Resource)}, for the list of one namespace. */
+  public synchronized void listStarted(Resource resource, String namespace) {
+    listing.add(new Listing(resource, namespace));
   }
 
   /** Call this after the last object and the deletions that the list shows. */
-  public synchronized void listEnded(Resource resource, Instant now) {
-    listing.remove(resource);
-    if (!listed.add(resource) && resource == Resource.CLAIMS) {
+  public void listEnded(Resource resource, Instant now) {
+    listEnded(resource, "", now);
+  }
+
+  /** Like {@link #listEnded(Resource, Instant)}, for the list of one namespace. */
+  public synchronized void listEnded(Resource resource, String namespace, Instant now) {
+    var list = new Listing(resource, namespace);
+    listing.remove(list);
+    if (!listed.add(list) && resource == Resource.CLAIMS) {
       failures.relisted(now);
     }
   }
 
+  /**
+   * Whether the PVCs and PersistentVolumes have been listed, and no list of PVCs is in progress.
+   * Otherwise no snapshot can make a decision safe, so do not read one.
+   */
+  public synchronized boolean isSynced() {
+    boolean hasClaims =
+        includes(listed, Resource.CLAIMS, "")
+            || (!options.namespaces.isEmpty()
+                && options.namespaces.stream()
+                    .allMatch(namespace -> includes(listed, Resource.CLAIMS, namespace)));
+    return hasClaims
+        && includes(listed, Resource.VOLUMES, "")
+        && listing.stream().noneMatch(each -> each.resource == Resource.CLAIMS);
+  }
+
+  private static boolean includes(Set<Listing> lists, Resource resource, String namespace) {
+    return lists.contains(new Listing(resource, ""))
+        || lists.contains(new Listing(resource, namespace));
+  }
+
   /** Records an object from a list or a watch. It ignores StatefulSets and budgets. */
   public synchronized void observe(Resource resource, JsonNode object, Instant now) {
-    boolean isListed = listing.contains(resource);
     JsonNode metadata = object.path("metadata");
+    String namespace = metadata.path("namespace").asText();
+    boolean isListed = includes(listing, resource, namespace);
     String name = metadata.path("name").asText();
     switch (resource) {
       case CLAIMS -> observe(Claim.fromTree(object), object, isListed, now);
@@ -89,16 +162,14 @@ public final class ClusterView {
       }
       case PODS -> {
         if (WorkloadPod.hasEnded(object)) {
-          pods.remove(metadata.path("namespace").asText(), name);
+          pods.putEnded(Pod.fromTree(object), Owner.of(object));
         } else {
-          pods.put(Pod.fromTree(object), isListed, now);
+          pods.put(Pod.fromTree(object), Owner.of(object), isListed, now);
         }
       }
       case CSI_NODES -> pods.putNode(name, CsiNode.parse(object.toString()), isListed, now);
       case HEARTBEATS ->
-          pods.putHeartbeat(
-              ObservedClaims.key(metadata.path("namespace").asText(), name),
-              Heartbeat.fromTree(object));
+          doubts.putHeartbeat(ObservedClaims.key(namespace, name), Heartbeat.fromTree(object));
       case STATEFUL_SETS, DISRUPTION_BUDGETS -> {}
     }
   }
@@ -107,6 +178,10 @@ public final class ClusterView {
     String key = ObservedClaims.key(claim);
     if (!claims.get(key).map(Claim::health).equals(Optional.of(claim.health()))) {
       earlierRenewals.remove(key);
+      pods.claimHealthChanged(key);
+    }
+    if (claims.get(key).filter(last -> !last.uid().equals(claim.uid())).isPresent()) {
+      doubts.forget(key);
     }
     claims.put(claim, json);
     if (claims.isTerminating(claim)) {
@@ -125,19 +200,21 @@ public final class ClusterView {
       case CLAIMS -> {
         claims.remove(key).ifPresent(claim -> failures.forget(claim, now));
         earlierRenewals.remove(key);
+        doubts.forget(key);
+        pods.claimDeleted(key);
         pods.claimChanged(key, false, now);
       }
       case VOLUMES -> claims.removeVolume(name);
       case PODS -> pods.remove(namespace, name);
       case CSI_NODES -> pods.putNode(name, null, false, now);
-      case HEARTBEATS -> pods.putHeartbeat(key, Optional.empty());
+      case HEARTBEATS -> doubts.putHeartbeat(key, Optional.empty());
       case STATEFUL_SETS, DISRUPTION_BUDGETS -> {}
     }
   }
 
   /** Records whether all watches work. While they do not, no pod's storage is healthy. */
   public synchronized void setWatched(boolean isWatched) {
-    pods.setWatched(isWatched);
+    doubts.setWatched(isWatched);
   }
 
   /** The last observed version of a PVC. */
@@ -149,9 +226,34 @@ public final class ClusterView {
    * The storage health of the matching pods that have not ended. A pod is reported healthy only if
    * a trusted heartbeat has vouched for each of its PVCs in the last 30 seconds. One without a PVC
    * is left out, unless something is reported about its inline volumes.
+   *
+   * <p>A PVC that no such pod uses is included if something is reported on it, and it has the same
+   * labels or was used by a matching pod that has ended or was deleted.
    */
   public synchronized WorkloadHealth ofPods(String namespace, LabelSelector selector, Instant now) {
-    return pods.select(namespace, selector, now);
+    return select(namespace, selector, now).byPodLabels();
+  }
+
+  /**
+   * The health of the matching PVCs, whether pods use them or not, by the rules of {@link #ofPods}.
+   * It includes what those pods and their nodes report about these PVCs.
+   */
+  public synchronized WorkloadHealth ofClaims(
+      String namespace, LabelSelector selector, Instant now) {
+    return select(namespace, selector, now).byClaimLabels();
+  }
+
+  private WorkloadSelection select(String namespace, LabelSelector selector, Instant now) {
+    requireCovered(namespace);
+    return new WorkloadSelection(claims, pods, namespace, selector, now);
+  }
+
+  private void requireCovered(String namespace) {
+    checkArgument(
+        options.covers(namespace),
+        "namespace \"%s\" is not watched; add it to the watched namespaces %s",
+        namespace,
+        options.namespaces);
   }
 
   /**
@@ -163,7 +265,18 @@ public final class ClusterView {
 
   /** The pods that came, went, or got another storage health since the last call. */
   public synchronized List<Pod> takeChangedPods() {
-    return pods.takeChanged();
+    return List.copyOf(takeChangedPodsWithOwners().keySet());
+  }
+
+  /** Like {@link #takeChangedPods}, with the owner of each pod. Call only one of the two. */
+  public synchronized Map<Pod, Optional<PodOwner>> takeChangedPodsWithOwners() {
+    var changed = new LinkedHashMap<Pod, Optional<PodOwner>>();
+    for (OwnedPod each : pods.takeChanged()) {
+      Owner owner = each.owner();
+      var named = new PodOwner(owner.kind(), each.pod().namespace(), owner.name(), owner.uid());
+      changed.put(each.pod(), owner.kind().isEmpty() ? Optional.empty() : Optional.of(named));
+    }
+    return Collections.unmodifiableMap(changed);
   }
 
   /**
@@ -182,15 +295,20 @@ public final class ClusterView {
       ClusterSnapshot snapshot,
       Instant now) {
     // The last check may call the user's code, which must not hold up the watches.
-    return prepareDecision(ObservedClaims.key(namespace, name), policy, snapshot, now).get();
+    return prepareDecision(namespace, name, policy, snapshot, now).get();
   }
 
   private synchronized Supplier<Decision> prepareDecision(
-      String key, ReplacementPolicy policy, ClusterSnapshot snapshot, Instant now) {
-    if (!listed.containsAll(Set.of(Resource.CLAIMS, Resource.VOLUMES))
-        || listing.contains(Resource.CLAIMS)) {
-      return () ->
-          Decisions.soon(Reason.INCOMPLETE_VIEW, "The PVCs and PersistentVolumes are being listed");
+      String namespace,
+      String name,
+      ReplacementPolicy policy,
+      ClusterSnapshot snapshot,
+      Instant now) {
+    requireCovered(namespace);
+    String key = ObservedClaims.key(namespace, name);
+    if (!isSynced()) {
+      Decision unsynced = withoutSync(key, policy, now);
+      return () -> unsynced;
     }
     Claim claim = claims.get(key).orElse(null);
     if (claim == null) {
@@ -204,7 +322,7 @@ public final class ClusterView {
               Reason.NO_CLAIM,
               "The PVC is being deleted. Waiting until it is gone and has been created again");
     }
-    var heartbeats = new HeartbeatEvidence(snapshot, trustedNamespaces, claims, policy, now);
+    var heartbeats = new HeartbeatEvidence(snapshot, options, claims, policy, now);
     snapshot.list(Resource.HEARTBEATS).ifPresent(unused -> pollStarts.observe(heartbeats.all));
     var rule =
         new ReplacementRule(claim, policy, claims, failures, snapshot, heartbeats, settleTime, now);
@@ -221,8 +339,30 @@ public final class ClusterView {
     return () -> decision.about(claim);
   }
 
+  /** During a list, the last known version of a PVC still shows that there is nothing to do. */
+  private Decision withoutSync(String key, ReplacementPolicy policy, Instant now) {
+    Optional<Decision> notFailed =
+        claims
+            .get(key)
+            .filter(claim -> !claims.isTerminating(claim))
+            .map(
+                claim -> failures.checkAge(claim, policy.statuses, policy.minAge, now).about(claim))
+            .filter(age -> age.reason() == Reason.NOT_FAILED);
+    if (notFailed.isPresent()) {
+      return notFailed.get();
+    }
+    if (options.areVolumesForbidden) {
+      return Decisions.of(
+          Reason.INCOMPLETE_VIEW,
+          "RBAC does not allow watching the PersistentVolumes. Allow it, and restart");
+    }
+    return Decisions.soon(
+        Reason.INCOMPLETE_VIEW, "The PVCs and PersistentVolumes are being listed");
+  }
+
   /** The PVs that may record an unfinished replacement of this PVC. */
   synchronized Set<String> oldVolumesOf(String namespace, String name) {
+    requireCovered(namespace);
     String key = ObservedClaims.key(namespace, name);
     var volumes = new LinkedHashSet<>(claims.oldVolumesOf(key));
     // The watch of PVs may be behind that of PVCs.

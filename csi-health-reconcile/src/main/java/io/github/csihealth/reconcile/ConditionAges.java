@@ -17,16 +17,16 @@ import java.util.Optional;
  *     ages.since(claim, INACCESSIBLE).filter(since -> !since.isAfter(now.minus(limit))).isPresent();
  * }</pre>
  *
- * <p>A status may have held for longer than this class says, but not for less, since programs
- * delete claims by this age. After a restart, and after a gap in which the claim may have
- * recovered, the stored transition time is the best that is known. Such a gap is a list, or a watch
- * event that arrives more than a minute after its transition, so clocks that differ by more than a
- * minute can make an age too short.
+ * <p>The age errs on the short side, since operators delete PVCs by it. After a restart, and after
+ * a gap in which the claim may have recovered, the stored transition time is the best that is
+ * known. Such a gap is a list, or a watch event that arrives more than a minute after its
+ * transition, so clocks that differ by more than a minute can make an age too short.
  *
  * <p>If the stored time is missing or in the future, the age counts from when the status was first
  * seen, or from the latest list. Health that came with a copy or a restore counts from the PVC's
  * creation. A new reason or message, another condition, or a move between annotation and status
- * does not reset the age. This class is thread-safe.
+ * does not reset the age, even if a watch event moves the time with it, as upstream's sidecar does.
+ * This class is thread-safe.
  */
 public final class ConditionAges {
 

@@ -43,20 +43,23 @@ final class HeartbeatEvidence {
   private final Set<String> trustedNamespaces;
   private final ObservedClaims claims;
   private final boolean isForbidden;
-  private final boolean mayBeMissing;
+  private final Predicate<Claim> mayLackHeartbeat;
   private final Instant now;
 
   HeartbeatEvidence(
       ClusterSnapshot snapshot,
-      Set<String> trustedNamespaces,
+      ViewOptions options,
       ObservedClaims claims,
       ReplacementPolicy policy,
       Instant now) {
-    this.trustedNamespaces = trustedNamespaces;
+    trustedNamespaces = options.trustedNamespaces;
     this.claims = claims;
     this.now = now;
     isForbidden = snapshot.isForbidden(Resource.HEARTBEATS);
-    mayBeMissing = policy.waives(Waiver.HEARTBEAT);
+    mayLackHeartbeat =
+        claim ->
+            policy.waives(Waiver.HEARTBEAT)
+                || options.driversWithoutHeartbeat.contains(claims.driverOf(claim));
     all =
         snapshot.list(Resource.HEARTBEATS).orElse(List.of()).stream()
             .flatMap(lease -> Heartbeat.fromTree(lease).stream())
@@ -93,7 +96,7 @@ final class HeartbeatEvidence {
   boolean isFullyChecked(Claim claim) {
     return switch (freshness(claim)) {
       case FRESH -> vouchingFor(claim).stream().anyMatch(each -> each.lease.coversAllChecks(claim));
-      case NO_HEARTBEAT -> mayBeMissing;
+      case NO_HEARTBEAT -> mayLackHeartbeat.test(claim);
       case STALE -> false;
     };
   }
@@ -108,13 +111,13 @@ final class HeartbeatEvidence {
               "The health is stale. If this lasts, check the health monitor of %s and the Leases with the label %s"
                   .formatted(claims.driverOf(claim), Heartbeat.LABEL)));
     }
-    if (freshness == Freshness.FRESH || mayBeMissing) {
+    if (freshness == Freshness.FRESH || mayLackHeartbeat.test(claim)) {
       return Optional.empty();
     }
     return Optional.of(
         Decisions.soon(
             Reason.NO_HEARTBEAT,
-            "No trusted heartbeat covers the health: %s. To act without one, set ReplacementPolicy.allowingMissingHeartbeat"
+            "No trusted heartbeat covers the health: %s. If the driver's monitor has none, as upstream's sidecar, set trustWithoutHeartbeat on the watcher, or ReplacementPolicy.allowingMissingHeartbeat"
                 .formatted(whyThereIsNone())));
   }
 
@@ -126,6 +129,11 @@ final class HeartbeatEvidence {
       return "trustHeartbeatsIn names no namespace";
     }
     return "there is none for it in " + String.join(", ", new TreeSet<>(trustedNamespaces));
+  }
+
+  /** Whether a monitor that vouches for the PVC has found a working volume since this time. */
+  boolean hasFoundWorkingVolumeSince(Claim claim, Instant time) {
+    return vouchingFor(claim).stream().anyMatch(each -> each.lease.contact().last().isAfter(time));
   }
 
   /** When the monitor of the PVC's driver last found a working volume after it had found none. */
@@ -183,7 +191,7 @@ final class HeartbeatEvidence {
     if (!holdsInEachNamespace(vouching, hasPolled.or(each -> !showsPolls(each.lease, claim)))) {
       return Optional.of(AWAITS_POLL);
     }
-    if (!mayBeMissing && !holdsInEachNamespace(vouching, hasPolled)) {
+    if (!mayLackHeartbeat.test(claim) && !holdsInEachNamespace(vouching, hasPolled)) {
       return Optional.of(WITHOUT_POLL_TIME);
     }
     Predicate<Heartbeat> isRenewed =

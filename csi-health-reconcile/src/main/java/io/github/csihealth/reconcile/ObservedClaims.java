@@ -1,9 +1,12 @@
 package io.github.csihealth.reconcile;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.toUnmodifiableMap;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.PersistentVolume;
@@ -27,23 +30,36 @@ import org.jspecify.annotations.Nullable;
 /** The watched PVCs and PersistentVolumes of a {@link ClusterView}. */
 final class ObservedClaims {
   /** What a {@link Claim} omits. An unreadable creation time is {@link Instant#MAX}. */
-  private record Metadata(Instant created, boolean isTerminating, Owner owner) {
+  private record Metadata(
+      Instant created, boolean isTerminating, Owner owner, Map<String, String> labels) {
     static Metadata read(JsonNode claim) {
       JsonNode json = claim.path("metadata");
       return new Metadata(
           ObjectFields.time(json.path("creationTimestamp")),
           ObjectFields.isTerminating(claim),
-          Owner.of(claim));
+          Owner.of(claim),
+          json.path("labels").properties().stream()
+              .collect(toUnmodifiableMap(Map.Entry::getKey, label -> label.getValue().asText())));
     }
   }
 
   private final Map<String, Claim> claimsByKey = new HashMap<>();
   private final Map<String, Metadata> metadataByKey = new HashMap<>();
+  private final SetMultimap<String, String> keysByNamespace = HashMultimap.create();
   private final Map<String, PersistentVolume> volumesByName = new HashMap<>();
   private final Map<String, String> nodeByVolume = new HashMap<>();
 
   /** By PV name, the key of the PVC whose replacement it records. */
   private final Map<String, String> replacedClaimByVolume = new TreeMap<>();
+
+  /** By PV name, the driver of each bound PV whose PVC is outside of the watched namespaces. */
+  private final Map<String, String> driverByHiddenVolume = new HashMap<>();
+
+  private final ViewOptions options;
+
+  ObservedClaims(ViewOptions options) {
+    this.options = options;
+  }
 
   static String key(String namespace, String name) {
     return namespace + "/" + name;
@@ -55,18 +71,24 @@ final class ObservedClaims {
 
   void put(Claim claim, JsonNode json) {
     claimsByKey.put(key(claim), claim);
+    keysByNamespace.put(claim.namespace(), key(claim));
     metadataByKey.put(key(claim), Metadata.read(json));
   }
 
   Optional<Claim> remove(String key) {
     metadataByKey.remove(key);
-    return Optional.ofNullable(claimsByKey.remove(key));
+    Optional<Claim> removed = Optional.ofNullable(claimsByKey.remove(key));
+    removed.ifPresent(claim -> keysByNamespace.remove(claim.namespace(), key));
+    return removed;
   }
 
   void put(PersistentVolume volume, JsonNode json) {
     removeVolume(volume.name());
     volumesByName.put(volume.name(), volume);
     FailureDomains.pinnedNode(json).ifPresent(node -> nodeByVolume.put(volume.name(), node));
+    if (volume.isBound() && !options.covers(json.at("/spec/claimRef/namespace").asText())) {
+      driverByHiddenVolume.put(volume.name(), volume.driver());
+    }
     var old = new OldVolume(json);
     if (old.stage() != OldVolume.Stage.NONE) {
       replacedClaimByVolume.put(volume.name(), key(old.namespace(), old.claimName()));
@@ -76,6 +98,7 @@ final class ObservedClaims {
   void removeVolume(String name) {
     volumesByName.remove(name);
     nodeByVolume.remove(name);
+    driverByHiddenVolume.remove(name);
     replacedClaimByVolume.remove(name);
   }
 
@@ -95,6 +118,14 @@ final class ObservedClaims {
 
   Collection<Claim> all() {
     return claimsByKey.values();
+  }
+
+  List<Claim> in(String namespace) {
+    return keysByNamespace.get(namespace).stream().flatMap(key -> get(key).stream()).toList();
+  }
+
+  Map<String, String> labels(Claim claim) {
+    return requireNonNull(metadataByKey.get(key(claim))).labels;
   }
 
   boolean isTerminating(Claim claim) {
@@ -126,6 +157,11 @@ final class ObservedClaims {
         .filter(other -> !other.uid().equals(claim.uid()) && driverOf(other).equals(driver))
         .filter(other -> other.isBound() && !isTerminating(other))
         .toList();
+  }
+
+  /** Whether the driver of this PVC has volumes outside of the watched namespaces. */
+  boolean hasHiddenPeers(Claim claim) {
+    return driverByHiddenVolume.containsValue(driverOf(claim));
   }
 
   /** Those of the pod's PVCs that exist. */

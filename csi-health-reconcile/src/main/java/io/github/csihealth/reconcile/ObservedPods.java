@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile;
 
 import static io.github.csihealth.reconcile.ObservedClaims.key;
+import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.HashMultimap;
@@ -8,87 +9,70 @@ import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Table;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
-import io.github.csihealth.model.HealthState;
-import io.github.csihealth.model.LabelSelector;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.PodStorageHealth;
 import io.github.csihealth.model.PodStorageHealth.Finding;
 import io.github.csihealth.model.PodStorageHealth.Source;
 import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.model.VolumeHealthStatusType;
-import io.github.csihealth.model.WorkloadHealth;
-import java.time.Duration;
+import io.github.csihealth.reconcile.FormerPods.OwnedPod;
+import io.github.csihealth.reconcile.internal.safety.Owner;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The storage health of the watched pods of a {@link ClusterView}, and which of it has changed. */
 final class ObservedPods {
-  /** Any change of a PVC, or of the monitor's leader, makes health stale for a shorter time. */
-  private static final Duration STALE_GRACE = Duration.ofSeconds(30);
-
-  private static final VolumeHealthCondition STALE =
-      unknown("HealthStale", "the health monitor does not vouch for the PVC");
-  private static final VolumeHealthCondition NO_HEARTBEAT =
-      unknown("NoHeartbeat", "no heartbeat in a trusted namespace covers the PVC");
-  private static final VolumeHealthCondition WATCH_DOWN =
-      unknown("WatchDown", "the API server cannot be watched");
-
   /** A pod with what was last computed for it. */
   private static final class Entry {
     Pod pod;
+    Owner owner;
     PodStorageHealth reported;
     @Nullable PodStorageHealth shown;
 
-    /** By PVC UID. */
-    Map<String, Instant> lastFresh = Map.of();
-
-    Entry(Pod pod) {
+    Entry(Pod pod, Owner owner) {
       this.pod = pod;
+      this.owner = owner;
       reported = new PodStorageHealth(pod.uid(), List.of(), false, null);
     }
   }
 
   private final ObservedClaims claims;
-  private final Set<String> trustedNamespaces;
+  private final ClaimDoubts doubts;
+  private final FormerPods formerPods;
   private final PodStorageAges ages = new PodStorageAges();
   private final Table<String, String, Entry> byNamespaceAndName = HashBasedTable.create();
   private final SetMultimap<String, Entry> byClaim = HashMultimap.create();
   private final SetMultimap<String, Entry> byNode = HashMultimap.create();
   private final Map<String, CsiNode> nodes = new HashMap<>();
-  private final Map<String, Heartbeat> heartbeats = new HashMap<>();
-  private final Map<String, Pod> changedByUid = new LinkedHashMap<>();
-  private boolean isWatched = true;
+  private final Map<String, OwnedPod> changedByUid = new LinkedHashMap<>();
 
-  ObservedPods(ObservedClaims claims, Set<String> trustedNamespaces) {
+  ObservedPods(ObservedClaims claims, ClaimDoubts doubts) {
     this.claims = claims;
-    this.trustedNamespaces = trustedNamespaces;
+    this.doubts = doubts;
+    formerPods = new FormerPods(claims);
   }
 
-  private static VolumeHealthCondition unknown(String reason, String message) {
-    return new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, reason, message);
-  }
-
-  void put(Pod pod, boolean isListed, Instant now) {
+  void put(Pod pod, Owner owner, boolean isListed, Instant now) {
     Entry entry = byNamespaceAndName.get(pod.namespace(), pod.name());
     if (entry == null || !entry.pod.uid().equals(pod.uid())) {
       remove(pod.namespace(), pod.name());
-      entry = new Entry(pod);
+      formerPods.forgetPod(key(pod.namespace(), pod.name()));
+      entry = new Entry(pod, owner);
     }
     if (pod.volumes().isEmpty()) {
       return;
     }
-    if (!entry.pod.labels().equals(pod.labels())) {
-      entry.shown = null; // It may match other selectors now.
+    if (!entry.pod.labels().equals(pod.labels()) || !entry.owner.equals(owner)) {
+      entry.shown = null; // It may belong to another workload now.
     }
     unindex(entry);
     entry.pod = pod;
+    entry.owner = owner;
     byNamespaceAndName.put(pod.namespace(), pod.name(), entry);
     byNode.put(pod.nodeName(), entry);
     for (Pod.Volume volume : pod.volumes()) {
@@ -97,13 +81,25 @@ final class ObservedPods {
     join(entry, isListed, now);
   }
 
+  /** Records a pod that has succeeded, failed or was evicted. */
+  void putEnded(Pod pod, Owner owner) {
+    remove(pod.namespace(), pod.name());
+    formerPods.add(new OwnedPod(pod, owner));
+  }
+
   void remove(String namespace, String name) {
     Entry entry = byNamespaceAndName.remove(namespace, name);
     if (entry != null) {
       unindex(entry);
       ages.forget(entry.pod.uid());
-      changedByUid.put(entry.pod.uid(), entry.pod);
+      var former = new OwnedPod(entry.pod, entry.owner);
+      formerPods.add(former);
+      changed(former);
     }
+  }
+
+  private void changed(OwnedPod pod) {
+    changedByUid.put(pod.pod().uid(), pod);
   }
 
   private void unindex(Entry entry) {
@@ -124,12 +120,14 @@ final class ObservedPods {
     byNode.get(name).forEach(entry -> join(entry, isListed, now));
   }
 
-  void putHeartbeat(String key, Optional<Heartbeat> heartbeat) {
-    heartbeats.compute(key, (name, old) -> heartbeat.orElse(null));
+  /** Lets the owners of the PVC's former pods know that its health has changed. */
+  void claimHealthChanged(String key) {
+    formerPods.of(key).forEach(this::changed);
   }
 
-  void setWatched(boolean value) {
-    isWatched = value;
+  void claimDeleted(String key) {
+    claimHealthChanged(key);
+    formerPods.forgetClaim(key);
   }
 
   private void join(Entry entry, boolean isListed, Instant now) {
@@ -138,81 +136,72 @@ final class ObservedPods {
     show(entry, now);
   }
 
-  /** Adds what nobody vouches for as unknown. Inline volumes count only if they have findings. */
   private PodStorageHealth show(Entry entry, Instant now) {
-    var findings = new ArrayList<>(entry.reported.findings());
-    var lastFresh = new HashMap<String, Instant>();
-    for (Pod.Volume volume : entry.pod.volumes()) {
-      claims
-          .get(key(entry.pod.namespace(), volume.claimName()))
-          .filter(Claim::isBound)
-          .flatMap(claim -> doubt(claim, entry.lastFresh.get(claim.uid()), lastFresh, now))
-          .map(
-              doubt ->
-                  new Finding(
-                      volume.name(),
-                      volume.claimName(),
-                      Source.NONE,
-                      doubt.status(),
-                      doubt,
-                      null,
-                      null))
-          .ifPresent(findings::add);
-    }
-    entry.lastFresh = Map.copyOf(lastFresh);
-    var health =
-        new PodStorageHealth(
-            entry.pod.uid(),
-            findings,
-            entry.reported.isReportedHealthy() || hasClaims(entry.pod),
-            entry.reported.healthySince());
+    PodStorageHealth health = withDoubts(entry.pod, entry.reported, now);
     if (!health.equals(entry.shown)) {
       entry.shown = health;
-      changedByUid.put(entry.pod.uid(), entry.pod);
+      changed(new OwnedPod(entry.pod, entry.owner));
     }
     return health;
   }
 
-  private static boolean hasClaims(Pod pod) {
-    return pod.volumes().stream().anyMatch(volume -> !volume.claimName().isEmpty());
+  /** Adds what nobody vouches for as unknown. Inline volumes count only if they have findings. */
+  PodStorageHealth withDoubts(Pod pod, PodStorageHealth reported, Instant now) {
+    var findings = new ArrayList<>(reported.findings());
+    for (Pod.Volume volume : pod.volumes()) {
+      claims
+          .get(key(pod.namespace(), volume.claimName()))
+          .flatMap(claim -> doubts.about(claim, now))
+          .ifPresent(doubt -> findings.add(finding(volume, doubt)));
+    }
+    boolean isHealthy = reported.isReportedHealthy() || hasMonitored(pod, name -> true);
+    return new PodStorageHealth(pod.uid(), findings, isHealthy, reported.healthySince());
   }
 
-  private Optional<VolumeHealthCondition> doubt(
-      Claim claim, @Nullable Instant wasFresh, Map<String, Instant> lastFresh, Instant now) {
-    Freshness freshness =
-        claims
-            .volumeOf(claim)
-            .map(volume -> Freshness.of(claim, volume, heartbeats.values(), trustedNamespaces, now))
-            .orElse(Freshness.STALE);
-    Instant fresh = freshness == Freshness.FRESH ? now : wasFresh;
-    if (!isWatched) {
-      return Optional.of(WATCH_DOWN);
-    } else if (fresh != null && now.isBefore(fresh.plus(STALE_GRACE))) {
-      lastFresh.put(claim.uid(), fresh);
-      return Optional.empty();
-    }
-    return Optional.of(freshness == Freshness.STALE ? STALE : NO_HEARTBEAT);
+  private static Finding finding(Pod.Volume volume, VolumeHealthCondition doubt) {
+    return new Finding(
+        volume.name(), volume.claimName(), Source.NONE, doubt.status(), doubt, null, null);
   }
 
-  WorkloadHealth select(String namespace, LabelSelector selector, Instant now) {
-    var pods = new HashMap<String, PodStorageHealth>();
-    for (Entry entry : byNamespaceAndName.row(namespace).values()) {
-      if (selector.matches(entry.pod.labels())) {
-        PodStorageHealth health = show(entry, now);
-        if (health.state() != HealthState.NOT_REPORTED) {
-          pods.put(entry.pod.name(), health);
-        }
-      }
-    }
-    return new WorkloadHealth(pods, now);
+  private boolean hasMonitored(Pod pod, Predicate<String> claimNames) {
+    return claims.of(pod).stream()
+        .anyMatch(claim -> claimNames.test(claim.name()) && !doubts.isUnmonitored(claim));
+  }
+
+  /** The health of a pod from {@link #in} or {@link #usersOf}. */
+  PodStorageHealth healthOf(Pod pod, Instant now) {
+    return show(requireNonNull(byNamespaceAndName.get(pod.namespace(), pod.name())), now);
+  }
+
+  /** The part of that health which concerns the PVCs with these names. */
+  PodStorageHealth healthOf(Pod pod, Predicate<String> claimNames, Instant now) {
+    PodStorageHealth all = healthOf(pod, now);
+    return new PodStorageHealth(
+        pod.uid(),
+        all.findings().stream().filter(each -> claimNames.test(each.claimName())).toList(),
+        hasMonitored(pod, claimNames),
+        all.healthySince());
+  }
+
+  List<Pod> in(String namespace) {
+    return byNamespaceAndName.row(namespace).values().stream().map(entry -> entry.pod).toList();
+  }
+
+  List<Pod> usersOf(Claim claim) {
+    return byClaim.get(key(claim)).stream().map(entry -> entry.pod).toList();
+  }
+
+  List<Pod> formerUsersOf(Claim claim) {
+    return formerPods.of(key(claim)).stream().map(OwnedPod::pod).toList();
   }
 
   void refresh(Instant now) {
+    doubts.refresh(now);
     byNamespaceAndName.values().forEach(entry -> show(entry, now));
   }
 
-  List<Pod> takeChanged() {
-    List<Pod> changed = List.copyOf(changedByUid.values());
+  List<OwnedPod> takeChanged() {
+    List<OwnedPod> changed = List.copyOf(changedByUid.values());
     changedByUid.clear();
     return changed;
   }

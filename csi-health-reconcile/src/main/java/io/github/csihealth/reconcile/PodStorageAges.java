@@ -76,7 +76,10 @@ public final class PodStorageAges {
         findings.stream()
             .map(
                 finding ->
-                    new VolumeHealthCondition(finding.severity(), finding.condition().reason(), ""))
+                    new VolumeHealthCondition(
+                        finding.severity(),
+                        finding.condition().reason(),
+                        finding.condition().message()))
             .toList(),
         findings.get(0).since());
   }

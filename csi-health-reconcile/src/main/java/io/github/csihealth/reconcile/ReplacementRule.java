@@ -170,7 +170,7 @@ final class ReplacementRule {
             "An outage may have ended while the monitor found no working volume",
             heartbeats.contactRestored(claim).plus(settleTime),
             now)
-        .filter(any -> !claims.peersOf(claim).isEmpty());
+        .filter(any -> !claims.peersOf(claim).isEmpty() || claims.hasHiddenPeers(claim));
   }
 
   private Optional<Decision> outage() {
@@ -184,11 +184,12 @@ final class ReplacementRule {
   private Optional<Decision> missingWitness(FailureDomains domains) {
     List<Claim> peers = claims.peersOf(claim);
     String ownDomain = domains.of(claim);
-    if (peers.stream().map(domains::of).allMatch(ownDomain::equals)
-        || peers.stream()
-            .anyMatch(
-                peer -> !failures.has(peer, symptoms, now) && heartbeats.isFullyChecked(peer))) {
+    if (peers.stream()
+        .anyMatch(peer -> !failures.has(peer, symptoms, now) && heartbeats.isFullyChecked(peer))) {
       return Optional.empty();
+    }
+    if (peers.stream().map(domains::of).allMatch(ownDomain::equals)) {
+      return missingHiddenWitness();
     }
     if (peers.stream().anyMatch(heartbeats::isFullyChecked)) {
       return Optional.of(OutageRule.OUTAGE);
@@ -197,6 +198,16 @@ final class ReplacementRule {
         Decisions.soon(
             Reason.STALE,
             "The health of all other volumes of the driver is stale, so this may be a backend outage. Waiting for the monitor to find one that works"));
+  }
+
+  /** Only the monitor knows whether a volume outside of the watched namespaces works. */
+  private Optional<Decision> missingHiddenWitness() {
+    return unless(
+        !claims.hasHiddenPeers(claim)
+            || heartbeats.hasFoundWorkingVolumeSince(claim, failedSince().plus(policy.minAge)),
+        Decisions.soon(
+            Reason.OUTAGE,
+            "The other volumes of the driver are in namespaces that are not watched, and no heartbeat shows that one works, so this may be a backend outage. Waiting until one does. If the monitor has no heartbeat, watch those namespaces too"));
   }
 
   private Workload findWorkload() {

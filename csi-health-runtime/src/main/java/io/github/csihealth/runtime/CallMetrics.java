@@ -14,8 +14,12 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.Set;
 
-/** Measures the calls to a driver. */
-record CallMetrics(MetricStore metrics) implements ClientInterceptor {
+/**
+ * Measures the calls to a driver.
+ *
+ * @param onEnd runs when a call has ended
+ */
+record CallMetrics(MetricStore metrics, Runnable onEnd) implements ClientInterceptor {
 
   /**
    * The calls that report health, those from before CSI v1.13, and the one with which each poll
@@ -41,6 +45,7 @@ record CallMetrics(MetricStore metrics) implements ClientInterceptor {
               @Override
               public void onClose(Status status, Metadata trailers) {
                 try {
+                  onEnd.run();
                   count(method, status, time.elapsed());
                 } finally {
                   super.onClose(status, trailers);

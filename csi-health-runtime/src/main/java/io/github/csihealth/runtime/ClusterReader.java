@@ -11,8 +11,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Where the objects of a {@link ClusterView} are, and how they are listed. */
-record ClusterReader(KubernetesApi api, Set<String> trustedNamespaces, Log log) {
+/**
+ * Where the objects of a {@link ClusterView} are, and how they are listed.
+ *
+ * @param namespaces whose PVCs and pods are watched; the empty name stands for all
+ */
+record ClusterReader(
+    KubernetesApi api,
+    Set<String> namespaces,
+    Set<String> trustedNamespaces,
+    Supervisor supervisor) {
 
   /** An empty namespace stands for all. */
   Informer.Builder informer(Resource resource, String namespace) {
@@ -27,12 +35,12 @@ record ClusterReader(KubernetesApi api, Set<String> trustedNamespaces, Log log) 
           case STATEFUL_SETS -> "/apis/apps/v1/" + scope + "statefulsets";
           case DISRUPTION_BUDGETS -> "/apis/policy/v1/" + scope + "poddisruptionbudgets";
           case CSI_NODES -> "/apis/storage.k8s.io/v1/csinodes";
-          case CLAIMS -> ApiCaller.CLAIMS;
+          case CLAIMS -> "/api/v1/" + scope + "persistentvolumeclaims";
           case VOLUMES -> ApiCaller.VOLUMES;
         };
     return Informer.builder(api, path)
         .labelSelector(resource == Resource.HEARTBEATS ? Heartbeat.LABEL : "")
-        .log(log);
+        .supervisor(supervisor);
   }
 
   /**
@@ -45,18 +53,21 @@ record ClusterReader(KubernetesApi api, Set<String> trustedNamespaces, Log log) 
     Consumer<JsonNode> keep =
         object -> objects.add(resource == Resource.CLAIMS ? identity(object) : object);
     if (resource != Resource.HEARTBEATS) {
-      informer(resource, namespace).onChange(keep).build().list();
+      for (String scope : resource == Resource.CLAIMS ? namespaces : Set.of(namespace)) {
+        informer(resource, scope).onChange(keep).build().list();
+      }
       return objects;
     }
     int forbidden = 0;
-    for (String scope : trustedNamespaces.isEmpty() ? Set.of("") : trustedNamespaces) {
+    Set<String> scopes = trustedNamespaces.isEmpty() ? namespaces : trustedNamespaces;
+    for (String scope : scopes) {
       try {
         informer(resource, scope).onChange(keep).build().list();
       } catch (ApiException e) {
-        if (e.status() != 403 || ++forbidden >= trustedNamespaces.size()) {
+        if (e.status() != 403 || ++forbidden >= scopes.size()) {
           throw e;
         }
-        log.warnRarely(
+        supervisor.log.warnRarely(
             "no permission to list Leases in " + scope + ", which counts as no heartbeat");
       }
     }

@@ -55,22 +55,35 @@ public final class Dispatcher implements AutoCloseable {
   private final HealthController controller;
   private final KubernetesApi api;
   private final BooleanSupplier mayWrite;
+  private final Supervisor supervisor;
   private final Log log;
-  private final Thread thread = Threads.foreground("dispatcher", this::run);
+  private final Thread thread;
   private final Semaphore input = new Semaphore(0);
   private final Queue<Runnable> outcomes = new ConcurrentLinkedQueue<>();
   private final ExecutorService senders = Executors.newCachedThreadPool(Threads.daemons("sender"));
 
+  private volatile boolean isClosed;
+
   /** A dispatcher that sends nothing yet. */
   public Dispatcher(HealthController controller, KubernetesApi api) {
-    this(controller, api, () -> true, Log.of(Dispatcher.class));
+    this(controller, api, Supervisor.of(Dispatcher.class));
   }
 
-  Dispatcher(HealthController controller, KubernetesApi api, BooleanSupplier mayWrite, Log log) {
+  private Dispatcher(HealthController controller, KubernetesApi api, Supervisor supervisor) {
+    this(controller, new SupervisedApi(api, supervisor), () -> true, supervisor);
+  }
+
+  Dispatcher(
+      HealthController controller,
+      KubernetesApi api,
+      BooleanSupplier mayWrite,
+      Supervisor supervisor) {
     this.controller = controller;
     this.api = api;
     this.mayWrite = mayWrite;
-    this.log = log;
+    this.supervisor = supervisor;
+    log = supervisor.log;
+    thread = Threads.foreground("dispatcher", supervisor.guarded(this::run));
   }
 
   /** Starts sending, on threads of its own. */
@@ -88,15 +101,23 @@ public final class Dispatcher implements AutoCloseable {
     return callback.andThen(value -> wake());
   }
 
+  /** Fails if its thread has crashed, or if it or a request has been stalled for two minutes. */
+  public ProbeResult liveness() {
+    return ProbeResult.of(supervisor.problem());
+  }
+
   private void run() {
-    try {
-      while (true) {
-        if (input.tryAcquire(round().toNanos(), TimeUnit.NANOSECONDS)) {
-          input.drainPermits();
+    try (var task = supervisor.begin("the dispatcher")) {
+      while (!isClosed) {
+        task.mayWait(MAX_SLEEP);
+        try {
+          if (input.tryAcquire(round().toNanos(), TimeUnit.NANOSECONDS)) {
+            input.drainPermits();
+          }
+        } catch (InterruptedException e) {
+          // Only isClosed ends the loop, because a logger may have set the interrupt flag.
         }
       }
-    } catch (InterruptedException e) {
-      log.debug("no more requests are sent");
     }
   }
 
@@ -114,12 +135,7 @@ public final class Dispatcher implements AutoCloseable {
       }
       var sent = new CountDownLatch(due.size());
       for (ControllerRequest request : due) {
-        senders.execute(
-            () -> {
-              outcomes.add(send(request));
-              wake();
-              sent.countDown();
-            });
+        senders.execute(supervisor.guarded(() -> sendAndCount(request, sent)));
       }
       var unused = sent.await(ROUND.toMillis(), TimeUnit.MILLISECONDS);
       return controller
@@ -130,6 +146,12 @@ public final class Dispatcher implements AutoCloseable {
       log.error("a request could not be planned", e);
       return MAX_SLEEP;
     }
+  }
+
+  private void sendAndCount(ControllerRequest request, CountDownLatch sent) {
+    outcomes.add(send(request));
+    wake();
+    sent.countDown();
   }
 
   private void passOutcomes() {
@@ -166,10 +188,13 @@ public final class Dispatcher implements AutoCloseable {
   /** Waits for the requests in flight, each of which has a timeout. */
   @Override
   public void close() {
+    isClosed = true;
     thread.interrupt();
     Uninterruptibles.joinUninterruptibly(thread);
     senders.shutdown();
-    Uninterruptibles.awaitTerminationUninterruptibly(senders);
+    if (!Uninterruptibles.awaitTerminationUninterruptibly(senders, supervisor.patience)) {
+      senders.shutdownNow();
+    }
     passOutcomes();
   }
 

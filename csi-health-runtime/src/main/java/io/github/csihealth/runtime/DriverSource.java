@@ -76,13 +76,16 @@ final class DriverSource extends Source {
     private final ClaimHealthController controller;
     private final DriverSecrets secrets;
     private final HealthPoller poller;
+    private Map<String, VolumeHealthReport> lastReports = Map.of();
     private boolean isFirst = true;
 
     DriverPoller(Settings settings, Term term, MetricStore metrics) {
       this.settings = settings;
       controller = term.controller;
       secrets = new DriverSecrets(settings, options);
-      Channel channel = ClientInterceptors.intercept(options.channel, new CallMetrics(metrics));
+      Channel channel =
+          ClientInterceptors.intercept(
+              options.channel, new CallMetrics(metrics, term::pollProgressed));
       poller =
           secrets
               .addTo(options.pollerOptions.apply(HealthPoller.on(channel, settings.timeout())))
@@ -99,7 +102,11 @@ final class DriverSource extends Source {
       List<String> unhealthy = controller.unhealthyVolumes();
       Map<String, VolumeHealthReport> reports =
           isFirst ? poller.pollNow(handles, unhealthy) : poller.poll(handles, unhealthy);
-      controller.report(reports, Instant.now());
+      // Each report has arrived through onReport, so the whole matters only if it has changed.
+      if (poller.problem().isPresent() || !reports.equals(lastReports)) {
+        controller.report(reports, Instant.now());
+      }
+      lastReports = reports;
       controller.reportMissing(poller.missingVolumes(), Instant.now());
       settings.log().debug("polled " + handles.size() + " volumes: " + reports.size() + " reports");
       Duration pause = settings.interval();
@@ -109,7 +116,7 @@ final class DriverSource extends Source {
       isFirst = false;
       boolean isCounted =
           poller.problem().isEmpty() || handles.stream().anyMatch(poller::isConfirmed);
-      return new Poll(poller::isConfirmed, isCounted, poller.problem(), pause);
+      return new Poll(poller::isConfirmed, isCounted, poller.problem().map(Problem::of), pause);
     }
 
     /** Another driver's reports must not reach these PVCs. One that is down may come back. */

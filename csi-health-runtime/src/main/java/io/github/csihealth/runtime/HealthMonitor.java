@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * keeps the JVM running until it stops.
  */
 public final class HealthMonitor implements AutoCloseable {
+  final Supervisor supervisor;
   private final Log log;
   private final MetricStore metrics;
   private final Lifecycle lifecycle;
@@ -50,8 +52,9 @@ public final class HealthMonitor implements AutoCloseable {
   private volatile @Nullable MonitorException failure;
 
   private HealthMonitor(Settings settings, @Nullable Consumer<MonitorException> onFailure) {
+    supervisor = settings.supervisor();
     log = settings.log();
-    metrics = new MetricStore(settings.driver(), log);
+    metrics = new MetricStore(settings.driver(), supervisor);
     lifecycle = new Lifecycle(settings, metrics);
     this.onFailure = onFailure == null ? this::logFailure : onFailure;
   }
@@ -69,17 +72,25 @@ public final class HealthMonitor implements AutoCloseable {
 
   private void run() {
     try {
+      supervisor.onCrash(thread::interrupt);
       lifecycle.run();
     } catch (InterruptedException e) {
-      log.debug("the monitor was closed");
+      if (!isClosed.get()) { // A thread has crashed, or a callback has set the interrupt flag.
+        failure = unexpected(supervisor.crash().orElse(e));
+      }
     } catch (MonitorException e) {
       failure = e;
     } catch (RuntimeException | Error e) {
-      failure = new MonitorException(Reason.UNEXPECTED, e.toString(), "restart the monitor", e);
+      failure = unexpected(e);
     } finally {
       stopped.countDown();
     }
-    Optional.ofNullable(failure).ifPresent(onFailure);
+    Optional.ofNullable(failure)
+        .ifPresent(error -> supervisor.call("onFailure", () -> onFailure.accept(error)));
+  }
+
+  private static MonitorException unexpected(Throwable cause) {
+    return new MonitorException(Reason.UNEXPECTED, cause.toString(), "restart the monitor", cause);
   }
 
   private void logFailure(MonitorException error) {
@@ -126,9 +137,13 @@ public final class HealthMonitor implements AutoCloseable {
     return whenStopped().orElseGet(lifecycle::readiness);
   }
 
-  /** Fails if a restart may help: the monitor has stopped, or has been stuck for an hour. */
+  /**
+   * Fails if a restart may help: the monitor has stopped, eight calls of its source hang, or one of
+   * its threads, callbacks or watches has made no progress for two minutes. A leader then also
+   * releases its Lease, and competes again when it can work.
+   */
   public ProbeResult liveness() {
-    return whenStopped().or(() -> lifecycle.term().map(Term::liveness)).orElse(ProbeResult.OK);
+    return whenStopped().orElseGet(lifecycle::liveness);
   }
 
   private Optional<ProbeResult> whenStopped() {
@@ -166,10 +181,6 @@ public final class HealthMonitor implements AutoCloseable {
     return metrics;
   }
 
-  Optional<Term> term() {
-    return lifecycle.term();
-  }
-
   /**
    * Stops the monitor: waits for the requests in flight, withdraws the heartbeat, and releases the
    * Lease, so that another replica leads at once. Each request has a timeout. No write begins after
@@ -190,7 +201,7 @@ public final class HealthMonitor implements AutoCloseable {
   public static final class Builder {
     private final KubernetesApi api;
     private final String driver;
-    private @Nullable Source source;
+    private @Nullable Supplier<Source> source;
     private Duration interval = Duration.ofSeconds(30);
     private Duration timeout = Duration.ofSeconds(15);
     private String claimSelector = "";
@@ -203,15 +214,17 @@ public final class HealthMonitor implements AutoCloseable {
     private @Nullable Consumer<MonitorException> onFailure;
     private System.Logger logger = System.getLogger(HealthMonitor.class.getName());
 
+    private Duration patience = Supervisor.DEFAULT_PATIENCE;
+
     private Builder(KubernetesApi api, String driver) {
       this.api = api;
       this.driver = driver;
     }
 
     /**
-     * Gets the health of all volumes from this call, by volume handle. An omitted volume keeps its
-     * last known health, so return {@link VolumeHealthReport#HEALTHY} for a healthy one. An
-     * exception or a {@linkplain #timeout timeout} is a failed poll, which changes no PVC.
+     * Gets the health of all volumes from this call, by volume handle. An omitted or null report
+     * keeps the last known health, so return {@link VolumeHealthReport#HEALTHY} for a healthy one.
+     * An exception or a {@linkplain #timeout timeout} is a failed poll, which changes no PVC.
      */
     public Builder source(Callable<? extends Map<String, VolumeHealthReport>> health) {
       requireNonNull(health, "health");
@@ -220,13 +233,15 @@ public final class HealthMonitor implements AutoCloseable {
 
     /** The same for a call that takes the handles of the volumes to check. */
     public Builder source(VolumeSource health) {
-      source = new CallbackSource(requireNonNull(health, "health"));
+      requireNonNull(health, "health");
+      source = () -> new CallbackSource(health);
       return this;
     }
 
     /** Gets health from a CSI driver. */
     public Builder source(CsiSource csi) {
-      source = new DriverSource(requireNonNull(csi, "csi"));
+      requireNonNull(csi, "csi");
+      source = () -> new DriverSource(csi);
       return this;
     }
 
@@ -330,6 +345,11 @@ public final class HealthMonitor implements AutoCloseable {
       return this;
     }
 
+    Builder patience(Duration patience) {
+      this.patience = patience;
+      return this;
+    }
+
     /**
      * Starts a monitor, and returns at once. With your own leader election, call it for each term.
      *
@@ -344,11 +364,12 @@ public final class HealthMonitor implements AutoCloseable {
           Optional.ofNullable(heartbeatNamespace)
               .or(() -> leaderElection.map(lease -> lease.namespace))
               .filter(namespace -> hasHeartbeat);
+      var supervisor = new Supervisor(logger, patience);
       var settings =
           new Settings(
-              api,
+              new SupervisedApi(api, supervisor),
               driver,
-              source,
+              source.get(),
               interval,
               timeout,
               claimSelector,
@@ -357,7 +378,7 @@ public final class HealthMonitor implements AutoCloseable {
               heartbeat,
               controllerOptions,
               onLeadershipLost,
-              new Log(logger));
+              supervisor);
       var monitor = new HealthMonitor(settings, onFailure);
       monitor.thread.start();
       return monitor;

@@ -1,9 +1,11 @@
 package io.github.csihealth.runtime;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Stopwatch;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.LabelSelector;
@@ -16,12 +18,15 @@ import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.ClusterView;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.reconcile.PodOwner;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -50,28 +55,49 @@ public final class HealthWatcher implements AutoCloseable {
   /** Heartbeats expire, and watches fail, without an event. */
   private static final Duration BETWEEN_REFRESHES = Duration.ofSeconds(5);
 
+  private static final Duration MAX_SLEEP = Duration.ofSeconds(1);
+
+  private static final String WITHOUT_VOLUMES =
+      "no volume can be replaced, and a PVC without the annotation volume.kubernetes.io/storage-provisioner is Unknown";
+  private static final String WITHOUT_CSI_NODES =
+      "a condition misses the faults that nodes report about a storage backend";
+
   final ClusterView view;
   final KubernetesApi api;
   final InstantSource clock;
 
   private final ClusterReader reader;
   private final boolean watchesPods;
+  private final boolean isLimited;
+  private final Supervisor supervisor;
   private final Log log;
   private final List<Informer> informers = new CopyOnWriteArrayList<>();
   private final List<Consumer<Pod>> podListeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<PodOwner>> ownerListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<Claim>> claimListeners = new CopyOnWriteArrayList<>();
   private final Semaphore input = new Semaphore(0);
   private final AtomicBoolean hasNewHeartbeat = new AtomicBoolean();
-  private final Thread notifier = Threads.daemons("watcher").newThread(this::notifyListeners);
+  private final Thread notifier;
   private volatile boolean isClosed;
 
   private HealthWatcher(Builder options) {
-    api = options.api;
+    supervisor = new Supervisor(options.logger, options.patience);
+    log = supervisor.log;
+    api = new SupervisedApi(options.api, supervisor);
     clock = options.clock;
     watchesPods = options.watchesPods;
-    log = new Log(options.logger);
+    isLimited = !options.namespaces.isEmpty();
     view = new ClusterView(options.trustedNamespaces, options.settleTime);
-    reader = new ClusterReader(options.api, Set.copyOf(options.trustedNamespaces), log);
+    view.setNamespaces(options.namespaces);
+    view.setDriversWithoutHeartbeat(options.driversWithoutHeartbeat);
+    view.setUnmonitoredDrivers(options.unmonitoredDrivers);
+    reader =
+        new ClusterReader(
+            api,
+            isLimited ? Set.copyOf(options.namespaces) : Set.of(""),
+            Set.copyOf(options.trustedNamespaces),
+            supervisor);
+    notifier = Threads.daemons("watcher").newThread(supervisor.guarded(this::notifyListeners));
   }
 
   /**
@@ -85,20 +111,42 @@ public final class HealthWatcher implements AutoCloseable {
 
   /** Pods come last, so that none is ever seen without its PVCs. */
   private void start(String podSelector) throws ApiException, InterruptedException {
-    watch(Resource.VOLUMES, reader.informer(Resource.VOLUMES, ""));
-    watch(Resource.CLAIMS, reader.informer(Resource.CLAIMS, ""));
+    if (!watchIfAllowed(Resource.VOLUMES, WITHOUT_VOLUMES)) {
+      view.setVolumesForbidden();
+    }
+    for (String namespace : reader.namespaces()) {
+      watch(Resource.CLAIMS, namespace, "");
+    }
     if (watchesPods) {
       for (String namespace : reader.trustedNamespaces()) {
-        watch(Resource.HEARTBEATS, reader.informer(Resource.HEARTBEATS, namespace));
+        watch(Resource.HEARTBEATS, namespace, Heartbeat.LABEL);
       }
-      watch(Resource.CSI_NODES, reader.informer(Resource.CSI_NODES, ""));
-      watch(Resource.PODS, reader.informer(Resource.PODS, "").labelSelector(podSelector));
+      var unused = watchIfAllowed(Resource.CSI_NODES, WITHOUT_CSI_NODES);
+      for (String namespace : reader.namespaces()) {
+        watch(Resource.PODS, namespace, podSelector);
+      }
       notifier.start();
     }
   }
 
-  private void watch(Resource resource, Informer.Builder options)
+  /** A watcher of some namespaces does without a resource that has none. */
+  private boolean watchIfAllowed(Resource resource, String loss)
       throws ApiException, InterruptedException {
+    try {
+      watch(resource, "", "");
+      return true;
+    } catch (ApiException e) {
+      if (!isLimited || e.status() != 403 || e.isUnauthenticated()) {
+        throw e;
+      }
+      log.warn("no permission to list and watch %s, so %s".formatted(resource, loss));
+      return false;
+    }
+  }
+
+  private void watch(Resource resource, String namespace, String selector)
+      throws ApiException, InterruptedException {
+    Informer.Builder options = reader.informer(resource, namespace).labelSelector(selector);
     try {
       options.build().checkAccess();
     } catch (ApiException e) {
@@ -109,23 +157,31 @@ public final class HealthWatcher implements AutoCloseable {
     Informer informer =
         options
             .onList(
-                () -> view.listStarted(resource), () -> view.listEnded(resource, clock.instant()))
-            .onChange(
-                object -> {
-                  view.observe(resource, object, clock.instant());
-                  if (resource == Resource.CLAIMS && !claimListeners.isEmpty()) {
-                    tell(claimListeners, Claim.fromTree(object));
-                  }
-                  wake(resource);
-                })
-            .onDelete(
-                id -> {
-                  view.forget(resource, id.namespace(), id.name(), clock.instant());
-                  wake(resource);
-                })
+                () -> view.listStarted(resource, namespace),
+                () -> view.listEnded(resource, namespace, clock.instant()))
+            .onChange(supervisor.vital(object -> observe(resource, object)))
+            .onDelete(supervisor.vital(id -> forget(resource, id)))
             .build();
     informers.add(informer);
-    informer.start();
+    try {
+      informer.start();
+    } catch (ApiException e) {
+      informers.remove(informer);
+      throw e;
+    }
+  }
+
+  private void observe(Resource resource, JsonNode object) {
+    view.observe(resource, object, clock.instant());
+    if (resource == Resource.CLAIMS && !claimListeners.isEmpty()) {
+      callListeners(claimListeners, Claim.fromTree(object));
+    }
+    wake(resource);
+  }
+
+  private void forget(Resource resource, Informer.ObjectId id) {
+    view.forget(resource, id.namespace(), id.name(), clock.instant());
+    wake(resource);
   }
 
   private void wake(Resource changed) {
@@ -139,35 +195,75 @@ public final class HealthWatcher implements AutoCloseable {
 
   private void notifyListeners() {
     var sinceRefresh = Stopwatch.createStarted();
-    try {
+    try (var task = supervisor.begin("the thread of the listeners")) {
       while (!isClosed) {
-        var unused = input.tryAcquire(1, SECONDS);
+        task.mayWait(MAX_SLEEP);
+        awaitInput();
         if (hasNewHeartbeat.getAndSet(false)
             || sinceRefresh.elapsed().compareTo(BETWEEN_REFRESHES) >= 0) {
           checkWatches();
           view.refresh(clock.instant());
           sinceRefresh.reset().start();
         }
-        view.takeChangedPods().forEach(pod -> tell(podListeners, pod));
+        Map<Pod, Optional<PodOwner>> changed = view.takeChangedPodsWithOwners();
+        for (Pod pod : changed.keySet()) {
+          task.progressed();
+          callListeners(podListeners, pod);
+        }
+        for (PodOwner owner :
+            changed.values().stream().flatMap(Optional::stream).distinct().toList()) {
+          task.progressed();
+          callListeners(ownerListeners, owner);
+        }
       }
+    }
+  }
+
+  private void awaitInput() {
+    try {
+      var unused = input.tryAcquire(MAX_SLEEP.toMillis(), MILLISECONDS);
     } catch (InterruptedException e) {
-      log.debug("the watcher was closed");
+      // Only isClosed ends the loop, because a listener may have set the interrupt flag.
     }
   }
 
   private void checkWatches() {
-    view.setWatched(
-        !isClosed && informers.stream().allMatch(informer -> informer.isWatched(WATCH_GRACE)));
+    view.setWatched(isWatched());
   }
 
-  private <T> void tell(List<Consumer<T>> listeners, T value) {
+  private boolean isWatched() {
+    return !isClosed
+        && supervisor.crash().isEmpty()
+        && informers.stream().allMatch(informer -> informer.isWatched(WATCH_GRACE));
+  }
+
+  private <T> void callListeners(List<Consumer<T>> listeners, T value) {
     for (Consumer<T> listener : listeners) {
-      try {
-        listener.accept(value);
-      } catch (RuntimeException e) {
-        log.error("a listener of the health watcher failed", e);
-      }
+      supervisor.call("a listener of the health watcher", () -> listener.accept(value));
     }
+  }
+
+  /** Whether the watcher is live and its watches work. It tolerates an outage of 30 seconds. */
+  public ProbeResult readiness() {
+    ProbeResult liveness = liveness();
+    return !liveness.isOk() || isWatched()
+        ? liveness
+        : ProbeResult.failing("waiting to re-establish the watches");
+  }
+
+  /**
+   * Fails if a restart may help: the watcher is closed, or one of its threads, listeners or watches
+   * has made no progress for two minutes. It tolerates an API server outage of an hour.
+   */
+  public ProbeResult liveness() {
+    if (isClosed) {
+      return ProbeResult.failing("stopped");
+    }
+    return informers.stream()
+        .map(Informer::liveness) // They share the watcher's supervisor.
+        .filter(result -> !result.isOk())
+        .findFirst()
+        .orElse(ProbeResult.OK);
   }
 
   /**
@@ -179,6 +275,15 @@ public final class HealthWatcher implements AutoCloseable {
     podListeners.add(listener);
   }
 
+  /**
+   * Calls the listener with the owner of each pod for which {@link #onChange} is called, so that
+   * you can reconcile it. The pods of a Deployment belong to its ReplicaSet.
+   */
+  public void onOwnerChange(Consumer<PodOwner> listener) {
+    requirePods();
+    ownerListeners.add(listener);
+  }
+
   /** Calls the listener when any PVC is added or changed, after the watcher has taken that in. */
   public void onClaimChange(Consumer<Claim> listener) {
     claimListeners.add(listener);
@@ -188,13 +293,28 @@ public final class HealthWatcher implements AutoCloseable {
    * The storage health of some pods, from memory. A pod is healthy only if a trusted heartbeat
    * vouches for each of its PVCs; otherwise it has a finding that is unknown and says why.
    *
+   * <p>The fault of a PVC also counts while its pod is evicted or missing, if the watcher has seen
+   * that pod, or the PVC has matching labels, as those of a StatefulSet do.
+   *
    * @param labelSelector as for kubectl, such as {@code app=db}
-   * @throws IllegalArgumentException if the selector is invalid
+   * @throws IllegalArgumentException if the selector is invalid, or the namespace is not watched
    */
   public WorkloadHealth ofPods(String namespace, String labelSelector) {
     requirePods();
     checkWatches();
     return view.ofPods(namespace, LabelSelector.parse(labelSelector), clock.instant());
+  }
+
+  /**
+   * The health of the PVCs with these labels, whether pods use them or not, by the rules of {@link
+   * #ofPods}. It includes what those pods and their nodes report about these PVCs.
+   *
+   * @throws IllegalArgumentException if the selector is invalid, or the namespace is not watched
+   */
+  public WorkloadHealth ofClaims(String namespace, String labelSelector) {
+    requirePods();
+    checkWatches();
+    return view.ofClaims(namespace, LabelSelector.parse(labelSelector), clock.instant());
   }
 
   private void requirePods() {
@@ -227,7 +347,7 @@ public final class HealthWatcher implements AutoCloseable {
     Decision decision =
         view.checkReplacement(namespace, claimName, policy, snapshot, clock.instant());
     for (Resource next : EnumSet.range(Resource.HEARTBEATS, Resource.CLAIMS)) {
-      if (decision.reason() != Reason.INCOMPLETE_VIEW) {
+      if (decision.reason() != Reason.INCOMPLETE_VIEW || !view.isSynced()) {
         break;
       }
       try {
@@ -273,6 +393,10 @@ public final class HealthWatcher implements AutoCloseable {
   public static final class Builder {
     private final KubernetesApi api;
     private final Set<String> trustedNamespaces = new HashSet<>();
+    private final Set<String> namespaces = new HashSet<>();
+    private final Set<String> driversWithoutHeartbeat = new HashSet<>();
+    private final Set<String> unmonitoredDrivers = new HashSet<>();
+    private Duration patience = Supervisor.DEFAULT_PATIENCE;
     private Duration settleTime = ActionGuard.DEFAULT_SETTLE_TIME;
     private String podSelector = "";
     private boolean watchesPods = true;
@@ -285,11 +409,66 @@ public final class HealthWatcher implements AutoCloseable {
 
     /**
      * Trusts the heartbeats in the namespaces where the health monitors run. Tenants must not be
-     * able to write Leases there. Without any, no storage counts as healthy, and no health as
-     * fresh.
+     * able to write Leases there. Without any, only the drivers in {@link #trustWithoutHeartbeat}
+     * can be healthy.
      */
     public Builder trustHeartbeatsIn(String... namespaces) {
       Stream.of(namespaces).map(LeaderElection::checkNamespace).forEach(trustedNamespaces::add);
+      return this;
+    }
+
+    /**
+     * Trusts the stored health of these drivers although no heartbeat vouches for it, for
+     * conditions and decisions. Use it if {@code csi-external-health-monitor-controller} writes
+     * that health. Nothing then shows when that sidecar stops, or its calls fail: a PVC without a
+     * condition counts as healthy, and an old failure as current. A stale heartbeat still counts.
+     *
+     * @param drivers each as in the {@code spec.csi.driver} of its PersistentVolumes
+     */
+    public Builder trustWithoutHeartbeat(String... drivers) {
+      checkArgument(drivers.length > 0, "name at least one CSI driver");
+      driversWithoutHeartbeat.addAll(checkDrivers(drivers));
+      return this;
+    }
+
+    /**
+     * Leaves volumes that nothing monitors out of a workload's health, where they would be unknown
+     * for ever: all without a CSI driver, such as NFS volumes, and those of these drivers. A fault
+     * that is reported about one still counts.
+     */
+    public Builder ignoreUnmonitored(String... drivers) {
+      unmonitoredDrivers.addAll(checkDrivers(drivers));
+      unmonitoredDrivers.add("");
+      return this;
+    }
+
+    private static List<String> checkDrivers(String... drivers) {
+      for (String driver : drivers) {
+        checkArgument(
+            driver.matches("[\\w./-]+"),
+            "\"%s\" is not a driver name; pass each spec.csi.driver as its own argument",
+            driver);
+      }
+      return List.of(drivers);
+    }
+
+    /**
+     * Watches only the PVCs and pods of these namespaces, so that Roles are enough. A query about
+     * another causes an {@link IllegalArgumentException}, and a decision sees only the failures in
+     * these. The default is all namespaces.
+     *
+     * <p>PersistentVolumes and CSINodes have no namespace. If RBAC does not allow watching them,
+     * the watcher logs a warning. Without the first it replaces no volume, and without the second
+     * it misses what nodes report about storage backends.
+     */
+    public Builder inNamespaces(String... namespaces) {
+      checkArgument(namespaces.length > 0, "name at least one namespace");
+      Stream.of(namespaces).map(LeaderElection::checkNamespace).forEach(this.namespaces::add);
+      return this;
+    }
+
+    Builder patience(Duration patience) {
+      this.patience = patience;
       return this;
     }
 

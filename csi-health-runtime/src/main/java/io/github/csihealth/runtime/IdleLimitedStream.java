@@ -50,6 +50,10 @@ final class IdleLimitedStream extends InputStream {
     }
   }
 
+  Duration limit() {
+    return limit;
+  }
+
   boolean hasTimedOut() {
     return hasTimedOut;
   }

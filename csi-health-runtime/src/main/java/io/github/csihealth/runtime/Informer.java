@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static io.github.csihealth.runtime.ApiCaller.JSON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
@@ -13,6 +14,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.base.Stopwatch;
+import com.google.common.base.Ticker;
 import com.google.common.collect.Comparators;
 import io.github.csihealth.reconcile.ApiAnswer;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -34,9 +37,9 @@ import org.jspecify.annotations.Nullable;
  * Lists and watches one resource. It parses each object once, and keeps only its identity and
  * version. A {@link HealthMonitor} has its own; see {@link Dispatcher} for another use.
  *
- * <p>Callbacks run in order on the informer's thread, and may block it. An object that was
- * recreated under the same name is reported as deleted, then as changed. Listed objects may lack
- * {@code kind}.
+ * <p>Callbacks run in order on the informer's thread, and may block it. What they throw is logged.
+ * An object that was recreated under the same name is reported as deleted, then as changed. Listed
+ * objects may lack {@code kind}.
  *
  * <p>It honors 429 and {@code Retry-After}. A watch lasts 5 to 10 minutes. Unless the client pings
  * its connection, a watch that gets not even a bookmark for 70 seconds is reopened, because a load
@@ -50,6 +53,7 @@ public final class Informer implements AutoCloseable {
 
   private static final int MAX_THROTTLED_ATTEMPTS = 10;
   private static final Duration MAX_THROTTLED_WAIT = Duration.ofMinutes(1);
+  private static final Duration LONGEST_OUTAGE = Duration.ofHours(1);
 
   /** A watch lasts up to twice as long, so that the watches of many nodes do not end together. */
   private static final int MIN_WATCH_SECONDS = 300;
@@ -62,8 +66,10 @@ public final class Informer implements AutoCloseable {
   private record Revision(String uid, String resourceVersion) {}
 
   private final ApiCaller api;
+  private final Supervisor supervisor;
   private final Log log;
   private final String resource;
+  private final String callbackName;
   private final String path;
   private final Duration idleLimit;
   private final Duration firstRetry;
@@ -73,21 +79,28 @@ public final class Informer implements AutoCloseable {
   private final Runnable listEnded;
   private final Thread thread;
   private final StartupRetries startup = new StartupRetries();
+  private final boolean retriesRejections;
+  private final WatchState watches;
   private final Map<Key, Revision> known = new HashMap<>();
   private final CompletableFuture<Boolean> listed = new CompletableFuture<>();
 
   /** Where the next watch resumes; empty if a list is needed. */
   private String resourceVersion = "";
 
-  /** By {@link System#nanoTime}; null while a watch is open. */
-  private volatile @Nullable Long unwatchedSince = System.nanoTime();
+  /** That of the informer's thread; null until it runs. */
+  private volatile Supervisor.@Nullable Task task;
+
+  private volatile String lastError = "each watch ends at once";
 
   private volatile boolean isClosed;
 
   private Informer(Builder options) {
-    api = new ApiCaller(options.api);
-    log = options.log;
+    supervisor = requireNonNullElseGet(options.supervisor, () -> Supervisor.of(Informer.class));
+    api = new ApiCaller(new SupervisedApi(options.api, supervisor));
+    log = supervisor.log;
+    retriesRejections = options.retriesRejections;
     resource = options.path.substring(options.path.lastIndexOf('/') + 1);
+    callbackName = "the handler of " + resource;
     path =
         options.path
             + "?"
@@ -95,11 +108,12 @@ public final class Informer implements AutoCloseable {
             + parameter("fieldSelector", options.fieldSelector);
     idleLimit = options.idleLimit;
     firstRetry = options.firstRetry;
+    watches = new WatchState(Ticker.systemTicker(), firstRetry, idleLimit);
     changed = options.changed;
     deleted = options.deleted;
     listStarted = options.listStarted;
     listEnded = options.listEnded;
-    thread = Threads.daemons("informer-" + resource).newThread(this::run);
+    thread = Threads.daemons("informer-" + resource).newThread(supervisor.guarded(this::run));
   }
 
   /** Configures an informer of a collection, such as {@code /api/v1/pods}. */
@@ -123,6 +137,23 @@ public final class Informer implements AutoCloseable {
   }
 
   private void run() {
+    try (var running = supervisor.begin("the watch of " + resource)) {
+      task = running;
+      listAndWatch();
+    } finally {
+      listed.completeExceptionally(new IllegalStateException("the informer has stopped"));
+    }
+  }
+
+  /** Reports progress, after which the informer's thread may be idle for this long. */
+  private void mayWait(Duration time) {
+    Supervisor.Task running = task;
+    if (running != null) {
+      running.mayWait(time);
+    }
+  }
+
+  private void listAndWatch() {
     int failures = 0;
     while (!isClosed) {
       long start = System.nanoTime();
@@ -146,10 +177,11 @@ public final class Informer implements AutoCloseable {
       }
       long backoff =
           Math.max(jittered(firstRetry.toNanos() << failures) / 2, jittered(retryAfter.toNanos()));
+      mayWait(Duration.ofNanos(backoff));
       try {
         NANOSECONDS.sleep(start + backoff - System.nanoTime());
       } catch (InterruptedException e) {
-        return;
+        // Only isClosed ends the loop, because a callback may have set the interrupt flag.
       }
     }
   }
@@ -170,9 +202,10 @@ public final class Informer implements AutoCloseable {
     if (error.status() == 410) {
       return true;
     }
-    boolean isRetried = listed.isDone() || startup.shouldRetry(error);
+    boolean isRetried = listed.isDone() || retriesRejections || startup.shouldRetry(error);
     if (isRetried) {
-      log.warnRarely(resource + " cannot be watched: " + error.getMessage());
+      lastError = String.valueOf(error.getMessage());
+      log.warnRarely(resource + " cannot be watched: " + lastError);
     }
     return isRetried;
   }
@@ -211,8 +244,9 @@ public final class Informer implements AutoCloseable {
     missing.forEach(this::remove);
     listEnded.run();
     resourceVersion = metadata.path("resourceVersion").asText();
+    watches.listed();
     if (!listed.isDone()) {
-      unwatchedSince = System.nanoTime();
+      watches.synced();
       listed.complete(true);
     }
   }
@@ -237,7 +271,12 @@ public final class Informer implements AutoCloseable {
     for (String field = page.nextFieldName(); field != null; field = page.nextFieldName()) {
       if (page.nextToken() == JsonToken.START_ARRAY && field.equals("items")) {
         while (page.nextToken() != JsonToken.END_ARRAY) {
-          missing.remove(put(JSON.readTree(page)));
+          mayWait(idleLimit);
+          JsonNode object = JSON.readTree(page);
+          missing.remove(keyOf(object));
+          if (put(object)) {
+            watches.listed();
+          }
         }
         fields.putNull(field);
       } else {
@@ -256,30 +295,48 @@ public final class Informer implements AutoCloseable {
         parameter("resourceVersion", resourceVersion)
             + "watch=true&allowWatchBookmarks=true&timeoutSeconds="
             + seconds;
-    try (IdleLimitedStream body =
-        api.stream(path + query, idleLimit, idleLimit.plusSeconds(seconds))) {
-      unwatchedSince = null;
-      try (JsonParser events = JSON.createParser(body)) {
-        applyAll(events);
+    Duration pingedIdleLimit = idleLimit.plusSeconds(seconds);
+    mayWait(idleLimit);
+    try (IdleLimitedStream body = api.stream(path + query, idleLimit, pingedIdleLimit)) {
+      watches.opened();
+      boolean wasRejected = true;
+      try (JsonParser events = createParser(body)) {
+        applyAll(events, body.limit());
+        wasRejected = false;
       } catch (IOException e) {
+        wasRejected = isRejection(e);
         if (!body.hasTimedOut()) { // A resource that nobody changes may be silent too.
           throw e;
         }
       } finally {
-        unwatchedSince = System.nanoTime();
+        watches.ended(wasRejected);
       }
     }
+  }
+
+  private JsonParser createParser(IdleLimitedStream body) throws IOException {
+    mayWait(body.limit()); // Jackson reads the first bytes to detect the encoding.
+    return JSON.createParser(body);
+  }
+
+  /** Whether a watch had an error or garbage in it. A version that has expired is no error. */
+  private static boolean isRejection(IOException error) {
+    return error instanceof JsonProcessingException
+        || (error instanceof ApiException status && status.status() != 410);
   }
 
   /**
    * Pauses when it has caught up, so that a burst is read in batches: that takes far less CPU than
    * waking for each event. A single event is not delayed.
    */
-  private void applyAll(JsonParser events) throws IOException, InterruptedException {
+  private void applyAll(JsonParser events, Duration maxSilence)
+      throws IOException, InterruptedException {
     var reading = Stopwatch.createStarted();
     while (!isClosed && events.nextToken() != null) {
       boolean hasWaited = reading.elapsed(MILLISECONDS) > 0;
       apply(JSON.readTree(events));
+      watches.delivered();
+      mayWait(maxSilence);
       if (hasWaited) {
         Thread.sleep(BATCH_MILLIS);
       }
@@ -298,24 +355,26 @@ public final class Informer implements AutoCloseable {
               new ApiAnswer(object.path("code").asInt(), Map.of(), object.toString()));
       default -> {
         resourceVersion = "";
-        throw new IOException("the response is not a watch event");
+        throw ApiException.of(new IOException("the response is not a watch event"));
       }
     }
     resourceVersion = versionOf(object);
   }
 
-  private Key put(JsonNode object) {
+  /** Returns whether that is a change. */
+  private boolean put(JsonNode object) {
     Key key = keyOf(object);
     var now = new Revision(object.path("metadata").path("uid").asText(), versionOf(object));
     Revision before = known.get(key);
     if (before != null && !before.uid.equals(now.uid)) {
       remove(key);
     }
-    if (!now.equals(before)) {
-      known.put(key, now);
-      deliver(changed, object);
+    if (now.equals(before)) {
+      return false;
     }
-    return key;
+    known.put(key, now);
+    deliver(changed, object);
+    return true;
   }
 
   private void remove(Key key) {
@@ -326,12 +385,9 @@ public final class Informer implements AutoCloseable {
   }
 
   private <T> void deliver(Consumer<T> callback, T value) {
-    try {
-      if (!isClosed) {
-        callback.accept(value);
-      }
-    } catch (RuntimeException e) {
-      log.error("a change of " + resource + " could not be processed", e);
+    if (!isClosed) {
+      mayWait(Duration.ZERO);
+      supervisor.call(callbackName, () -> callback.accept(value));
     }
   }
 
@@ -348,6 +404,7 @@ public final class Informer implements AutoCloseable {
   private InputStream get(String query) throws ApiException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
       try {
+        mayWait(idleLimit.plus(MAX_THROTTLED_WAIT));
         return api.stream(path + query, idleLimit, idleLimit);
       } catch (ApiException e) {
         boolean isThrottled = e.status() == 429 || (e.isRetryable() && !e.retryAfter().isZero());
@@ -373,8 +430,29 @@ public final class Informer implements AutoCloseable {
    * @param grace how long it may take to reopen the watch
    */
   public boolean isWatched(Duration grace) {
-    Long since = unwatchedSince;
-    return since == null || System.nanoTime() - since < grace.toNanos();
+    Supervisor.Task running = task;
+    boolean isStalled = running != null && running.isStalled();
+    return !isStalled && watches.isWatched(grace);
+  }
+
+  /**
+   * Fails if a restart may help: a callback or the client has been stalled for two minutes, or
+   * watches have opened only to fail for that long. It tolerates an API server outage of an hour.
+   */
+  public ProbeResult liveness() {
+    return ProbeResult.of(supervisor.problem().or(() -> blindness(false)));
+  }
+
+  /**
+   * Why no change has been seen for too long.
+   *
+   * @param isServerUp whether the API server is known to respond to other requests
+   */
+  Optional<String> blindness(boolean isServerUp) {
+    boolean mayBeOutage = !isServerUp && !watches.areWatchesFruitless();
+    return task != null && watches.isBlindFor(mayBeOutage ? LONGEST_OUTAGE : supervisor.patience)
+        ? Optional.of(resource + " cannot be watched: " + lastError)
+        : Optional.empty();
   }
 
   /** Stops watching. It interrupts a running callback, and does not wait for it. */
@@ -395,7 +473,8 @@ public final class Informer implements AutoCloseable {
     private Consumer<ObjectId> deleted = id -> {};
     private Runnable listStarted = () -> {};
     private Runnable listEnded = () -> {};
-    private Log log = Log.of(Informer.class);
+    private @Nullable Supervisor supervisor;
+    private boolean retriesRejections;
     private Duration firstRetry = Duration.ofSeconds(1);
 
     /** The API server sends a bookmark every minute. */
@@ -441,8 +520,14 @@ public final class Informer implements AutoCloseable {
       return this;
     }
 
-    Builder log(Log log) {
-      this.log = log;
+    Builder supervisor(Supervisor supervisor) {
+      this.supervisor = supervisor;
+      return this;
+    }
+
+    /** Whether {@link Informer#start} retries every error, because access was checked before. */
+    Builder retriesRejections(boolean retries) {
+      retriesRejections = retries;
       return this;
     }
 

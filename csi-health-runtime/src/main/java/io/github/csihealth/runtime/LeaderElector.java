@@ -106,10 +106,14 @@ final class LeaderElector implements AutoCloseable {
     threads.execute(this::keepRenewing);
   }
 
-  /** Returns how long the API server asks to wait. */
+  /** Returns how long to wait at least. */
   private Duration tryAcquire() throws InterruptedException {
     try {
       ObjectNode lease = read();
+      if (holder(lease).equals(identity)
+          && candidate.losesResponses(lease.at("/spec/renewTime").asText())) {
+        return stepAside();
+      }
       if (!isHeldByAnother(lease) || hasExpired(lease)) {
         hold(lease);
       }
@@ -121,6 +125,19 @@ final class LeaderElector implements AutoCloseable {
       warn(error);
       return error.retryAfter();
     }
+  }
+
+  /** Releases the Lease, and returns a time in which a standby gets it even if that fails. */
+  private Duration stepAside() throws InterruptedException {
+    try {
+      var unused = tryRelease();
+    } catch (IOException | RuntimeException e) {
+      warn(e);
+    }
+    log.warnRarely(
+        "Lease %s/%s is updated, but the responses are lost or late; leaving it to another replica. Check the network to the API server"
+            .formatted(namespace, name));
+    return times.leaseDuration.plus(times.retryPeriod.multipliedBy(2));
   }
 
   /** Counts from when the Lease was seen to change, so that clock skew takes it from nobody. */
@@ -185,7 +202,8 @@ final class LeaderElector implements AutoCloseable {
     spec.put("renewTime", now).put("leaseDurationSeconds", times.leaseDuration.toSeconds());
     mayBeHolder = true;
     long next = ticker.read() + times.renewDeadline.toNanos();
-    if (write(lease)) {
+    if (write(lease) && next - ticker.read() > 0) {
+      candidate.confirm(now);
       deadline.updateAndGet(last -> next - last > 0 ? next : last);
     }
   }

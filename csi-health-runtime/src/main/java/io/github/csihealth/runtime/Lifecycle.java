@@ -2,6 +2,7 @@ package io.github.csihealth.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.base.Throwables;
 import com.google.common.base.Ticker;
 import com.google.common.collect.Comparators;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -28,6 +30,15 @@ final class Lifecycle {
   private static final String DRIVER_LOST =
       "waiting for the driver: it stopped responding, so this replica cannot be leader";
 
+  /** For how many times the supervisor's patience a blind term fails the probes after its end. */
+  private static final int BLINDNESS_MEMORY = 3;
+
+  /** How long the Lease waits for a stalled term, which can at most withdraw its heartbeat. */
+  private static final Duration STALLED_TERM_WAIT = Duration.ofSeconds(3);
+
+  /** Why a leader yielded, and the time since. */
+  private record Blindness(String cause, Stopwatch time) {}
+
   private final Settings settings;
   private final ClaimHealthController.Builder options;
   private final MetricStore metrics;
@@ -35,7 +46,7 @@ final class Lifecycle {
   private final PermissionCheck permissions;
 
   /** Null unless this replica leads. */
-  private volatile @Nullable Term term;
+  private final AtomicReference<@Nullable Term> term = new AtomicReference<>();
 
   /** Why there is no term. */
   private volatile Supplier<ProbeResult> waiting =
@@ -43,6 +54,9 @@ final class Lifecycle {
 
   /** With leader election: whether the driver has not responded for one lease duration. */
   private volatile boolean isDriverLost;
+
+  /** A standby watches nothing, so only this shows that the replica could not. */
+  private volatile @Nullable Blindness lastBlindness;
 
   Lifecycle(Settings settings, MetricStore metrics) {
     this.settings = settings;
@@ -58,13 +72,37 @@ final class Lifecycle {
   }
 
   Optional<Term> term() {
-    return Optional.ofNullable(term);
+    return Optional.ofNullable(term.get());
   }
 
   ProbeResult readiness() {
+    ProbeResult liveness = liveness();
+    if (!liveness.isOk()) {
+      return liveness;
+    }
     return isDriverLost
         ? ProbeResult.failing(DRIVER_LOST)
         : term().map(Term::readiness).orElseGet(waiting);
+  }
+
+  ProbeResult liveness() {
+    return ProbeResult.of(stall().or(this::blindness).or(this::recentBlindness));
+  }
+
+  /** Why this process cannot work, whether it leads or not. */
+  private Optional<String> stall() {
+    return settings.supervisor().problem().or(settings.source()::blockage);
+  }
+
+  private Optional<String> blindness() {
+    return term().flatMap(Term::blindness);
+  }
+
+  private Optional<String> recentBlindness() {
+    Duration memory = settings.supervisor().patience.multipliedBy(BLINDNESS_MEMORY);
+    return Optional.ofNullable(lastBlindness)
+        .filter(last -> last.time.elapsed().compareTo(memory) < 0)
+        .map(Blindness::cause);
   }
 
   /** Works until its thread is interrupted. */
@@ -145,47 +183,62 @@ final class Lifecycle {
 
   private void compete(LeaderElection election) throws MonitorException, InterruptedException {
     String name = leaseName(election);
+    String lease = "Lease " + election.namespace + "/" + name;
     var candidate = new Candidate();
     waiting = candidate::readiness;
     while (true) {
       var leader = new AtomicReference<@Nullable Thread>();
       Runnable lost =
           () -> {
-            settings.onLeadershipLost().run();
-            log.warn(
-                "Lease %s/%s was lost; rejoining the election".formatted(election.namespace, name));
+            settings.supervisor().call("onLeadershipLost", settings.onLeadershipLost());
+            log.warn(lease + " was lost; rejoining the election");
             Optional.ofNullable(leader.get()).ifPresent(Thread::interrupt);
           };
+      Optional<String> obstacle;
       try (var elector =
           new LeaderElector(
               settings.api(), election, name, candidate, Ticker.systemTicker(), log, lost)) {
-        elector.await(() -> checkDriver(election));
-        lead(elector, election, leader::set);
-        if (elector.isHeld()) {
-          log.info("releasing Lease " + election.namespace + "/" + name);
-        }
+        elector.await(() -> stall().isEmpty() && checkDriver(election));
+        obstacle = lead(elector, election, leader::set);
+      }
+      // The logger may be what is stalled, so nothing is logged until the Lease is released.
+      if (obstacle.isPresent()) {
+        log.warn("released " + lease + ", because this replica cannot work: " + obstacle.get());
+        Thread.sleep(election.retryPeriod.multipliedBy(2).toMillis()); // Lets a standby win.
       }
     }
   }
 
   /**
-   * Runs a term on another thread. Returns when the Lease or the driver is lost and it has ended.
+   * Runs a term on another thread, until the Lease is lost or this replica cannot work.
+   *
+   * @return why it cannot work
    */
-  private void lead(LeaderElector elector, LeaderElection election, Consumer<Thread> started)
+  private Optional<String> lead(
+      LeaderElector elector, LeaderElection election, Consumer<Thread> started)
       throws MonitorException, InterruptedException {
+    var hasYielded = new AtomicBoolean();
     var task =
         new FutureTask<>(
             () -> {
-              runTerm(() -> !isDriverLost && elector.isHeld());
+              runTerm(() -> !hasYielded.get() && elector.isHeld());
               return true;
             });
     Thread thread = Threads.foreground("leader", task);
     thread.start();
     started.accept(thread);
     try {
-      do {
+      while (true) {
         thread.join(Math.max(1, election.retryPeriod.toMillis()));
-      } while (thread.isAlive() && elector.isHeld() && checkDriver(election));
+        if (!thread.isAlive() || !elector.isHeld()) {
+          break;
+        }
+        Optional<String> obstacle = obstacle(election);
+        if (obstacle.isPresent()) {
+          hasYielded.set(true);
+          return obstacle;
+        }
+      }
       if (task.isDone()) {
         task.get();
       }
@@ -195,14 +248,46 @@ final class Lifecycle {
       Throwables.throwIfUnchecked(cause);
       // The term was interrupted, because the Lease is lost.
     } finally {
-      thread.interrupt();
-      Uninterruptibles.joinUninterruptibly(thread);
+      end(thread);
     }
+    return Optional.empty();
+  }
+
+  /** Why the leader must yield. */
+  private Optional<String> obstacle(LeaderElection election) throws InterruptedException {
+    Optional<String> blindness = blindness();
+    blindness.ifPresent(cause -> lastBlindness = new Blindness(cause, Stopwatch.createStarted()));
+    Optional<String> problem = stall().or(() -> blindness);
+    if (problem.isPresent() || driverResponds(election)) {
+      return problem;
+    }
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    isDriverLost = true;
+    return Optional.of(DRIVER_LOST);
+  }
+
+  /** Waits for the thread of a term. A stalled one is left behind, and may not write. */
+  private void end(Thread thread) {
+    thread.interrupt();
+    do {
+      Uninterruptibles.joinUninterruptibly(thread, STALLED_TERM_WAIT);
+    } while (thread.isAlive() && settings.supervisor().problem().isEmpty());
+    term.set(null);
   }
 
   /** Whether the driver responds within one lease duration, which lets it restart. */
+  private boolean driverResponds(LeaderElection election) {
+    try (var task = settings.supervisor().begin("a call of the driver")) {
+      task.mayWait(election.leaseDuration);
+      return settings.source().respondsWithin(election.leaseDuration);
+    }
+  }
+
+  /** Like {@link #driverResponds}, and logs a change. */
   private boolean checkDriver(LeaderElection election) {
-    boolean responds = settings.source().respondsWithin(election.leaseDuration);
+    boolean responds = driverResponds(election);
     if (responds && isDriverLost) {
       isDriverLost = false;
       log.info("the driver responds again");
@@ -216,11 +301,11 @@ final class Lifecycle {
   private void runTerm(BooleanSupplier mayWrite) throws MonitorException, InterruptedException {
     ClaimHealthController controller = options.build();
     try (var current = new Term(settings, controller, metrics, mayWrite)) {
-      term = current;
+      term.set(current);
       try {
         current.run();
       } finally {
-        term = null;
+        term.compareAndSet(current, null);
         metrics.seriesChanged();
       }
     } finally {

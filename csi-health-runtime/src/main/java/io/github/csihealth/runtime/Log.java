@@ -21,10 +21,6 @@ final class Log {
     this.logger = logger;
   }
 
-  static Log of(Class<?> source) {
-    return new Log(System.getLogger(source.getName()));
-  }
-
   static String oneLine(String text) {
     return LINE_BREAKS.collapseFrom(text, ' ').strip();
   }
@@ -49,9 +45,32 @@ final class Log {
 
   /** Logs the same message at most every 10 minutes. */
   void warnRarely(String message) {
-    if (recentWarnings.asMap().putIfAbsent(message, true) == null) {
+    if (isDue(message)) {
       warn(message);
     }
+  }
+
+  /** Like {@link #warnRarely(String)}, with a stack trace. */
+  void warnRarely(String message, Throwable cause) {
+    if (isDue(message)) {
+      logger.log(Level.WARNING, oneLine(message), cause);
+    }
+  }
+
+  /** Logs the same message and error at most every 10 minutes, with a stack trace. */
+  void errorRarely(String message, Throwable cause) {
+    if (isDue(message + cause)) {
+      error(message, cause);
+    }
+  }
+
+  /** Lets the messages with this beginning be logged again, because their problem has ended. */
+  void reset(String prefix) {
+    recentWarnings.asMap().keySet().removeIf(message -> message.startsWith(prefix));
+  }
+
+  private boolean isDue(String message) {
+    return recentWarnings.asMap().putIfAbsent(message, true) == null;
   }
 
   /** For a bug, with its stack trace. */

@@ -77,7 +77,11 @@ public enum Metric {
       Type.HISTOGRAM,
       "csi_sidecar_operations_seconds{driver_name,method_name,grpc_status_code}",
       "[ALPHA] Container Storage Interface operation duration with gRPC error code status total",
-      ".1 .25 .5 1 2.5 5 10 15 25 50 120 300 600");
+      ".1 .25 .5 1 2.5 5 10 15 25 50 120 300 600"),
+  OMITTED_VOLUMES(
+      Type.GAUGE,
+      "csi_health_monitor_omitted_volumes{driver_name}",
+      "Volumes that a custom source omitted in its last three polls. Always 0 for a CSI driver.");
 
   /** The Prometheus type of a metric. */
   public enum Type {

@@ -23,15 +23,17 @@ final class MetricStore {
   private record Probes(LongAdder successes, LongAdder errors) {}
 
   private final String driver;
-  private final Log log;
+  private final Supervisor supervisor;
   private final LongAdder polls = new LongAdder();
   private final Map<String, Probes> probesByMethod = new ConcurrentHashMap<>();
   private final List<Consumer<Sample>> observers = new CopyOnWriteArrayList<>();
   private final List<Runnable> seriesListeners = new CopyOnWriteArrayList<>();
 
-  MetricStore(String driver, Log log) {
+  private volatile int omittedVolumes;
+
+  MetricStore(String driver, Supervisor supervisor) {
     this.driver = driver;
-    this.log = log;
+    this.supervisor = supervisor;
   }
 
   void onObservation(Consumer<Sample> observer) {
@@ -49,6 +51,10 @@ final class MetricStore {
 
   void polled() {
     polls.increment();
+  }
+
+  void setOmittedVolumes(int count) {
+    omittedVolumes = count;
   }
 
   /** Records a call that reports health. */
@@ -69,11 +75,7 @@ final class MetricStore {
   }
 
   private void runSafely(Runnable listener) {
-    try {
-      listener.run();
-    } catch (RuntimeException e) {
-      log.warnRarely("metrics cannot be updated: " + e);
-    }
+    supervisor.call("an observer of the metrics", listener);
   }
 
   List<Sample> samples(ControllerSnapshot now, boolean isLeader) {
@@ -85,6 +87,7 @@ final class MetricStore {
         Metric.PENDING_WRITES.sample((double) now.pendingWrites(), driver),
         Metric.UNWRITTEN_CLAIMS.sample((double) now.failingWrites(), driver),
         Metric.PENDING_EVENTS.sample((double) now.pendingEvents(), driver),
+        Metric.OMITTED_VOLUMES.sample(isLeader ? omittedVolumes : 0, driver),
         Metric.WRITES.sample((double) now.writesTotal(), driver),
         Metric.EVENTS.sample((double) now.eventsTotal(), driver),
         Metric.CONFLICTS.sample((double) now.conflictsTotal(), driver),

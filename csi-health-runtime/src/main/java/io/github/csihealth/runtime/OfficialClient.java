@@ -23,7 +23,9 @@ public final class OfficialClient {
    */
   public static KubernetesApi api(ApiClient client) {
     return OkHttp.separateApi(
-        client.getHttpClient(), client.getBasePath(), request -> withHeaders(client, request));
+        client.getHttpClient(),
+        client.getBasePath(),
+        chain -> chain.proceed(withHeaders(client, chain.request())));
   }
 
   private static Request withHeaders(ApiClient client, Request request) {

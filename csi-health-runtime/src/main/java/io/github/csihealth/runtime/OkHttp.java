@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 import javax.net.SocketFactory;
 import okhttp3.Call;
 import okhttp3.ConnectionPool;
@@ -65,15 +64,14 @@ public final class OkHttp {
   }
 
   /** An API on its own connections, since an interrupt closes the one that its thread writes to. */
-  static KubernetesApi separateApi(
-      OkHttpClient client, String server, UnaryOperator<Request> addHeaders) {
+  static KubernetesApi separateApi(OkHttpClient client, String server, Interceptor credentials) {
     OkHttpClient.Builder http =
         client
             .newBuilder()
             .connectionPool(new ConnectionPool(MAX_IDLE_CONNECTIONS, 1, MINUTES))
             .pingInterval(PING_INTERVAL);
     // First, so that the client's own interceptors can replace the token.
-    http.interceptors().add(0, chain -> chain.proceed(addHeaders.apply(chain.request())));
+    http.interceptors().add(0, credentials);
     return api(http.build(), server, Timeouts.REQUEST, Timeouts.STREAM);
   }
 

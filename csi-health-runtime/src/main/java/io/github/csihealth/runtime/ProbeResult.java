@@ -1,5 +1,7 @@
 package io.github.csihealth.runtime;
 
+import java.util.Optional;
+
 /**
  * The response to a readiness or liveness probe.
  *
@@ -10,5 +12,9 @@ public record ProbeResult(boolean isOk, String message) {
 
   static ProbeResult failing(String message) {
     return new ProbeResult(false, message);
+  }
+
+  static ProbeResult of(Optional<String> problem) {
+    return problem.map(ProbeResult::failing).orElse(OK);
   }
 }

@@ -22,4 +22,9 @@ record Settings(
     Optional<String> heartbeatNamespace,
     Consumer<ClaimHealthController.Builder> controllerOptions,
     Runnable onLeadershipLost,
-    Log log) {}
+    Supervisor supervisor) {
+
+  Log log() {
+    return supervisor.log;
+  }
+}

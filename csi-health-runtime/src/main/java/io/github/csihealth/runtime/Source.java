@@ -27,12 +27,31 @@ abstract class Source {
    * @param pause until the next poll
    */
   record Poll(
-      Predicate<String> isConfirmed, boolean isCounted, Optional<String> problem, Duration pause) {}
+      Predicate<String> isConfirmed,
+      boolean isCounted,
+      Optional<Problem> problem,
+      Duration pause) {}
+
+  /**
+   * Why a poll failed.
+   *
+   * @param cause what the user's code threw
+   */
+  record Problem(String text, Optional<Throwable> cause) {
+    static Problem of(String text) {
+      return new Problem(text, Optional.empty());
+    }
+  }
 
   abstract Poller newPoller(Settings settings, Term term, MetricStore metrics);
 
   /** How long a volume may wait for its next poll. */
   abstract Duration longestInterval(Settings settings);
+
+  /** Why this process can no longer call the source, so that a restart would help. */
+  Optional<String> blockage() {
+    return Optional.empty();
+  }
 
   /** Whether this replica can reach its source, and so should lead. It may block this long. */
   boolean respondsWithin(Duration time) {

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Term implements AutoCloseable {
   private static final Duration WATCH_GRACE = Duration.ofMinutes(1);
-  private static final Duration STUCK = Duration.ofHours(1);
+  private static final String POLL_FAILED = "health poll failed; keeping the last known status: ";
 
   final ClaimHealthController controller;
 
@@ -29,9 +30,10 @@ final class Term implements AutoCloseable {
   private final Informer volumes;
   private final Informer claims;
 
-  /** When a poll began or got its last report, by {@link System#nanoTime}; null between polls. */
-  private volatile @Nullable Long lastSign;
+  /** That of the poll loop; null until it runs. */
+  private volatile Supervisor.@Nullable Task polling;
 
+  private int failedPolls;
   private volatile boolean hasListed;
 
   /**
@@ -47,21 +49,29 @@ final class Term implements AutoCloseable {
     this.settings = settings;
     this.controller = controller;
     this.metrics = metrics;
-    dispatcher = new Dispatcher(controller, settings.api(), mayWrite, settings.log());
+    dispatcher = new Dispatcher(controller, settings.api(), mayWrite, settings.supervisor());
     volumes =
-        Informer.builder(settings.api(), ApiCaller.VOLUMES)
-            .log(settings.log())
-            .onChange(dispatcher.waking(this::observeVolume))
-            .onDelete(dispatcher.waking(id -> forgetVolume(id.name())))
+        informer(ApiCaller.VOLUMES)
+            .onChange(input(this::observeVolume))
+            .onDelete(input(id -> forgetVolume(id.name())))
             .build();
     claims =
-        Informer.builder(settings.api(), ApiCaller.CLAIMS)
-            .log(settings.log())
+        informer(ApiCaller.CLAIMS)
             .labelSelector(settings.claimSelector())
-            .onChange(dispatcher.waking(json -> controller.observe(Claim.fromTree(json))))
-            .onDelete(dispatcher.waking(id -> controller.forgetClaim(id.uid())))
+            .onChange(input(json -> controller.observe(Claim.fromTree(json))))
+            .onDelete(input(id -> controller.forgetClaim(id.uid())))
             .build();
     poller = settings.source().newPoller(settings, this, metrics);
+  }
+
+  private Informer.Builder informer(String path) {
+    return Informer.builder(settings.api(), path)
+        .supervisor(settings.supervisor())
+        .retriesRejections(settings.election().isPresent());
+  }
+
+  private <T> Consumer<T> input(Consumer<T> callback) {
+    return dispatcher.waking(settings.supervisor().vital(callback));
   }
 
   private void observeVolume(JsonNode json) {
@@ -93,46 +103,74 @@ final class Term implements AutoCloseable {
       Thread.sleep(10);
     }
     hasListed = true;
-    while (true) {
-      Thread.sleep(Math.max(0, poll().toMillis()));
+    try (var task = settings.supervisor().begin("the poll loop")) {
+      polling = task;
+      while (true) {
+        pollProgressed();
+        Duration pause = poll();
+        pollProgressed();
+        Thread.sleep(Math.max(0, pause.toMillis()));
+      }
+    }
+  }
+
+  /** Between two calls for single volumes, there may be almost the whole interval. */
+  void pollProgressed() {
+    Supervisor.Task task = polling;
+    if (task != null) {
+      task.mayWait(settings.source().longestInterval(settings).plus(settings.timeout()));
     }
   }
 
   /** Returns the pause until the next poll. */
   private Duration poll() throws MonitorException, InterruptedException {
-    lastSign = System.nanoTime();
     Instant start = Instant.now();
     Source.Poll poll;
     try {
       poll = poller.poll();
     } catch (RuntimeException e) {
-      settings.log().error("a poll failed unexpectedly", e);
-      poll = new Source.Poll(volume -> false, false, Optional.empty(), settings.interval());
+      var problem = new Source.Problem(e.toString(), Optional.of(e));
+      poll = new Source.Poll(volume -> false, false, Optional.of(problem), settings.interval());
     }
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
     controller.confirm(poll.isConfirmed(), start, Instant.now());
     dispatcher.wake();
-    lastSign = null;
     if (poll.isCounted()) {
       metrics.polled();
     }
     metrics.seriesChanged();
-    poll.problem()
-        .map(problem -> "health poll failed; keeping the last known status: " + problem)
-        .ifPresent(settings.log()::warnRarely);
+    poll.problem().ifPresentOrElse(this::logFailure, this::logRecovery);
     return poll.pause();
+  }
+
+  private void logFailure(Source.Problem problem) {
+    failedPolls++;
+    String message = POLL_FAILED + problem.text();
+    problem
+        .cause()
+        .ifPresentOrElse(
+            cause -> settings.log().warnRarely(message, cause),
+            () -> settings.log().warnRarely(message));
+  }
+
+  private void logRecovery() {
+    if (failedPolls > 0) {
+      settings.log().info("health polls succeed again, after " + failedPolls + " failed");
+      settings.log().reset(POLL_FAILED);
+      failedPolls = 0;
+    }
   }
 
   /** Takes a report from a poll that is still running. */
   void report(String volume, VolumeHealthReport report) {
-    lastSign = System.nanoTime();
     controller.report(volume, report, Instant.now());
     dispatcher.wake();
   }
 
   void reportFailure(String volume) {
+    pollProgressed();
     controller.reportFailure(volume, Instant.now());
     dispatcher.wake();
   }
@@ -146,21 +184,14 @@ final class Term implements AutoCloseable {
         : ProbeResult.failing("waiting to re-establish the watches of PVCs and PVs");
   }
 
-  ProbeResult liveness() {
-    // Between two calls for single volumes, there may be almost the whole interval.
-    return isSilentFor(STUCK.plus(settings.source().longestInterval(settings))) || !isWatched(STUCK)
-        ? ProbeResult.failing("the driver or the API server has not responded for an hour")
-        : ProbeResult.OK;
+  /** Why it sees no changes. A leader knows from its Lease that the API server is up. */
+  Optional<String> blindness() {
+    boolean isServerUp = settings.election().isPresent();
+    return volumes.blindness(isServerUp).or(() -> claims.blindness(isServerUp));
   }
 
   private boolean isWatched(Duration grace) {
     return volumes.isWatched(grace) && claims.isWatched(grace);
-  }
-
-  /** Whether a poll has been waiting for a report for longer than this. */
-  boolean isSilentFor(Duration time) {
-    Long last = lastSign;
-    return last != null && Duration.ofNanos(System.nanoTime() - last).compareTo(time) > 0;
   }
 
   /** Waits for the requests in flight, and sends no more. */

@@ -85,7 +85,7 @@ class BrokenListTest {
     try (var informer =
         Informer.builder(api, ApiCaller.VOLUMES)
             .timing(Duration.ofMillis(20), Duration.ofMinutes(5))
-            .log(new Log(new RecordingLogger()))
+            .supervisor(new Supervisor(new RecordingLogger(), Supervisor.DEFAULT_PATIENCE))
             .onChange(seen::add)
             .onDelete(seen::add)
             .build()) {

@@ -33,14 +33,19 @@ final class Clients {
   private Clients() {}
 
   static Client open(Kind kind, String kubeconfig) throws IOException {
+    if (kind != Kind.OFFICIAL) {
+      return open(kind, Config.fromKubeconfig(kubeconfig));
+    }
+    var config = KubeConfig.loadKubeConfig(new StringReader(kubeconfig));
+    return new Client(OfficialClient.api(ClientBuilder.kubeconfig(config).build()), () -> {});
+  }
+
+  static Client open(Kind kind, Config config) {
     return switch (kind) {
-      case FABRIC8_DEFAULT -> of(fabric8(kubeconfig, vertx()));
-      case FABRIC8_JDK -> of(fabric8(kubeconfig, new JdkHttpClientFactory()));
-      case FABRIC8_OKHTTP -> of(fabric8(kubeconfig));
-      case OFFICIAL -> {
-        var config = KubeConfig.loadKubeConfig(new StringReader(kubeconfig));
-        yield new Client(OfficialClient.api(ClientBuilder.kubeconfig(config).build()), () -> {});
-      }
+      case FABRIC8_DEFAULT -> of(fabric8(config, vertx()));
+      case FABRIC8_JDK -> of(fabric8(config, new JdkHttpClientFactory()));
+      case FABRIC8_OKHTTP -> of(fabric8(config, new OkHttpClientFactory()));
+      case OFFICIAL -> throw new IllegalArgumentException("it has its own configuration");
     };
   }
 
@@ -58,14 +63,11 @@ final class Clients {
   }
 
   static KubernetesClient fabric8(String kubeconfig) {
-    return fabric8(kubeconfig, new OkHttpClientFactory());
+    return fabric8(Config.fromKubeconfig(kubeconfig), new OkHttpClientFactory());
   }
 
-  private static KubernetesClient fabric8(String kubeconfig, HttpClient.Factory http) {
-    return new KubernetesClientBuilder()
-        .withConfig(Config.fromKubeconfig(kubeconfig))
-        .withHttpClientFactory(http)
-        .build();
+  private static KubernetesClient fabric8(Config config, HttpClient.Factory http) {
+    return new KubernetesClientBuilder().withConfig(config).withHttpClientFactory(http).build();
   }
 
   /** Without credentials, and with a short timeout for the start of a list or a watch. */

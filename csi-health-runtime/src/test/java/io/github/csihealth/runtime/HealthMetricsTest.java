@@ -68,7 +68,7 @@ class HealthMetricsTest {
       driver.healthy("vol-1");
       eventually("the series is gone", () -> !registry.scrape().contains("Degraded"));
     }
-    assertThat(log.has("metrics cannot be updated")).isFalse();
+    assertThat(log.has("an observer of the metrics failed")).isFalse();
   }
 
   @Test

@@ -21,6 +21,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -134,6 +136,45 @@ class HealthMonitorTest {
 
     vendor = () -> HEALTHY;
     eventually("it recovers", () -> isHealthy() && freshness() == Freshness.FRESH);
+    eventually("that is logged", () -> log.has("INFO health polls succeed again"));
+  }
+
+  @Test
+  void anExceptionOfTheSourceIsLoggedWithItsStackTraceInEachOutage() {
+    var failure = new IOException("refused");
+    start(builder());
+    for (int outage = 1; outage <= 2; outage++) {
+      int expected = outage;
+      vendor =
+          () -> {
+            throw failure;
+          };
+      eventually("it is logged", () -> Collections.frequency(log.causes, failure) == expected);
+      vendor = () -> HEALTHY;
+      eventually(
+          "its end is logged",
+          () -> log.lines.stream().filter(line -> line.contains("succeed")).count() == expected);
+    }
+  }
+
+  @Test
+  void aNullReportOmitsOnlyItsVolumeWhichIsLoggedOnceAndCounted() {
+    server.boundClaim("shop", "other", DRIVER, "vol-2");
+    var reports = new HashMap<>(OFFLINE);
+    reports.put("vol-2", null);
+    vendor = () -> reports;
+    HealthMonitor monitor = start(builder());
+    eventually(
+        "it is counted",
+        () -> !isHealthy() && monitor.metrics().contains(Metric.OMITTED_VOLUMES.sample(1, DRIVER)));
+    vendor = () -> Map.of("vol-1", VolumeHealthReport.HEALTHY, "vol-2", VolumeHealthReport.HEALTHY);
+    eventually(
+        "it is back", () -> monitor.metrics().contains(Metric.OMITTED_VOLUMES.sample(0, DRIVER)));
+    assertThat(log.lines)
+        .filteredOn(line -> line.startsWith("WARNING"))
+        .singleElement()
+        .asString()
+        .contains("no report, or null, for 1 volumes, such as [vol-2]");
   }
 
   @Test

@@ -59,7 +59,9 @@ class InformerTest {
   }
 
   private Informer.Builder informer(KubernetesApi api, String path) {
-    return Informer.builder(api, path).log(new Log(logger)).onChange(this::changed);
+    return Informer.builder(api, path)
+        .supervisor(new Supervisor(logger, Supervisor.DEFAULT_PATIENCE))
+        .onChange(this::changed);
   }
 
   private Informer.Builder informer(String path) {

@@ -9,12 +9,15 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.reconcile.ApiAnswer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
@@ -22,9 +25,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -42,6 +47,11 @@ class KubernetesApiTest {
     server.createContext("/", handler);
     server.setExecutor(threads);
     server.start();
+    client = Clients.open(kind, kubeconfig());
+    return client.api();
+  }
+
+  private String kubeconfig() {
     String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/prefix";
     String kubeconfig =
         """
@@ -52,8 +62,7 @@ class KubernetesApiTest {
         contexts: [{name: test, context: {cluster: test, user: test}}]
         current-context: test
         """;
-    client = Clients.open(kind, kubeconfig.formatted(url, token));
-    return client.api();
+    return kubeconfig.formatted(url, token);
   }
 
   @AfterEach
@@ -205,6 +214,29 @@ class KubernetesApiTest {
       assertThatThrownBy(body::read).isInstanceOf(IOException.class);
       assertThat(Thread.interrupted()).isTrue();
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "FABRIC8.*", mode = EnumSource.Mode.MATCH_ALL)
+  void fabric8RenewsARejectedToken(Clients.Kind kind, @TempDir Path folder) throws Exception {
+    var valid = new AtomicReference<>(token);
+    serve(
+        kind,
+        exchange -> {
+          String header = exchange.getRequestHeaders().getFirst("Authorization");
+          exchange.sendResponseHeaders(header.equals("Bearer " + valid.get()) ? 200 : 401, -1);
+          exchange.close();
+        });
+    client.close();
+    Path file = Files.writeString(folder.resolve("kubeconfig"), kubeconfig());
+    client = Clients.open(kind, Config.fromKubeconfig(file.toFile()));
+    assertThat(client.api().send("GET", "/", "", "").status()).isEqualTo(200);
+
+    token = "successor";
+    valid.set(token);
+    assertThat(client.api().send("GET", "/", "", "").status()).isEqualTo(401);
+    Files.writeString(file, kubeconfig());
+    assertThat(client.api().send("PUT", "/", "a/b", "{}").status()).isEqualTo(200);
   }
 
   @ParameterizedTest

@@ -8,6 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Keeps the lines from INFO up, such as {@code WARNING health poll failed}. */
 final class RecordingLogger implements System.Logger {
   final List<String> lines = new CopyOnWriteArrayList<>();
+  final List<Throwable> causes = new CopyOnWriteArrayList<>();
 
   boolean has(String part) {
     return lines.stream().anyMatch(line -> line.contains(part));
@@ -26,6 +27,7 @@ final class RecordingLogger implements System.Logger {
   @Override
   public void log(Level level, ResourceBundle bundle, String message, Throwable thrown) {
     lines.add(level + " " + message + " " + thrown);
+    causes.add(thrown);
   }
 
   @Override

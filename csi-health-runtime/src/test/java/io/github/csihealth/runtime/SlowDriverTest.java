@@ -52,10 +52,10 @@ class SlowDriverTest {
     rig.claim("data", SLOW);
     rig.fake.fail(
         GET_VOLUME_HEALTH, DriverFault.hang(), get -> get.getVolumeId().equals("hanging"));
-    HealthMonitor monitor = rig.start();
+    rig.start();
     rig.awaitHealth("data", "Degraded/DiskSlow");
     assertThat(rig.polls()).isEqualTo(1);
-    assertThat(monitor.term().orElseThrow().isSilentFor(Duration.ZERO)).isTrue();
+    assertThat(rig.successfulPolls()).isZero();
   }
 
   @Test
@@ -101,10 +101,8 @@ class SlowDriverTest {
   @Test
   void aPollWithoutVolumesIsNotMadeAgainAtOnce() {
     rig.interval = LONG;
-    HealthMonitor monitor = rig.start();
-    eventually(
-        "two polls",
-        () -> rig.polls() == 2 && !monitor.term().orElseThrow().isSilentFor(Duration.ZERO));
+    rig.start();
+    eventually("two polls", () -> rig.successfulPolls() == 2);
     letTimePass();
     assertThat(rig.polls()).isEqualTo(2);
   }

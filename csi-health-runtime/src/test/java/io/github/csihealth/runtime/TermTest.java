@@ -65,7 +65,7 @@ class TermTest {
             controller,
             Clients.plain(rig.server.url()),
             () -> asked.incrementAndGet() <= before,
-            new Log(new RecordingLogger()))) {
+            new Supervisor(new RecordingLogger(), Supervisor.DEFAULT_PATIENCE))) {
       dispatcher.start();
       eventually("all claims were tried", () -> asked.get() >= CLAIMS_TO_WRITE);
     }

@@ -111,8 +111,9 @@ public final class AgeStore {
     }
     return isListed
         || (stored != null && stored.isBefore(now.minus(LATE)))
-        // The same conditions with another time went and came back.
-        || HealthChange.between(before, health) != HealthChange.CONDITIONS;
+        // The same conditions with another time went and came back. A new message explains the
+        // time, because upstream's sidecar moves it with each one.
+        || HealthChange.between(before, health) == HealthChange.NONE;
   }
 
   static @Nullable Instant plausibleTime(VolumeHealthStatus health, Instant now) {

@@ -13,6 +13,7 @@ import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.Dispatcher;
 import io.github.csihealth.runtime.Informer;
 import io.github.csihealth.runtime.KubernetesApi;
+import io.github.csihealth.runtime.ProbeResult;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -181,9 +182,11 @@ public final class NodeAgent implements AutoCloseable {
   /** The text of /healthz. */
   public String liveness() {
     Long start = roundStarted;
-    return start != null && System.nanoTime() - start > STUCK.toNanos()
-        ? "a round of checks is stuck"
-        : OK;
+    if (start != null && System.nanoTime() - start > STUCK.toNanos()) {
+      return "a round of checks is stuck";
+    }
+    ProbeResult sending = dispatcher.liveness();
+    return (sending.isOk() ? pods.liveness() : sending).message();
   }
 
   /** The text of /readyz. */

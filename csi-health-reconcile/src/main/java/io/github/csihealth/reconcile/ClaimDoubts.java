@@ -1,0 +1,123 @@
+package io.github.csihealth.reconcile;
+
+import static io.github.csihealth.reconcile.ObservedClaims.key;
+
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.model.VolumeMode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Decides whether a PVC on which nothing is reported counts as healthy, or as unknown. */
+final class ClaimDoubts {
+
+  /** Any change of a PVC, or of the monitor's leader, makes health stale for a shorter time. */
+  private static final Duration STALE_GRACE = Duration.ofSeconds(30);
+
+  private static final VolumeHealthCondition STALE =
+      unknown("HealthStale", "the health monitor does not vouch for the PVC");
+  private static final VolumeHealthCondition NO_HEARTBEAT =
+      unknown("NoHeartbeat", "no heartbeat in a trusted namespace covers the PVC");
+  private static final VolumeHealthCondition WATCH_DOWN =
+      unknown("WatchDown", "the API server cannot be watched");
+
+  /** Not empty, since that stands for a volume without CSI. */
+  private static final String UNKNOWN_DRIVER = "<unknown>";
+
+  private final ObservedClaims claims;
+  private final ViewOptions options;
+  private final Map<String, Heartbeat> heartbeats = new HashMap<>();
+  private final Map<String, Instant> lastFreshByClaim = new HashMap<>();
+  private boolean isWatched = true;
+
+  ClaimDoubts(ObservedClaims claims, ViewOptions options) {
+    this.claims = claims;
+    this.options = options;
+  }
+
+  private static VolumeHealthCondition unknown(String reason, String message) {
+    return new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, reason, message);
+  }
+
+  void putHeartbeat(String key, Optional<Heartbeat> heartbeat) {
+    heartbeats.compute(key, (name, old) -> heartbeat.orElse(null));
+  }
+
+  void setWatched(boolean value) {
+    isWatched = value;
+  }
+
+  void forget(String claimKey) {
+    lastFreshByClaim.remove(claimKey);
+  }
+
+  /** Notes which PVCs are still fresh, so that their grace period begins late. */
+  void refresh(Instant now) {
+    for (String key : List.copyOf(lastFreshByClaim.keySet())) {
+      var unused = claims.get(key).flatMap(claim -> about(claim, now));
+    }
+  }
+
+  /** Whether the caller has declared that nothing monitors the volume. */
+  boolean isUnmonitored(Claim claim) {
+    return volumeOf(claim)
+        .filter(pv -> options.unmonitoredDrivers.contains(pv.driver()))
+        .isPresent();
+  }
+
+  /** Why the stored health of a bound PVC may be outdated. */
+  Optional<VolumeHealthCondition> about(Claim claim, Instant now) {
+    if (!claim.isBound() || isUnmonitored(claim)) {
+      return Optional.empty();
+    }
+    if (!isWatched) {
+      forget(key(claim));
+      return Optional.of(WATCH_DOWN);
+    }
+    Freshness freshness =
+        volumeOf(claim).map(pv -> freshness(claim, pv, now)).orElse(Freshness.STALE);
+    if (freshness == Freshness.FRESH) {
+      lastFreshByClaim.put(key(claim), now);
+    }
+    Instant fresh = lastFreshByClaim.get(key(claim));
+    if (fresh != null && now.isBefore(fresh.plus(STALE_GRACE))) {
+      return Optional.empty();
+    }
+    forget(key(claim));
+    return Optional.of(freshness == Freshness.STALE ? STALE : NO_HEARTBEAT);
+  }
+
+  private Freshness freshness(Claim claim, PersistentVolume volume, Instant now) {
+    Freshness found =
+        Freshness.of(claim, volume, heartbeats.values(), options.trustedNamespaces, now);
+    boolean isTrusted = options.driversWithoutHeartbeat.contains(volume.driver());
+    return found == Freshness.NO_HEARTBEAT && isTrusted ? Freshness.FRESH : found;
+  }
+
+  /** Without access to PVs, the provisioner stands in for the driver. A static volume has none. */
+  private Optional<PersistentVolume> volumeOf(Claim claim) {
+    if (!options.areVolumesForbidden) {
+      return claims.volumeOf(claim);
+    }
+    String provisioner =
+        claim
+            .annotations()
+            .getOrDefault("volume.kubernetes.io/storage-provisioner", UNKNOWN_DRIVER);
+    return Optional.of(
+        new PersistentVolume(
+            claim.volumeName(),
+            provisioner,
+            "",
+            claim.uid(),
+            true,
+            Set.of(),
+            VolumeMode.FILESYSTEM));
+  }
+}

@@ -1,0 +1,103 @@
+package io.github.csihealth.reconcile;
+
+import static java.util.stream.Collectors.toSet;
+
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.LabelSelector;
+import io.github.csihealth.model.Pod;
+import io.github.csihealth.model.PodStorageHealth;
+import io.github.csihealth.model.WorkloadHealth;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Finds the pods and PVCs of one workload, by their labels, and collects their health. */
+final class WorkloadSelection {
+  private final ObservedClaims claims;
+  private final ObservedPods pods;
+  private final String namespace;
+  private final LabelSelector selector;
+  private final Instant now;
+  private final Map<String, PodStorageHealth> found = new HashMap<>();
+
+  WorkloadSelection(
+      ObservedClaims claims,
+      ObservedPods pods,
+      String namespace,
+      LabelSelector selector,
+      Instant now) {
+    this.claims = claims;
+    this.pods = pods;
+    this.namespace = namespace;
+    this.selector = selector;
+    this.now = now;
+  }
+
+  /** The matching pods, and what is reported on those of the workload's PVCs that they lack. */
+  WorkloadHealth byPodLabels() {
+    var used = new HashSet<String>();
+    for (Pod pod : pods.in(namespace)) {
+      if (selector.matches(pod.labels())) {
+        add(pod.name(), pods.healthOf(pod, now));
+        pod.volumes().forEach(volume -> used.add(volume.claimName()));
+      }
+    }
+    for (Claim claim : claims.in(namespace)) {
+      if (claim.isBound()
+          && !claim.health().isHealthy()
+          && !used.contains(claim.name())
+          && belongsToWorkload(claim)) {
+        add(nameOf(claim), claims.storageOf(standIn(claim), null));
+      }
+    }
+    return new WorkloadHealth(found, now);
+  }
+
+  private boolean belongsToWorkload(Claim claim) {
+    if (pods.formerUsersOf(claim).stream().anyMatch(pod -> selector.matches(pod.labels()))) {
+      return true;
+    }
+    // A selector such as "!canary" also matches the unlabeled PVCs of the pods that it excludes.
+    boolean isOfOtherPod = selector.matches(Map.of()) && !pods.usersOf(claim).isEmpty();
+    boolean isEphemeral = !claim.ownerPodUid().isEmpty();
+    return !isOfOtherPod && !isEphemeral && selector.matches(claims.labels(claim));
+  }
+
+  /** The matching PVCs, each with what the pods that use it and their nodes report about it. */
+  WorkloadHealth byClaimLabels() {
+    List<Claim> selected =
+        claims.in(namespace).stream()
+            .filter(claim -> selector.matches(claims.labels(claim)))
+            .toList();
+    Set<String> names = selected.stream().map(Claim::name).collect(toSet());
+    for (Claim claim : selected) {
+      List<Pod> users = pods.usersOf(claim);
+      users.forEach(pod -> add(pod.name(), pods.healthOf(pod, names::contains, now)));
+      if (users.isEmpty()) {
+        Pod standIn = standIn(claim);
+        add(nameOf(claim), pods.withDoubts(standIn, claims.storageOf(standIn, null), now));
+      }
+    }
+    return new WorkloadHealth(found, now);
+  }
+
+  private void add(String name, PodStorageHealth health) {
+    if (health.state() != HealthState.NOT_REPORTED) {
+      found.put(name, health);
+    }
+  }
+
+  private static String nameOf(Claim claim) {
+    return "pvc/" + claim.name();
+  }
+
+  /** A pod with only this PVC, and no node. */
+  private static Pod standIn(Claim claim) {
+    var volume = new Pod.Volume(claim.name(), claim.name(), false, "");
+    return new Pod(claim.namespace(), "", "", Map.of(), List.of(), "", List.of(volume));
+  }
+}

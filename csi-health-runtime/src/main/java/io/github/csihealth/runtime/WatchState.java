@@ -1,0 +1,96 @@
+package io.github.csihealth.runtime;
+
+import com.google.common.base.Ticker;
+import com.google.common.collect.Comparators;
+import java.time.Duration;
+
+/**
+ * Whether the watches of an {@link Informer} work. An open watch may be silent, and so counts. But
+ * after one that failed without delivering anything, the next must deliver an event or a bookmark,
+ * or last twice as long. This class is thread-safe.
+ */
+final class WatchState {
+  private final Ticker ticker;
+
+  /** A watch that ends sooner has failed, even without an error. */
+  private final Duration shortest;
+
+  private final Duration longestProbation;
+
+  // By the ticker.
+  private long openedAt;
+  private long workedAt;
+  private long listedAt;
+
+  private boolean isOpen;
+  private boolean hasDelivered;
+
+  /** How long a silent watch must be open until it counts. */
+  private Duration probation = Duration.ZERO;
+
+  WatchState(Ticker ticker, Duration shortest, Duration longestProbation) {
+    this.ticker = ticker;
+    this.shortest = shortest;
+    this.longestProbation = longestProbation;
+    workedAt = ticker.read();
+    listedAt = workedAt;
+  }
+
+  /** Records that a list has ended, or has brought news. */
+  synchronized void listed() {
+    listedAt = ticker.read();
+  }
+
+  /** Records the end of the first list, before which no watch was due. */
+  synchronized void synced() {
+    workedAt = ticker.read();
+  }
+
+  synchronized void opened() {
+    openedAt = ticker.read();
+    isOpen = true;
+    hasDelivered = false;
+  }
+
+  synchronized void delivered() {
+    hasDelivered = true;
+  }
+
+  /**
+   * Records the end of the open watch.
+   *
+   * @param wasRejected whether its content was an error, unlike when its connection broke
+   */
+  synchronized void ended(boolean wasRejected) {
+    Duration time = since(openedAt);
+    boolean isFruitless = !hasDelivered && (wasRejected || time.compareTo(shortest) < 0);
+    if (!isFruitless || probation.isZero()) {
+      workedAt = ticker.read();
+    }
+    probation =
+        isFruitless
+            ? Comparators.min(time.multipliedBy(2).plus(shortest), longestProbation)
+            : Duration.ZERO;
+    isOpen = false;
+  }
+
+  /** Whether a watch works now, or did less than this time ago. */
+  synchronized boolean isWatched(Duration grace) {
+    boolean works = isOpen && (hasDelivered || since(openedAt).compareTo(probation) >= 0);
+    return works || since(workedAt).compareTo(grace) < 0;
+  }
+
+  /** Whether neither a watch nor a list has worked for this long. */
+  synchronized boolean isBlindFor(Duration time) {
+    return !isWatched(time) && since(listedAt).compareTo(time) >= 0;
+  }
+
+  /** Whether the last watch that opened was of no use. */
+  synchronized boolean areWatchesFruitless() {
+    return !probation.isZero();
+  }
+
+  private Duration since(long time) {
+    return Duration.ofNanos(ticker.read() - time);
+  }
+}
