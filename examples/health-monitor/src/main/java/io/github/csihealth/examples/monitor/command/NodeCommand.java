@@ -154,6 +154,7 @@ final class NodeCommand implements Callable<Integer> {
       }
     }
 
+    HeapTrimmer.start();
     var settings =
         new NodeAgent.Settings(
             node,

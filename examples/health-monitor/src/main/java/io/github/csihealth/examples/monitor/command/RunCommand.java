@@ -312,6 +312,7 @@ final class RunCommand implements Callable<Integer> {
       LOG.warn("these flags have no effect and are ignored: {}", String.join(" ", ignored));
     }
     checkFlags();
+    HeapTrimmer.start();
     Termination.await(new Sidecar(this)::run, Duration.ofSeconds(30));
     return 0;
   }
