@@ -29,7 +29,8 @@ public final class EventHistory implements RequestQueue.Task {
   /** By default the API server deletes an Event an hour after its last update. */
   private static final Duration LIFETIME = Duration.ofHours(1);
 
-  private record Listed(EventOccurrence occurrence, String resourceVersion) {}
+  /** Its conditions are the annotation {@link HealthEvent#CONDITIONS}, or empty. */
+  private record Listed(EventOccurrence occurrence, String conditions, String resourceVersion) {}
 
   /** The last Warnings of a predecessor in this process, which stand in for a list of Events. */
   final Map<EventSubject, HealthEvent> inherited = new HashMap<>();
@@ -83,12 +84,14 @@ public final class EventHistory implements RequestQueue.Task {
 
   /** The conditions of the last Event before a restart, and its time. */
   public VolumeHealthStatus lastAnnounced(EventSubject subject) {
-    return latest(subject)
-        .flatMap(
-            last ->
-                HealthEvent.parse(last.event().reason(), last.event().message(), "")
-                    .map(
-                        conditions -> new VolumeHealthStatus(conditions, time.toWall(last.time()))))
+    Listed last = latest.get(subject);
+    if (last == null) {
+      return VolumeHealthStatus.ABSENT;
+    }
+    HealthEvent event = last.occurrence.event();
+    Instant sent = time.toWall(last.occurrence.time());
+    return HealthEvent.parse(event.reason(), event.message(), last.conditions)
+        .map(conditions -> new VolumeHealthStatus(conditions, sent))
         .orElse(VolumeHealthStatus.ABSENT);
   }
 
@@ -188,7 +191,10 @@ public final class EventHistory implements RequestQueue.Task {
             sentAt(json));
     latest.merge(
         subject,
-        new Listed(occurrence, metadata.path("resourceVersion").asText()),
+        new Listed(
+            occurrence,
+            metadata.path("annotations").path(HealthEvent.CONDITIONS).asText(),
+            metadata.path("resourceVersion").asText()),
         (one, other) ->
             ResourceVersions.isOlder(one.resourceVersion, other.resourceVersion) ? other : one);
   }

@@ -66,7 +66,7 @@ final class DumpFile {
           name,
           "an object has more than "
               + ValueBudget.MAX_VALUES
-              + " values, so its largest part was left out");
+              + " values, so the list or map in which they were exceeded was left out");
     }
     if (scanner.lacksPages()) {
       problems.add(Level.GAP, name, "a list is continued on a page that is not in this file");

@@ -8,7 +8,7 @@ import org.apache.commons.compress.archivers.zip.ZipArchiveInputStream;
 import org.apache.commons.compress.archivers.zip.ZipMethod;
 import org.jspecify.annotations.Nullable;
 
-/** A zip archive that rejects rare compression methods, on which the library would crash. */
+/** A zip archive that reports an entry on which the library would crash as unreadable. */
 final class ZipEntries extends ZipArchiveInputStream {
 
   private static final Set<Integer> METHODS =
@@ -18,17 +18,49 @@ final class ZipEntries extends ZipArchiveInputStream {
           ZipMethod.ENHANCED_DEFLATED.getCode(),
           ZipMethod.BZIP2.getCode());
 
+  /** The library reads these, but trusts their content. */
+  private static final Set<Integer> OLD_METHODS =
+      Set.of(ZipMethod.UNSHRINKING.getCode(), ZipMethod.IMPLODING.getCode());
+
+  private boolean hasOldMethod;
+
   ZipEntries(InputStream bytes) {
     super(bytes, "UTF-8", true, true);
   }
 
   @Override
   public @Nullable ZipArchiveEntry getNextEntry() throws IOException {
-    ZipArchiveEntry entry = super.getNextEntry();
-    if (entry != null && (!METHODS.contains(entry.getMethod()) || !canReadEntryData(entry))) {
+    ZipArchiveEntry entry;
+    try {
+      entry = super.getNextEntry();
+    } catch (IOException | RuntimeException e) {
+      blameOldMethod(e);
+      throw e;
+    }
+    if (entry == null) {
+      return null;
+    }
+    hasOldMethod = OLD_METHODS.contains(entry.getMethod());
+    if (!(hasOldMethod || METHODS.contains(entry.getMethod())) || !canReadEntryData(entry)) {
       throw unsupported();
     }
     return entry;
+  }
+
+  @Override
+  public int read(byte[] buffer, int offset, int length) throws IOException {
+    try {
+      return super.read(buffer, offset, length);
+    } catch (IOException | RuntimeException e) {
+      blameOldMethod(e);
+      throw e;
+    }
+  }
+
+  private void blameOldMethod(Exception error) throws UnreadableException {
+    if (hasOldMethod && !(error instanceof UnreadableException)) {
+      throw unsupported();
+    }
   }
 
   @Override
@@ -38,6 +70,6 @@ final class ZipEntries extends ZipArchiveInputStream {
 
   private static UnreadableException unsupported() {
     return new UnreadableException(
-        "an entry is encrypted or has an unsupported compression method; extract the archive first");
+        "an entry is damaged, is encrypted or has an unsupported compression method; extract the archive first");
   }
 }

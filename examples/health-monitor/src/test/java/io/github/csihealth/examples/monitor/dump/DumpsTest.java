@@ -7,16 +7,19 @@ import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -25,6 +28,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
+import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
+import org.apache.commons.compress.archivers.zip.ZipMethod;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -341,6 +347,26 @@ class DumpsTest {
     Program status = status(write("bundle.zip", archive));
     assertThat(status.code()).isEqualTo(Code.USAGE.number);
     assertThat(status.err()).contains("bundle.zip: an entry", "extract the archive");
+  }
+
+  @Test
+  void aZipEntryThatWasShrunkIsRead() throws IOException {
+    byte[] text = LOST.getBytes(UTF_8);
+    var codes = new BitSet(); // The method allows each byte as a code of nine bits.
+    for (int bit = 0; bit < 8 * text.length; bit++) {
+      codes.set(bit / 8 * 9 + bit % 8, ((text[bit / 8] >> (bit % 8)) & 1) == 1);
+    }
+    byte[] shrunk = Arrays.copyOf(codes.toByteArray(), (9 * text.length + 7) / 8);
+    var entry = new ZipArchiveEntry("pvc.json");
+    entry.setMethod(ZipMethod.UNSHRINKING.getCode());
+    entry.setSize(text.length);
+    entry.setCompressedSize(shrunk.length);
+    entry.setCrc(Hashing.crc32().hashBytes(text).padToLong());
+    var archive = new ByteArrayOutputStream();
+    try (var zip = new ZipArchiveOutputStream(archive)) {
+      zip.addRawArchiveEntry(entry, new ByteArrayInputStream(shrunk));
+    }
+    assertFound(status(write("old.zip", archive.toByteArray())));
   }
 
   @Test
