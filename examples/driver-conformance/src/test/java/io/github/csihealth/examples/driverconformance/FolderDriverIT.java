@@ -29,7 +29,8 @@ class FolderDriverIT {
     Path volumes = temp.resolve("volumes");
     Path socket = temp.resolve("csi.sock");
 
-    Process driver = start("../driver/target/driver.jar", "unix://" + socket, volumes.toString());
+    Process driver =
+        start("../driver/target/driver.jar", "unix://" + socket, volumes.toString(), "--links");
     try {
       while (Files.notExists(socket)) {
         assertThat(driver.isAlive()).isTrue();

@@ -21,17 +21,20 @@ public final class FolderDriver {
 
   /** Serves on a socket until the process is stopped. */
   public static void main(String... args) throws IOException, InterruptedException {
-    if (args.length != 2) {
-      System.err.println("Usage: java -jar driver.jar unix:///tmp/csi.sock /tmp/volumes");
+    boolean linksOnly = args.length == 3 && args[2].equals("--links");
+    if (args.length != 2 && !linksOnly) {
+      System.err.println("Usage: java -jar driver.jar unix:///tmp/csi.sock /tmp/volumes [--links]");
       System.exit(2);
     }
-    UnixServer server = start(UnixEndpoint.parse(args[0]), Path.of(args[1]));
+    UnixServer server =
+        start(UnixEndpoint.parse(args[0]), Path.of(args[1]), new Publisher(!linksOnly));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> server.stop(PATIENCE)));
     System.out.println("Serving the volumes in " + args[1] + " on " + server.endpoint());
     server.awaitTermination();
   }
 
-  static UnixServer start(UnixEndpoint endpoint, Path root) throws IOException {
+  static UnixServer start(UnixEndpoint endpoint, Path root, Publisher publisher)
+      throws IOException {
     var volumes = new VolumeFolders(root);
     var files = new HealthFiles(volumes);
     HealthService health =
@@ -43,7 +46,7 @@ public final class FolderDriver {
     return UnixServer.builder(endpoint)
         .service(new IdentityService())
         .service(health.addTo(new ControllerService(volumes).bindService()))
-        .service(health.addTo(new NodeService(volumes).bindService()))
+        .service(health.addTo(new NodeService(volumes, publisher).bindService()))
         .start();
   }
 }

@@ -12,15 +12,16 @@ import io.github.csihealth.examples.driver.csi.NodePublishVolumeResponse;
 import io.github.csihealth.examples.driver.csi.NodeUnpublishVolumeRequest;
 import io.github.csihealth.examples.driver.csi.NodeUnpublishVolumeResponse;
 import io.grpc.stub.StreamObserver;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Publishes volumes on the node: by links, which need no privileges. */
+/** Publishes volumes on the node. */
 final class NodeService extends NodeGrpc.NodeImplBase {
 
   private final VolumeFolders volumes;
+  private final Publisher publisher;
 
-  NodeService(VolumeFolders volumes) {
+  NodeService(VolumeFolders volumes, Publisher publisher) {
+    this.publisher = publisher;
     this.volumes = volumes;
   }
 
@@ -47,10 +48,7 @@ final class NodeService extends NodeGrpc.NodeImplBase {
           checkArgument(!request.getTargetPath().isEmpty(), "target_path is empty");
           checkArgument(request.hasVolumeCapability(), "volume_capability is missing");
           Path data = volumes.data(request.getVolumeId());
-          Path target = Path.of(request.getTargetPath());
-          if (!Files.isSymbolicLink(target)) {
-            Files.createSymbolicLink(target, data);
-          }
+          publisher.publish(data, Path.of(request.getTargetPath()), request.getReadonly());
           return NodePublishVolumeResponse.getDefaultInstance();
         });
   }
@@ -63,7 +61,7 @@ final class NodeService extends NodeGrpc.NodeImplBase {
         () -> {
           checkArgument(!request.getVolumeId().isEmpty(), "volume_id is empty");
           checkArgument(!request.getTargetPath().isEmpty(), "target_path is empty");
-          Files.deleteIfExists(Path.of(request.getTargetPath()));
+          publisher.unpublish(Path.of(request.getTargetPath()));
           return NodeUnpublishVolumeResponse.getDefaultInstance();
         });
   }

@@ -27,7 +27,8 @@ class CsiSanityRealIT {
     assumeTrue(program != null, "CSI_SANITY does not name the program that .ci/build-tools builds");
     UnixEndpoint endpoint = UnixEndpoint.parse(temp.resolve("csi.sock").toString());
     Path output = temp.resolve("output");
-    try (UnixServer server = FolderDriver.start(endpoint, temp.resolve("volumes"))) {
+    try (UnixServer server =
+        FolderDriver.start(endpoint, temp.resolve("volumes"), new Publisher(false))) {
       Process process =
           new ProcessBuilder(
                   program,

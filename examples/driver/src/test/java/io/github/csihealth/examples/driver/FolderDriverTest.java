@@ -23,7 +23,7 @@ class FolderDriverTest extends DriverConformanceTest {
   @BeforeEach
   void start() throws IOException {
     UnixEndpoint endpoint = UnixEndpoint.parse(temp.resolve("csi.sock").toString());
-    server = FolderDriver.start(endpoint, temp.resolve("volumes"));
+    server = FolderDriver.start(endpoint, temp.resolve("volumes"), new Publisher(false));
     channel = UnixChannel.dial(endpoint);
   }
 

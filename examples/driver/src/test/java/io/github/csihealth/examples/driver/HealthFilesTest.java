@@ -24,7 +24,8 @@ class HealthFilesTest {
   void aLineInTheHealthFileIsACondition(@TempDir Path temp) throws IOException {
     UnixEndpoint endpoint = UnixEndpoint.parse(temp.resolve("csi.sock").toString());
     Path volume = Files.createDirectories(temp.resolve("volumes/vol-1"));
-    try (UnixServer server = FolderDriver.start(endpoint, volume.getParent());
+    try (UnixServer server =
+            FolderDriver.start(endpoint, volume.getParent(), new Publisher(false));
         UnixChannel channel = UnixChannel.dial(server.endpoint())) {
       HealthPoller poller = HealthPoller.on(channel.channel());
 

@@ -1,0 +1,61 @@
+package io.github.csihealth.examples.driver;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.github.csihealth.csi.mount.MountHealth;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+
+/**
+ * Makes a volume appear at a path. A bind mount is what real drivers make, and what the node agent
+ * can check. It needs root and mount propagation; otherwise a symbolic link has to do.
+ */
+record Publisher(boolean mayMount) {
+
+  void publish(Path data, Path target, boolean isReadOnly) throws IOException {
+    if (Files.isSymbolicLink(target) || isMounted(target)) {
+      return;
+    }
+    if (canMountIn(target.toAbsolutePath().getParent())) {
+      Files.createDirectories(target);
+      require("mount", "-o", isReadOnly ? "bind,ro" : "bind", data.toString(), target.toString());
+    } else {
+      Files.createSymbolicLink(target, data);
+    }
+  }
+
+  void unpublish(Path target) throws IOException {
+    if (isMounted(target)) {
+      require("umount", target.toString());
+    }
+    Files.deleteIfExists(target);
+  }
+
+  private boolean canMountIn(Path directory) throws IOException {
+    return mayMount
+        && System.getProperty("user.name").equals("root")
+        && System.getProperty("os.name").equals("Linux")
+        && MountHealth.defaults().receivesMounts(directory);
+  }
+
+  private boolean isMounted(Path target) throws IOException {
+    return Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)
+        && mayMount
+        && start("mountpoint", "-q", target.toString()).onExit().join().exitValue() == 0;
+  }
+
+  private static void require(String... command) throws IOException {
+    Process process = start(command);
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+    if (process.onExit().join().exitValue() != 0) {
+      throw new IOException(
+          command[0] + " failed: " + output + "; run the driver privileged, or with --links");
+    }
+  }
+
+  private static Process start(String... command) throws IOException {
+    return new ProcessBuilder(command).redirectErrorStream(true).start();
+  }
+}
