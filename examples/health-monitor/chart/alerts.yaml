@@ -4,12 +4,13 @@
 groups:
   - name: node-volume-health
     rules:
+      # A sandbox's guest and a rotated subPath file are normal, and raise no alert.
       # Without honorLabels, Prometheus renames the workload's namespace and pod to exported_*.
       - record: pod_volume:volume_health:max
         expr: >-
           max by (node, namespace, pod, volume, persistentvolumeclaim, driver_name, status) (
             label_replace(
-              label_replace(csi_health_node_volume_status{reason!="MountedInGuest"}, "namespace", "$1", "exported_namespace", "(.+)"),
+              label_replace(csi_health_node_volume_status{reason!~"MountedInGuest|MountSourceReplaced"}, "namespace", "$1", "exported_namespace", "(.+)"),
               "pod", "$1", "exported_pod", "(.+)"
             )
           )

@@ -28,6 +28,10 @@ writeProbe: false
 privileged: false
 # Where SELinux is enforcing: {type: spc_t}.
 seLinuxOptions: {}
+# Their fields replace the chart's own. The agent must run as root. With hostPID its group is 65533, which closes
+# the processes of other containers to it. For FUSE mounts without allow_other, set runAsGroup: 0.
+securityContext: {}
+podSecurityContext: {}
 
 # Node plugins to poll, with the socket's path on the host. For example
 # [{name: rbd.csi.ceph.com, path: /var/lib/kubelet/plugins/rbd.csi.ceph.com/csi.sock}].
@@ -38,6 +42,8 @@ excludeDrivers: []
 excludeLabels: []
 # Other flags of "health-monitor node", for example [--logging-format=json].
 extraArgs: []
+# More environment variables, for example [{name: JAVA_OPTS, value: -Xmx200m}].
+env: []
 
 # Serves /metrics, /healthz and /readyz.
 port: 9830
@@ -61,6 +67,8 @@ affinity:
         - matchExpressions:
             - {key: eks.amazonaws.com/compute-type, operator: NotIn, values: [fargate]}
             - {key: type, operator: NotIn, values: [virtual-kubelet]}
+# The default is a rolling update of 10% of the nodes at a time.
+updateStrategy: {}
 podAnnotations: {}
 podLabels: {}
 
@@ -68,6 +76,18 @@ podLabels: {}
 podMonitor:
   enabled: false
   labels: {}
+  # For example 30s. The defaults are those of your Prometheus.
+  interval: ""
+  scrapeTimeout: ""
 prometheusRule:
   enabled: false
   labels: {}
+  # Names from alerts.yaml, for example [NodeVolumeUnknown].
+  disabledAlerts: []
+
+# Lets only these peers reach the agent, and only its port. For example
+# [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}].
+# With none, only the node itself can, which is enough for the probes.
+networkPolicy:
+  enabled: false
+  from: []

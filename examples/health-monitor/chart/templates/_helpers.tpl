@@ -26,3 +26,31 @@ helm.sh/chart: {{ print .Chart.Name "-" .Chart.Version | replace "+" "_" | trunc
 {{ required "set image.repository to the image built from the health monitor's Dockerfile" .repository }}
 {{- if .digest }}@{{ .digest }}{{ else }}:{{ kindIs "string" .tag | ternary .tag (int64 .tag) }}{{ end }}
 {{- end }}
+
+{{/*
+Only root can enter the kubelet's directories. Without capabilities, it can open another process in /proc only if
+their groups are the same too, so the agent has one of its own.
+*/}}
+{{- define "csi-health-node.securityContext" -}}
+runAsUser: 0
+readOnlyRootFilesystem: true
+{{- if .Values.privileged }}
+privileged: true
+{{- else }}
+{{- if .Values.hostPID }}
+runAsGroup: 65533
+{{- end }}
+allowPrivilegeEscalation: false
+seccompProfile:
+  type: RuntimeDefault
+capabilities:
+  drop: [ALL]
+  {{- if .Values.writeProbe }}
+  add: [DAC_OVERRIDE]
+  {{- end }}
+{{- end }}
+{{- with .Values.seLinuxOptions }}
+seLinuxOptions:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}

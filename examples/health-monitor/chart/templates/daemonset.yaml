@@ -11,8 +11,7 @@ spec:
     matchLabels:
       {{- include "csi-health-node.selectorLabels" . | nindent 6 }}
   updateStrategy:
-    rollingUpdate:
-      maxUnavailable: 10%
+    {{- .Values.updateStrategy | default (dict "rollingUpdate" (dict "maxUnavailable" "10%")) | toYaml | nindent 4 }}
   template:
     metadata:
       labels:
@@ -36,6 +35,9 @@ spec:
       {{- dict $field $value | toYaml | nindent 6 }}
       {{- end }}
       {{- end }}
+      # Group 0 opens volumes that belong to it, and /proc with hidepid.
+      securityContext:
+        {{- mergeOverwrite (dict "supplementalGroups" (list 0)) (.Values.podSecurityContext | default dict) | toYaml | nindent 8 }}
       containers:
         - name: csi-health-node
           image: {{ include "csi-health-node.image" .Values.image | quote }}
@@ -75,6 +77,9 @@ spec:
                 fieldRef:
                   fieldPath: metadata.{{ $field }}
             {{- end }}
+            {{- with .Values.env }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             - name: metrics
               containerPort: {{ .Values.port }}
@@ -90,25 +95,15 @@ spec:
             timeoutSeconds: 5
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
-            # Only root can enter the kubelet's directories.
-            runAsUser: 0
-            readOnlyRootFilesystem: true
-            {{- if .Values.privileged }}
-            privileged: true
-            {{- else }}
-            allowPrivilegeEscalation: false
-            seccompProfile:
-              type: RuntimeDefault
-            capabilities:
-              drop: [ALL]
-              {{- if .Values.writeProbe }}
-              add: [DAC_OVERRIDE]
-              {{- end }}
+            {{- $context := include "csi-health-node.securityContext" . }}
+            {{- with .Values.securityContext }}
+            {{- $fields := fromYaml $context }}
+            {{- range $field, $value := . }}
+            {{- $_ := set $fields $field $value }}
             {{- end }}
-            {{- with .Values.seLinuxOptions }}
-            seLinuxOptions:
-              {{- toYaml . | nindent 14 }}
+            {{- $context = toYaml $fields }}
             {{- end }}
+            {{- $context | nindent 12 }}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           # Without propagation, the agent would miss new mounts and keep old ones alive.

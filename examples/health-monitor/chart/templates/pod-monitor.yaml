@@ -12,6 +12,11 @@ spec:
       {{- include "csi-health-node.selectorLabels" . | nindent 6 }}
   podMetricsEndpoints:
     - port: metrics
+      {{- range $field, $value := pick .Values.podMonitor "interval" "scrapeTimeout" }}
+      {{- if $value }}
+      {{ $field }}: {{ $value }}
+      {{- end }}
+      {{- end }}
       # The labels "namespace" and "pod" name the workload, not the agent.
       honorLabels: true
       # Names the node of an agent that cannot be scraped.

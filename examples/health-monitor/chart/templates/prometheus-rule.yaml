@@ -7,5 +7,14 @@ metadata:
   labels:
     {{- include "csi-health-node.labels" . | fromYaml | merge (dict) .Values.prometheusRule.labels | toYaml | nindent 4 }}
 spec:
-  {{- .Files.Get "alerts.yaml" | nindent 2 }}
+  {{- $rules := .Files.Get "alerts.yaml" }}
+  {{- range .Values.prometheusRule.disabledAlerts }}
+  {{- /* An alert, with the lines that are indented further. */}}
+  {{- $alert := printf "      - alert: %s\n(        .*\n)*" (regexQuoteMeta .) }}
+  {{- if not (regexMatch $alert ($.Files.Get "alerts.yaml")) }}
+  {{- fail (print "prometheusRule.disabledAlerts has " . ", which is not an alert in alerts.yaml") }}
+  {{- end }}
+  {{- $rules = regexReplaceAll $alert $rules "" }}
+  {{- end }}
+  {{- $rules | nindent 2 }}
 {{- end }}

@@ -189,6 +189,10 @@ spec:
         kubernetes.io/os: linux
       tolerations:
       - operator: Exists
+      # Group 0 opens volumes that belong to it, and /proc with hidepid.
+      securityContext:
+        supplementalGroups:
+        - 0
       containers:
         - name: csi-health-node
           image: "health-monitor:latest"
@@ -231,9 +235,9 @@ spec:
             timeoutSeconds: 5
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
-            # Only root can enter the kubelet's directories.
             runAsUser: 0
             readOnlyRootFilesystem: true
+            runAsGroup: 65533
             allowPrivilegeEscalation: false
             seccompProfile:
               type: RuntimeDefault

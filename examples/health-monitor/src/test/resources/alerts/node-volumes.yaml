@@ -30,6 +30,7 @@ tests:
       - {series: 'csi_health_node_volume_status{pod="db", status="Inaccessible"}', values: 1x20}
       - {series: 'csi_health_node_volume_status{pod="db", status="Degraded"}', values: 1x20}
       - {series: 'csi_health_node_volume_status{pod="db", status="Unknown"}', values: 1x20}
+      - {series: 'csi_health_node_volume_status{pod="tls", status="Degraded", reason="MountSourceReplaced"}', values: 1x20}
       - {series: 'csi_health_node_volume_status{pod="kata", status="Unknown", reason="MountedInGuest"}', values: 1x20}
       - {series: 'csi_health_node_volume_status{pod="web", status="Inaccessible"}', values: 1x3 stale}
     promql_expr_test:

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -170,6 +171,48 @@ class ChartRealTest {
   }
 
   @Test
+  void takesAStrategyVariablesContextsAndAPolicy(@TempDir Path folder) throws Exception {
+    Path values =
+        Files.writeString(
+            folder.resolve("values.yaml"),
+            """
+            updateStrategy: {type: OnDelete}
+            env: [{name: JAVA_OPTS, value: -Xmx200m}]
+            securityContext: {runAsGroup: 0, readOnlyRootFilesystem: false}
+            podSecurityContext: {fsGroup: 7}
+            podMonitor: {enabled: true, interval: 15s}
+            prometheusRule: {enabled: true, disabledAlerts: [NodeVolumeUnknown, NodeHealthWritesFailing]}
+            networkPolicy: {enabled: true, from: [{podSelector: {}}]}
+            """);
+    Map<String, JsonNode> objects = byKind(shell.run(TEMPLATE + IMAGE + "-f " + values));
+    JsonNode agent = objects.get("DaemonSet").path("spec");
+    assertThat(agent.path("updateStrategy")).hasToString("{\"type\":\"OnDelete\"}");
+    assertThat(agent.findValue("env").findValuesAsText("name")).contains("NODE_NAME", "JAVA_OPTS");
+    assertThat(agent.toString())
+        .contains("\"runAsGroup\":0", "\"readOnlyRootFilesystem\":false", "\"runAsUser\":0")
+        .contains("\"fsGroup\":7", "\"supplementalGroups\":[0]");
+    assertThat(objects.get("PodMonitor").findValuesAsText("interval")).containsExactly("15s");
+    List<String> all =
+        byKind(Files.readString(Path.of("chart/alerts.yaml"))).get("").findValuesAsText("alert");
+    assertThat(objects.get("PrometheusRule").findValuesAsText("alert"))
+        .isSubsetOf(all)
+        .hasSize(all.size() - 2)
+        .doesNotContain("NodeVolumeUnknown", "NodeHealthWritesFailing");
+    assertThat(objects.get("NetworkPolicy").findValue("from")).hasSize(1);
+    assertThat(shell.run(TEMPLATE + IMAGE + "--set networkPolicy.enabled=true"))
+        .contains("policyTypes: [Ingress]")
+        .doesNotContain("ingress:");
+  }
+
+  @Test
+  void theNotesSayWhatReusedValuesLeaveOff() throws Exception {
+    String install = "\"$HELM\" install --dry-run=client agent chart " + IMAGE;
+    assertThat(shell.run(install)).doesNotContain("is off", "--reset-then-reuse-values");
+    assertThat(shell.run(install + "--set hostPID=null,eventHistory=null,networkPolicy=null"))
+        .contains("hostPID is off", "eventHistory is off", "--reset-then-reuse-values");
+  }
+
+  @Test
   void aParentChartTurnsItOnAndOff(@TempDir Path parent) throws Exception {
     Files.writeString(
         parent.resolve("Chart.yaml"),
@@ -192,6 +235,7 @@ class ChartRealTest {
     "podLabels.helm\\.sh/chart=x, podLabels cannot set",
     "image.repository=, set image.repository",
     "podMonitor.enable=true, enable",
+    "'prometheusRule.enabled=true,prometheusRule.disabledAlerts={NodeVolume}', not an alert",
     "resources.limit.cpu=1, limit",
     "kubeletDir=kubelet, kubeletDir",
     "checkInterval=30, checkInterval",

@@ -69,11 +69,12 @@ class ReleasedChartRealIT {
     }
   }
 
-  /** The lines of manifests, without the prose that may be reworded. */
+  /** The lines of manifests, without the chart's version, and the prose that may be reworded. */
   private static Stream<String> settings(String manifests) {
     return manifests
         .lines()
         .map(String::strip)
+        .filter(line -> !line.startsWith("helm.sh/chart:"))
         .filter(line -> line.matches("(- )?(\\S+:)? ?\\S+") && !line.startsWith("#"));
   }
 
