@@ -16,3 +16,10 @@ metadata:
 spec:
   attachRequired: false
   volumeLifecycleModes: [Persistent, Ephemeral]
+---
+apiVersion: storage.k8s.io/v1
+kind: CSIDriver
+metadata:
+  name: folders.example.com
+spec:
+  attachRequired: false

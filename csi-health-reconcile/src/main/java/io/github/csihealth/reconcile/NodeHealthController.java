@@ -76,7 +76,12 @@ public final class NodeHealthController extends HealthController {
     var events = new EventRecorder(EVENT_SOURCE, ofEvents, ofEvents);
     context =
         new NodeContext(
-            options.place, options.version, Map.copyOf(options.checkByReason), events, ofPatches);
+            options.place,
+            options.version,
+            options.terminatingPods,
+            Map.copyOf(options.checkByReason),
+            events,
+            ofPatches);
     storage = new TrackedStorage(context);
   }
 
@@ -271,6 +276,7 @@ public final class NodeHealthController extends HealthController {
     private final Map<String, String> checkByReason = new HashMap<>();
     private HealthPlace place = HealthPlace.NONE;
     private boolean storageEvents;
+    private boolean terminatingPods;
     private KubernetesVersion version = KubernetesVersion.V1_37;
     private BiConsumer<Level, Supplier<String>> log = (level, message) -> {};
 
@@ -311,6 +317,17 @@ public final class NodeHealthController extends HealthController {
      */
     public Builder storageEvents(boolean enabled) {
       storageEvents = enabled;
+      return this;
+    }
+
+    /**
+     * Keeps the health of a pod while it terminates, and includes it in {@link
+     * NodeHealthController#podsWithMounts}. Call {@link NodeHealthController#ignore} once a volume
+     * is unmounted, and do not access it before: a call that hangs blocks the unmount. Default:
+     * false.
+     */
+    public Builder terminatingPods(boolean enabled) {
+      terminatingPods = enabled;
       return this;
     }
 

@@ -14,6 +14,7 @@ import java.util.Map;
 public record NodeContext(
     HealthPlace place,
     KubernetesVersion version,
+    boolean keepsTerminatingPods,
     Map<String, String> checkByReason,
     EventRecorder events,
     RequestQueue patches) {}

@@ -210,7 +210,9 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
   protected Copy read(JsonNode json) {
     return new Copy(
         Pod.fromTree(json),
-        Pod.hasMountedVolumes(json),
+        Pod.hasMountedVolumes(json)
+            || (node.keepsTerminatingPods()
+                && json.path("metadata").hasNonNull("deletionTimestamp")),
         node.place() == HealthPlace.STATUS ? json.toString() : "");
   }
 

@@ -48,9 +48,15 @@ final class AgentCluster implements AutoCloseable {
 
   /** The output of {@code status}, and a last line with its exit code. */
   String status() {
+    return status("--fail-on=Degraded --fail-on-gaps");
+  }
+
+  String status(String flags) {
     try {
       return shell.run(
-          "java @jvm.options -jar target/health-monitor.jar status --fail-on=Degraded --fail-on-gaps && echo exit 0 || echo exit $?");
+          "java @jvm.options -jar target/health-monitor.jar status "
+              + flags
+              + " && echo exit 0 || echo exit $?");
     } catch (IOException | InterruptedException e) {
       throw new IllegalStateException(e);
     }

@@ -94,10 +94,15 @@ record AgentPod(Resource<Pod> pod, int port) {
   }
 
   private Stream<String> series(String metric) {
+    return samples().filter(line -> line.startsWith("csi_health_node_" + metric + "{"));
+  }
+
+  /** The lines of its metrics that have a value. */
+  Stream<String> samples() {
     try (var page = URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
       return new String(page.readAllBytes(), StandardCharsets.UTF_8)
           .lines()
-          .filter(line -> line.startsWith("csi_health_node_" + metric + "{"));
+          .filter(line -> !line.startsWith("#"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

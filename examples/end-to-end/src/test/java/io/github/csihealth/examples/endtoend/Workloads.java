@@ -25,12 +25,13 @@ record Workloads(KubernetesClient client) {
 
   /** Creates the pod of {@code app.yaml}, and its PVCs. */
   void createApp() {
-    bind("orders", "Filesystem");
-    bind("private", "Filesystem");
-    bind("raw", "Block");
+    bind("orders", BindDriver.NAME);
+    bind("private", BindDriver.NAME);
+    bind("raw", BindDriver.NAME, "Block");
     String uid = client.resource(read("agent/app.yaml", "app")).create().getMetadata().getUid();
     bind(
         "app-generic",
+        BindDriver.NAME,
         "Filesystem",
         new OwnerReferenceBuilder()
             .withApiVersion("v1")
@@ -43,7 +44,11 @@ record Workloads(KubernetesClient client) {
 
   /** Creates a pod that can complete, and a PVC of the same name. */
   void create(String name) {
-    bind(name, "Filesystem");
+    create(name, BindDriver.NAME);
+  }
+
+  void create(String name, String driver) {
+    bind(name, driver);
     Pod pod = read("pod.yaml", name);
     pod.getSpec().setRestartPolicy("Never");
     client.resource(pod).create();
@@ -51,7 +56,7 @@ record Workloads(KubernetesClient client) {
 
   /** Creates a pod whose container has a shell and the PVC of the same name at /data. */
   void createWithShell(String name, Consumer<PodSpec> change) {
-    bind(name, "Filesystem");
+    bind(name, BindDriver.NAME);
     Pod pod = read("pod.yaml", name);
     Container app = pod.getSpec().getContainers().get(0);
     app.setImage(AgentChart.IMAGE + ":latest");
@@ -71,7 +76,12 @@ record Workloads(KubernetesClient client) {
     return client.getKubernetesSerialization().unmarshal(Resources.text(file, values), Pod.class);
   }
 
-  private void bind(String name, String mode, OwnerReference... owners) {
+  /** Creates a PVC with a file system. */
+  void bind(String name, String driver) {
+    bind(name, driver, "Filesystem");
+  }
+
+  private void bind(String name, String driver, String mode, OwnerReference... owners) {
     HasMetadata claim =
         client
             .resource(
@@ -91,7 +101,7 @@ record Workloads(KubernetesClient client) {
            "volumeMode": "%2$s", "csi": {"driver": "%3$s", "volumeHandle": "%1$s"},
            "claimRef": {"namespace": "default", "name": "%1$s", "uid": "%4$s"}}}
         """
-                .formatted(name, mode, BindDriver.NAME, claim.getMetadata().getUid()))
+                .formatted(name, mode, driver, claim.getMetadata().getUid()))
         .create();
     client
         .resource(claim)

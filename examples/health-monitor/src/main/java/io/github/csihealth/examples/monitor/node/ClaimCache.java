@@ -43,6 +43,17 @@ final class ClaimCache {
    */
   record Entry(String volumeName, boolean isReadOnly, Map<String, String> labels, Stopwatch age) {}
 
+  /** Its message omits the object's name, so that one cause is logged and published once. */
+  private static final class RejectedException extends IOException {
+    private static final long serialVersionUID = 1L;
+    final int status;
+
+    RejectedException(String what, int status) {
+      super("get on the " + what + " returned " + status);
+      this.status = status;
+    }
+  }
+
   private final KubernetesApi api;
 
   /** By pod UID and name: a new pod may have a new PVC with the old name. */
@@ -103,7 +114,7 @@ final class ClaimCache {
             claim.volumeName,
             accessOf(get("PV", "persistentvolumes/" + claim.volumeName).path("spec")));
       } catch (IOException e) {
-        int status = ApiException.of(e).status();
+        int status = e instanceof RejectedException rejected ? rejected.status : 0;
         if (status == 404) {
           accessByVolume.put(claim.volumeName, VolumeAccess.AS_MOUNTED);
         } else if (status == 403) {
@@ -144,8 +155,7 @@ final class ClaimCache {
       throw new IOException("cannot get the " + what + ": " + ApiException.of(e).getMessage());
     }
     if (response.status() != 200) {
-      throw new IOException(
-          "get on the " + what + " returned " + response.status(), ApiException.of(response));
+      throw new RejectedException(what, response.status());
     }
     return JSON.readTree(response.body());
   }

@@ -69,6 +69,11 @@ final class ContainerProcesses {
     ofThisRound = Map.copyOf(Maps.transformValues(byContainer, this::readOrSearch));
   }
 
+  /** Whether the processes of any container are visible, which shows that this works here. */
+  boolean seesAny() {
+    return ofThisRound.values().stream().anyMatch(Optional::isPresent);
+  }
+
   /** Empty if no process of the container is visible. */
   Optional<List<MountEntry>> mountsOf(Container container) {
     return ofThisRound.getOrDefault(container, Optional.empty());

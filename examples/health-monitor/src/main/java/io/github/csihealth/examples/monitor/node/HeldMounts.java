@@ -32,11 +32,16 @@ final class HeldMounts {
   private final Path kubelet;
   private final ContainerProcesses processes;
   private final PresumedMounts presumed = new PresumedMounts();
+  private final StartingMounts starting = new StartingMounts();
 
   HeldMounts(Path proc, Path kubelet) {
     own = new ProcessMounts(proc.resolve("self"));
     this.kubelet = kubelet;
     processes = new ContainerProcesses(proc);
+  }
+
+  HostMounts hostMounts() throws IOException {
+    return new HostMounts(own.read(), kubelet);
   }
 
   /**
@@ -51,7 +56,7 @@ final class HeldMounts {
       Map<Path, VolumeHealthReport> checks,
       Function<NodeVolume, VolumeHealthStatus> health)
       throws IOException {
-    var host = new HostMounts(own.read(), kubelet);
+    HostMounts host = hostMounts();
     var instances = new HashMap<Container, Instance>();
     for (NodeVolume volume : volumes) {
       running(volume)
@@ -62,6 +67,7 @@ final class HeldMounts {
     }
     processes.startRound(instances);
     presumed.retain(volumes);
+    starting.retain(volumes);
     var reports = new HashMap<Path, VolumeHealthReport>();
     for (NodeVolume volume : volumes) {
       reports.put(volume.path(), judge(volume, checks, health.apply(volume), host));
@@ -92,14 +98,18 @@ final class HeldMounts {
                   presumed.mountsOf(
                       volume, use, host, hasOutlivedItsMount(use, known, ofHost, volume, host))));
     }
-    if (isMissing && !isOnHost && volume.mounts().mayRunInAGuest()) {
+    if (isMissing
+        && !isOnHost
+        && volume.mounts().mayRunInAGuest(!tables.isEmpty() && processes.seesAny())) {
       String message =
           "runtime class "
               + volume.mounts().runtimeClass()
               + " mounts it where the node cannot check it";
       return VolumeHealthReport.of(AgentReason.IN_GUEST.condition(UNKNOWN, message));
     }
-    return new PodView(volume, host, checks, known, tables).report();
+    return starting
+        .excuse(volume, ofHost, host, Instant.now())
+        .orElseGet(new PodView(volume, host, checks, known, tables)::report);
   }
 
   /** Whether the health from before a restart shows that the host no longer has its mount. */

@@ -94,6 +94,7 @@ public final class NodeAgent implements AutoCloseable {
         NodeHealthController.builder(settings.node)
             .reasonsOf(VolumeChecks.MOUNT, PodView.REASONS)
             .storageEvents(true)
+            .terminatingPods(true)
             .log(System.getLogger(NodeAgent.class.getName())::log);
     controller = (settings.annotates ? options.annotations() : options).build();
     KubernetesApi api = Cluster.api(client);

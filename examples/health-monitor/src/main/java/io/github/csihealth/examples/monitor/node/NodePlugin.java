@@ -11,6 +11,8 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.grpc.StatusRuntimeException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,7 @@ final class NodePlugin implements AutoCloseable {
 
   private final String name;
   private final UnixChannel socket;
+  private final Path socketFile;
   private final NodeHealthPoller poller;
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
   private final Reminder reminder = new Reminder(Duration.ofMinutes(10));
@@ -37,10 +40,14 @@ final class NodePlugin implements AutoCloseable {
   private final Duration timeout;
   private volatile NodeHealthPoller.Result last = unreachable("not polled yet");
 
+  /** Whether the node has ever shown its socket or one of its volumes. */
+  private volatile boolean belongsHere;
+
   NodePlugin(String name, UnixEndpoint endpoint, Duration timeout) {
     this.name = name;
     this.timeout = timeout;
     socket = UnixChannel.dial(endpoint);
+    socketFile = Path.of(endpoint.path());
     poller = NodeHealthPoller.on(socket.channel(), timeout).withMaxCalls(MAX_CALLS);
   }
 
@@ -58,6 +65,12 @@ final class NodePlugin implements AutoCloseable {
   }
 
   private void poll(List<NodeHealthPoller.Volume> volumes) {
+    if (!volumes.isEmpty() || !Files.notExists(socketFile)) {
+      belongsHere = true;
+    }
+    if (!belongsHere) {
+      return;
+    }
     boolean wasReachable = isReachable();
     last = wasReachable ? poller.poll(volumes) : connect(volumes);
     if (!wasReachable && isReachable()) {
@@ -122,6 +135,11 @@ final class NodePlugin implements AutoCloseable {
         VolumeHealthStatusType.UNKNOWN,
         "HealthUnknown",
         "polling driver " + name + " failed; see the agent's log");
+  }
+
+  /** False for a driver that skips this node, as many skip the control plane. */
+  boolean belongsHere() {
+    return belongsHere;
   }
 
   boolean isReachable() {

@@ -1,13 +1,18 @@
 package io.github.csihealth.examples.monitor.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import io.github.csihealth.csi.mount.VolumeAccess;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -15,12 +20,22 @@ import java.util.stream.Stream;
 /**
  * How the containers of a pod use its volumes.
  *
+ * @param uses by the containers that run, or will
+ * @param completedUses by those that have completed, as init containers do
+ * @param firstStarts by container; {@link Instant#MAX} for one that has never started
+ * @param gracePeriodEnd present if the pod is terminating
  * @param readOnlySources the volumes whose source in the pod says {@code readOnly}
  */
-record PodMounts(List<Use> uses, Set<String> readOnlySources, String runtimeClass) {
+record PodMounts(
+    List<Use> uses,
+    List<Use> completedUses,
+    Map<String, Instant> firstStarts,
+    Optional<Instant> gracePeriodEnd,
+    Set<String> readOnlySources,
+    String runtimeClass) {
 
   /** A class can have any name, so only these are known not to be sandboxes. */
-  private static final Pattern ON_HOST = Pattern.compile("|.*(runc|crun|nvidia).*");
+  private static final Pattern ON_HOST = Pattern.compile("(?!.*kata).*(runc|crun|nvidia).*");
 
   /**
    * @param id of its running instance; empty if there is none
@@ -49,19 +64,27 @@ record PodMounts(List<Use> uses, Set<String> readOnlySources, String runtimeClas
       boolean isReadOnly,
       boolean isPropagated) {}
 
-  /** Containers that have completed, as init containers do, use nothing. */
   static PodMounts of(JsonNode pod) {
     var uses = new ArrayList<Use>();
+    var completedUses = new ArrayList<Use>();
+    var firstStarts = new LinkedHashMap<String, Instant>();
     for (String kind : List.of("container", "initContainer", "ephemeralContainer")) {
       for (JsonNode spec : pod.at("/spec/" + kind + "s")) {
         JsonNode status = statusOf(spec, pod.at("/status/" + kind + "Statuses"));
-        if (status.at("/state/terminated/exitCode").asInt(1) != 0) {
-          addUses(spec, containerOf(pod, spec, status), uses);
+        boolean hasCompleted = status.at("/state/terminated/exitCode").asInt(1) == 0;
+        addUses(spec, containerOf(pod, spec, status), hasCompleted ? completedUses : uses);
+        if (!kind.equals("ephemeralContainer")) {
+          firstStarts.put(spec.path("name").asText(), firstStartOf(status));
         }
       }
     }
     return new PodMounts(
         List.copyOf(uses),
+        List.copyOf(completedUses),
+        ImmutableMap.copyOf(firstStarts),
+        Optional.of(pod.at("/metadata/deletionTimestamp"))
+            .filter(JsonNode::isTextual)
+            .map(PodMounts::timeOf),
         Streams.stream(pod.at("/spec/volumes"))
             .filter(
                 volume ->
@@ -87,6 +110,17 @@ record PodMounts(List<Use> uses, Set<String> readOnlySources, String runtimeClas
         running.isObject() ? status.path("containerID").asText() : "",
         timeOf(running.path("startedAt")),
         spec.path("terminationMessagePath").asText("/dev/termination-log"));
+  }
+
+  /** The epoch if that was before its current state. */
+  private static Instant firstStartOf(JsonNode status) {
+    JsonNode state = status.path("state");
+    if (status.path("restartCount").asInt() > 0
+        || status.path("lastState").has("terminated")
+        || state.has("terminated")) {
+      return Instant.EPOCH;
+    }
+    return state.has("running") ? timeOf(state.at("/running/startedAt")) : Instant.MAX;
   }
 
   private static Instant timeOf(JsonNode text) {
@@ -124,12 +158,31 @@ record PodMounts(List<Use> uses, Set<String> readOnlySources, String runtimeClas
       return VolumeAccess.READ_ONLY;
     }
     if (usesOf(volume).findAny().isEmpty()) {
-      return ofClaim == VolumeAccess.READ_ONLY ? ofClaim : VolumeAccess.AS_MOUNTED;
+      List<Use> earlier = completedUses.stream().filter(use -> use.volume.equals(volume)).toList();
+      boolean wasOnlyRead = !earlier.isEmpty() && earlier.stream().allMatch(Use::isReadOnly);
+      return wasOnlyRead || ofClaim == VolumeAccess.READ_ONLY
+          ? VolumeAccess.READ_ONLY
+          : VolumeAccess.AS_MOUNTED;
     }
     return usesOf(volume).allMatch(Use::isReadOnly) ? VolumeAccess.READ_ONLY : ofClaim;
   }
 
-  boolean mayRunInAGuest() {
-    return !ON_HOST.matcher(runtimeClass).matches();
+  /** The containers that have not started, or did so for the first time after this. */
+  Set<String> startingAfter(Instant time) {
+    return Maps.filterValues(firstStarts, time::isBefore).keySet();
+  }
+
+  boolean isTerminating() {
+    return gracePeriodEnd.isPresent();
+  }
+
+  /**
+   * Whether a pod whose volume is not mounted on the host may have it in a guest.
+   *
+   * @param isHidden whether it runs, but the host shows the processes only of other containers.
+   *     Otherwise only the name of its class is left to go by
+   */
+  boolean mayRunInAGuest(boolean isHidden) {
+    return !runtimeClass.isEmpty() && (isHidden || !ON_HOST.matcher(runtimeClass).matches());
   }
 }

@@ -47,6 +47,7 @@ public final class ReportPublisher {
   private final Stopwatch sinceAttempt = Stopwatch.createUnstarted();
   private @Nullable NodeReport published;
   private boolean isRejected;
+  private boolean mayChangeOwner = true;
 
   ReportPublisher(KubernetesApi api, Place place, String node, Duration interval) {
     this.api = api;
@@ -63,7 +64,7 @@ public final class ReportPublisher {
     }
     sinceAttempt.reset().start();
     try {
-      write(lease(report, node));
+      write(report);
       published = report;
       isRejected = false;
     } catch (IOException | RuntimeException e) {
@@ -85,7 +86,7 @@ public final class ReportPublisher {
   void release() {
     try {
       if (published != null) {
-        patch(lease(published, ""));
+        patch(lease(published, "", false));
       }
     } catch (IOException | RuntimeException e) {
       LOG.debug("cannot release the Lease: {}", ApiException.of(e).getMessage());
@@ -94,10 +95,18 @@ public final class ReportPublisher {
     }
   }
 
-  private void write(String lease) throws IOException, InterruptedException {
-    ApiAnswer response = patch(lease);
+  /**
+   * Where changing an owner needs the permission to delete, as on OpenShift, the Lease of an
+   * earlier pod keeps its owner. It is created again once the garbage collector has deleted it.
+   */
+  private void write(NodeReport report) throws IOException, InterruptedException {
+    ApiAnswer response = patch(lease(report, node, mayChangeOwner));
+    if (response.status() == 403 && mayChangeOwner && response.body().contains("ownerRef")) {
+      mayChangeOwner = false;
+      response = patch(lease(report, node, false));
+    }
     if (response.status() == 404) {
-      response = api.send("POST", collection(), "application/json", lease);
+      response = api.send("POST", collection(), "application/json", lease(report, node, true));
     }
     if (response.status() / 100 != 2) {
       throw ApiException.of(response);
@@ -116,7 +125,7 @@ public final class ReportPublisher {
     return "/apis/coordination.k8s.io/v1/namespaces/" + place.namespace + "/leases";
   }
 
-  private String lease(NodeReport report, String holder) {
+  private String lease(NodeReport report, String holder, boolean setsOwner) {
     ObjectNode lease =
         JsonNodeFactory.instance
             .objectNode()
@@ -124,7 +133,7 @@ public final class ReportPublisher {
             .put("kind", "Lease");
     ObjectNode metadata = lease.putObject("metadata").put("name", NodeReport.LEASE_PREFIX + node);
     metadata.putObject("annotations").put(NodeReport.ANNOTATION, report.toJson());
-    if (!place.podName.isEmpty() && !place.podUid.isEmpty()) {
+    if (setsOwner && !place.podName.isEmpty() && !place.podUid.isEmpty()) {
       metadata
           .putArray("ownerReferences")
           .addObject()

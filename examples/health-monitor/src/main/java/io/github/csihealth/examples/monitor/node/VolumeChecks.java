@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -54,7 +55,10 @@ final class VolumeChecks implements AutoCloseable {
   }
 
   void run(RoundResults results) throws ExitException, InterruptedException, ExecutionException {
-    List<NodeVolume> volumes = discovery.run(results);
+    Map<Boolean, List<NodeVolume>> byTermination =
+        discovery.run(results).stream()
+            .collect(Collectors.partitioningBy(volume -> volume.mounts().isTerminating()));
+    List<NodeVolume> volumes = Objects.requireNonNull(byTermination.get(false));
     var polls =
         CompletableFuture.allOf(
                 plugins.values().stream()
@@ -72,6 +76,35 @@ final class VolumeChecks implements AutoCloseable {
           continued(volume, Objects.requireNonNull(reports.get(volume.path()))),
           now,
           results);
+    }
+    reportTerminating(Objects.requireNonNull(byTermination.get(true)), now, results);
+  }
+
+  private void reportTerminating(List<NodeVolume> volumes, Instant now, RoundResults results) {
+    if (volumes.isEmpty()) {
+      return;
+    }
+    HostMounts host;
+    try {
+      host = held.hostMounts();
+    } catch (IOException e) {
+      return; // They keep their health, and the checks of the other volumes report the error.
+    }
+    for (NodeVolume volume : volumes) {
+      String pod = volume.pod().uid();
+      String name = volume.spec().name();
+      Optional<VolumeHealthReport> report =
+          TerminatingVolumes.judge(volume, lastKnown(volume), host, now);
+      if (report.isEmpty()) {
+        controller.ignore(pod, name);
+      } else if (!report.get().isHealthy()) {
+        controller.report(pod, name, Map.of(MOUNT, report.get()), now);
+      }
+      if (!controller.health(pod, name).isHealthy()) {
+        results.checked(
+            new NodeMetrics.Volume(volume.pod(), volume.spec(), volume.driver(), List.of()),
+            List.of());
+      }
     }
   }
 
@@ -137,9 +170,10 @@ final class VolumeChecks implements AutoCloseable {
         .orElse(report);
   }
 
-  /** Whether each driver responded to its last poll. */
+  /** Whether each driver that belongs on this node responded to its last poll. */
   Map<String, Boolean> drivers() {
-    return Maps.transformValues(plugins, NodePlugin::isReachable);
+    return Maps.transformValues(
+        Maps.filterValues(plugins, NodePlugin::belongsHere), NodePlugin::isReachable);
   }
 
   @Override

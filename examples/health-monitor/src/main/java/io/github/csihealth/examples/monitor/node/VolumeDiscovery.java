@@ -48,6 +48,11 @@ final class VolumeDiscovery {
           find(pod, volume, results)
               .ifPresentOrElse(volumes::add, () -> controller.ignore(pod.uid(), volume.name()));
         } catch (IOException e) {
+          PodMounts mounts = mountsByUid.get(pod.uid());
+          if (mounts != null && mounts.isTerminating()) {
+            controller.ignore(pod.uid(), volume.name()); // The kubelet is removing its files.
+            continue;
+          }
           List<VolumeHealthCondition> unknown =
               MountFault.CHECK_FAILED.report(Errors.describe(e)).unknownConditions();
           results.checked(

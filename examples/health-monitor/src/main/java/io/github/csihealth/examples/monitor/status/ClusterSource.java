@@ -13,7 +13,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Takes snapshots of a cluster, as far as RBAC allows. */
@@ -27,7 +30,11 @@ final class ClusterSource implements AutoCloseable {
   private final Inventory objects = new Inventory();
   private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
   private final List<Informer> informers = new ArrayList<>();
-  private final List<String> gaps = new ArrayList<>();
+
+  /** What RBAC does not allow listing, and what is lost by that. */
+  private final Map<String, String> lossByForbidden = new LinkedHashMap<>();
+
+  private final List<Gap> gaps = new ArrayList<>();
   private final List<String> errors = new ArrayList<>();
 
   /** Up to which the Leases are known. */
@@ -62,8 +69,7 @@ final class ClusterSource implements AutoCloseable {
       try {
         list(Kind.POD, "", PodEntry.NODE_AGENTS);
       } catch (ApiException e) {
-        gaps.add(
-            "Node agents without a Lease are not found: " + problem("pods in all namespaces", e));
+        addGap("pods in all namespaces", "Node agents without a Lease are not found", e);
       }
     }
   }
@@ -76,13 +82,32 @@ final class ClusterSource implements AutoCloseable {
     } catch (ApiException e) {
       ExitException failure = Cluster.failure(client, e);
       if (!isRequired) {
-        gaps.add(kind.withoutIt + ": " + problem(kind.resource(), e));
+        String where = kind == Kind.LEASE && !namespace.isEmpty() ? " in " + namespace : "";
+        addGap(kind.resource() + where, kind.withoutIt, e);
       } else if (failure.code == Code.NO_PERMISSION) {
         errors.add(problem(kind.resource(), e));
       } else {
         throw failure;
       }
     }
+  }
+
+  private void addGap(String resource, String loss, ApiException error) {
+    if (error.status() == 403) {
+      lossByForbidden.put(resource, loss);
+    } else {
+      gaps.add(Gap.of(Cause.INCOMPLETE_INPUT, loss + ": " + problem(resource, error)));
+    }
+  }
+
+  private Gap ofPermissions() {
+    return Gap.of(
+        Cause.INCOMPLETE_INPUT,
+        "You cannot %s %s. %s. Ask for these permissions, or pass --accept-gap=incomplete-input."
+            .formatted(
+                isWatching ? "list and watch" : "list",
+                String.join(", ", lossByForbidden.keySet()),
+                String.join(". ", new LinkedHashSet<>(lossByForbidden.values()))));
   }
 
   private String problem(String resource, Exception cause) {
@@ -109,11 +134,16 @@ final class ClusterSource implements AutoCloseable {
 
   Snapshot snapshot() throws InterruptedException {
     var all = new ArrayList<>(gaps);
+    if (!lossByForbidden.isEmpty()) {
+      all.add(ofPermissions());
+    }
     if (isWatching && !advance()) {
       all.add(
-          "A watch is down, so this shows the state at "
-              + time.truncatedTo(ChronoUnit.SECONDS)
-              + ". Check the connection to the API server.");
+          Gap.of(
+              Cause.WATCH_DOWN,
+              "A watch is down, so this shows the state at "
+                  + time.truncatedTo(ChronoUnit.SECONDS)
+                  + ". Check the connection to the API server."));
     }
     return new Snapshot(objects, kinds, time, true, all, errors);
   }

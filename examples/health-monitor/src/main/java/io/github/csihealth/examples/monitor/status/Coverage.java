@@ -37,6 +37,8 @@ final class Coverage {
   private final List<String> upstreamPods;
   private final Set<ClaimEntry> awaited;
   private final ListMultimap<ClaimEntry, Mount> mounts = ArrayListMultimap.create();
+  private final List<Open<ClaimEntry>> openClaims = new ArrayList<>();
+  private final List<DriverCoverage> drivers;
 
   Coverage(Snapshot snapshot, Scope scope, Selection selection) {
     this.snapshot = snapshot;
@@ -64,6 +66,7 @@ final class Coverage {
                     .objects()
                     .claimsOf(mount.pod, mount.volume)
                     .forEach(claim -> mounts.put(claim, mount)));
+    drivers = findDrivers();
   }
 
   private static Stream<Mount> mountsOf(Stream<PodEntry> pods) {
@@ -74,6 +77,33 @@ final class Coverage {
 
   /** The drivers of the Bound PVCs, by name. */
   List<DriverCoverage> byDriver() {
+    return drivers;
+  }
+
+  /** The gaps of all drivers, one for each cause. */
+  List<Gap> ofClaims() {
+    var all = new ArrayList<Gap>();
+    for (Cause cause : Cause.values()) {
+      List<DriverCoverage> affected =
+          drivers.stream()
+              .filter(driver -> driver.gaps().stream().anyMatch(gap -> gap.cause() == cause))
+              .toList();
+      String names = Gap.firstOf(Lists.transform(affected, DriverCoverage::driver));
+      int total = affected.stream().mapToInt(DriverCoverage::pvcs).sum();
+      all.addAll(
+          gaps(
+              openClaims.stream().filter(each -> each.why.cause() == cause).toList(),
+              Gap.Subject::of,
+              count -> names + ": " + unknownOf(count, total)));
+    }
+    return all;
+  }
+
+  private static String unknownOf(int count, int total) {
+    return "The health of %s of %s PVCs is unknown or may be outdated".formatted(count, total);
+  }
+
+  private List<DriverCoverage> findDrivers() {
     Map<String, List<ClaimEntry>> claims =
         selection.claims.stream()
             .filter(entry -> entry.claim().isBound())
@@ -133,6 +163,7 @@ final class Coverage {
       why.ifPresent(found -> open.add(new Open<>(entry, found)));
       placesOf(entry).forEach(storedIn::add);
     }
+    openClaims.addAll(open);
     return new DriverCoverage(
         driver,
         claims.size(),
@@ -142,12 +173,7 @@ final class Coverage {
         fresh,
         checked,
         storedIn,
-        gaps(
-            open,
-            Gap.Subject::of,
-            count ->
-                "The health of %s of %s PVCs is unknown or may be outdated"
-                    .formatted(count, claims.size())));
+        gaps(open, Gap.Subject::of, count -> unknownOf(count, claims.size())));
   }
 
   /** Empty if it is up to the node agents. */
@@ -213,7 +239,7 @@ final class Coverage {
                           cause.explain(
                               firstOf(group, Unverified::node),
                               firstOf(group, Unverified::detail)));
-              return new Gap(cause.key(), text, subjects);
+              return new Gap(cause, text, subjects);
             })
         .toList();
   }

@@ -116,7 +116,8 @@ final class DumpSource implements ObjectSink {
               .formatted(
                   missing.stream().map(Kind::resource).collect(Collectors.joining(", ")), COMMAND));
     }
-    return new Snapshot(objects, kinds, time(), false, gaps, errors);
+    List<Gap> all = gaps.stream().map(text -> Gap.of(Cause.INCOMPLETE_INPUT, text)).toList();
+    return new Snapshot(objects, kinds, time(), false, all, errors);
   }
 
   /** Kubelets and API servers renew their Leases every few seconds, which dates a dump. */

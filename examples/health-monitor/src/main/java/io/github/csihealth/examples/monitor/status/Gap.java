@@ -10,11 +10,10 @@ import java.util.stream.Stream;
 /**
  * Something that could not be known.
  *
- * @param cause for scripts, such as {@code not-mounted}
  * @param text with the first few subjects and the next step
  * @param subjects all objects that it concerns
  */
-record Gap(String cause, String text, List<Subject> subjects) {
+record Gap(Cause cause, String text, List<Subject> subjects) {
 
   static final int MAX_NAMES = 3;
 
@@ -44,12 +43,16 @@ record Gap(String cause, String text, List<Subject> subjects) {
     }
   }
 
-  static Gap of(String text) {
-    return new Gap("", text, List.of());
+  static Gap of(Cause cause, String text) {
+    return new Gap(cause, text, List.of());
+  }
+
+  static Stream<Gap> about(Cause cause, Stream<Subject> subjects) {
+    return about(cause, subjects, cause.text);
   }
 
   /** One gap with the names in place of %s; none if there are no subjects. */
-  static Stream<Gap> about(String cause, Stream<Subject> subjects, String text) {
+  static Stream<Gap> about(Cause cause, Stream<Subject> subjects, String text) {
     List<Subject> all = subjects.distinct().toList();
     return all.isEmpty()
         ? Stream.empty()
@@ -70,7 +73,7 @@ record Gap(String cause, String text, List<Subject> subjects) {
         subjects,
         subject -> {
           var fields = new LinkedHashMap<String, String>();
-          fields.put("cause", cause);
+          fields.put("cause", cause.key());
           fields.put("kind", subject.kind.text);
           fields.put("namespace", subject.namespace);
           fields.put("name", subject.name);

@@ -22,8 +22,8 @@ final class Inventory {
       new ObjectStore<>(
           json -> Optional.of(CsiNode.parse(json.toString())),
           node -> Condition.storedIn(node).size());
-  final ObjectStore<PersistentVolume> volumes =
-      new ObjectStore<>(json -> Optional.of(PersistentVolume.fromTree(json)), volume -> 0);
+  final ObjectStore<VolumeEntry> volumes =
+      new ObjectStore<>(json -> Optional.of(VolumeEntry.of(json)), volume -> 0);
   private final ObjectStore<EventEntry> events =
       new ObjectStore<>(
           EventEntry::of,
@@ -49,6 +49,7 @@ final class Inventory {
   Optional<PersistentVolume> volumeOf(Claim claim) {
     return volumes
         .named("", claim.volumeName())
+        .map(VolumeEntry::volume)
         .max(Comparator.comparing(volume -> volume.isBoundTo(claim)));
   }
 

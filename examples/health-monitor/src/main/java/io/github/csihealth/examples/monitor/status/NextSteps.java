@@ -21,6 +21,9 @@ final class NextSteps {
               AgentReason.HOST_MOUNT_MISSING.reason(),
               "Recreate the pod before a container restarts onto the empty directory.")
           .put(
+              AgentReason.UNMOUNT_STUCK.reason(),
+              "Read the logs of the kubelet and the driver's node plugin, and restore the backend or unmount the volume by force.")
+          .put(
               "MountSourceReplaced",
               "Restart the container if it needs the new content. A subPath never receives updates.")
           .put(

@@ -15,9 +15,11 @@ import java.util.Set;
  * The part of a pod that {@code status} keeps.
  *
  * @param workload such as {@code Deployment/web}; empty for a bare pod
- * @param isFinished whether it has ended, so that nothing maintains its health
+ * @param isFinished whether it has ended and is not terminating, so that nothing maintains its
+ *     health
  * @param waitingSince present while it is on a node that has yet to mount its volumes; the far
  *     future if the time is not known
+ * @param gracePeriodEnd present while it is terminating, until the kubelet has released it
  * @param isNodeAgent whether it is a node agent that is Ready
  * @param runsUpstreamSidecar whether it is running, and has that container
  */
@@ -27,6 +29,7 @@ record PodEntry(
     boolean isFinished,
     boolean hasMounts,
     Optional<Instant> waitingSince,
+    Optional<Instant> gracePeriodEnd,
     boolean isNodeAgent,
     boolean runsUpstreamSidecar) {
 
@@ -40,12 +43,16 @@ record PodEntry(
         !hasMounts
             && !pod.nodeName().isEmpty()
             && !json.path("metadata").hasNonNull("deletionTimestamp");
+    Optional<Instant> gracePeriodEnd =
+        gracePeriodEndOf(json).filter(end -> !pod.nodeName().isEmpty());
     return new PodEntry(
         pod,
         workloadOf(json, pod).intern(),
-        Set.of("Succeeded", "Failed").contains(json.at("/status/phase").asText()),
+        Set.of("Succeeded", "Failed").contains(json.at("/status/phase").asText())
+            && gracePeriodEnd.isEmpty(),
         hasMounts,
         isWaiting ? Optional.of(withoutSandboxSince(json)) : Optional.empty(),
+        gracePeriodEnd,
         IS_NODE_AGENT.matches(pod.labels())
             && pod.isRunning()
             && conditionOf(json, "Ready").path("status").asText().equals("True"),
@@ -65,6 +72,20 @@ record PodEntry(
       }
     }
     return "";
+  }
+
+  /** The kubelet sets the period to 0 when it is done; then only finalizers hold the pod. */
+  private static Optional<Instant> gracePeriodEndOf(JsonNode json) {
+    JsonNode metadata = json.path("metadata");
+    if (!metadata.hasNonNull("deletionTimestamp")
+        || metadata.path("deletionGracePeriodSeconds").asLong(1) == 0) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(Instant.parse(metadata.path("deletionTimestamp").asText()));
+    } catch (DateTimeException e) {
+      return Optional.empty();
+    }
   }
 
   private static Instant withoutSandboxSince(JsonNode json) {

@@ -11,8 +11,17 @@ import org.jspecify.annotations.Nullable;
  * @param namespace empty for all
  * @param selector null for all
  * @param heartbeatNamespaces where the Leases of monitors are trusted; empty for anywhere
+ * @param acceptedCauses those of the gaps that do not make the report incomplete
  */
-record Scope(String namespace, @Nullable LabelSelector selector, Set<String> heartbeatNamespaces) {
+record Scope(
+    String namespace,
+    @Nullable LabelSelector selector,
+    Set<String> heartbeatNamespaces,
+    Set<Cause> acceptedCauses) {
+
+  boolean accepts(Gap gap) {
+    return acceptedCauses.contains(gap.cause());
+  }
 
   boolean includes(String objectNamespace) {
     return namespace.isEmpty() || namespace.equals(objectNamespace);

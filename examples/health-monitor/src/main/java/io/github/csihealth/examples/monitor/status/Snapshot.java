@@ -18,5 +18,5 @@ record Snapshot(
     Set<Kind> kinds,
     Instant time,
     boolean isLive,
-    List<String> gaps,
+    List<Gap> gaps,
     List<String> errors) {}

@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.status;
 
+import com.google.common.collect.Maps;
 import io.github.csihealth.examples.monitor.kubernetes.Cluster;
 import io.github.csihealth.examples.monitor.kubernetes.ConnectionFlags;
 import io.github.csihealth.examples.monitor.telemetry.Errors;
@@ -16,8 +17,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -74,7 +77,7 @@ public final class StatusCommand implements Callable<Integer> {
       names = {"--output", "-o"},
       defaultValue = "table",
       description =
-          "${COMPLETION-CANDIDATES}. The table truncates messages. Default: ${DEFAULT-VALUE}.")
+          "${COMPLETION-CANDIDATES}. wide adds the node, the PVC and the whole message to the table. Default: ${DEFAULT-VALUE}.")
   private StatusFormat output;
 
   @Option(
@@ -94,6 +97,14 @@ public final class StatusCommand implements Callable<Integer> {
       names = "--fail-on-gaps",
       description = "Exit 14 if the report has a gap, such as an unmonitored PVC.")
   private boolean failOnGaps;
+
+  @Option(
+      names = "--accept-gap",
+      paramLabel = "CAUSE",
+      split = ",",
+      description =
+          "Do not count the gaps with this cause, such as not-mounted or not-csi. Each gap names its cause. Repeatable.")
+  private Set<String> acceptGap = new LinkedHashSet<>();
 
   @Option(
       names = "--heartbeat-namespace",
@@ -163,10 +174,28 @@ public final class StatusCommand implements Callable<Integer> {
       return new Scope(
           allNamespaces ? "" : namespace,
           selector.isBlank() ? null : LabelSelector.parse(selector),
-          heartbeatNamespaces);
+          heartbeatNamespaces,
+          acceptedCauses());
     } catch (IllegalArgumentException e) {
       throw new ExitException(Code.USAGE, "--selector: " + e.getMessage(), e);
     }
+  }
+
+  private Set<Cause> acceptedCauses() throws ExitException {
+    Map<String, Cause> byKey =
+        Maps.uniqueIndex(EnumSet.complementOf(EnumSet.of(Cause.ERROR)), Cause::key);
+    var causes = EnumSet.noneOf(Cause.class);
+    for (String key : acceptGap) {
+      Cause cause = byKey.get(key.strip());
+      if (cause == null) {
+        throw new ExitException(
+            Code.USAGE,
+            "--accept-gap has no cause \"%s\"; use %s"
+                .formatted(key, String.join(", ", byKey.keySet())));
+      }
+      causes.add(cause);
+    }
+    return causes;
   }
 
   private Optional<VolumeHealthStatusType> threshold() throws ExitException {
@@ -207,7 +236,7 @@ public final class StatusCommand implements Callable<Integer> {
         Optional.of(Instant.now().truncatedTo(ChronoUnit.SECONDS)).filter(now -> watch);
     output.print(report, time, new PrintWriter(new BufferedWriter(spec.commandLine().getOut())));
     snapshot.errors().forEach(error -> log("error: the report is incomplete: " + error));
-    if (output != StatusFormat.table && !report.gaps().isEmpty() && snapshot.errors().isEmpty()) {
+    if (!output.isTable() && !report.gaps().isEmpty() && snapshot.errors().isEmpty()) {
       log("warning: the report is incomplete; see its gaps");
     }
   }

@@ -17,11 +17,16 @@ import java.util.Optional;
 /** The output formats of {@code status}. None holds the whole output in memory. */
 enum StatusFormat {
   table,
+  wide,
   json,
   yaml;
 
   private static final JsonMapper JSON =
       JsonMapper.builder().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
+
+  boolean isTable() {
+    return this == table || this == wide;
+  }
 
   /**
    * Prints a report.
@@ -30,9 +35,9 @@ enum StatusFormat {
    */
   void print(StatusReport report, Optional<Instant> time, PrintWriter out) throws IOException {
     switch (this) {
-      case table -> {
+      case table, wide -> {
         time.ifPresent(now -> out.println("--- " + now));
-        StatusTable.print(report, Instant.now(), out);
+        StatusTable.print(report, this == wide, Instant.now(), out);
       }
       case json -> {
         JSON.writeValue(escaping(out), fieldsOf(report, time));
@@ -55,6 +60,8 @@ enum StatusFormat {
     Iterable<Map<String, String>> details =
         () -> Iterables.concat(Lists.transform(report.gaps(), Gap::details)).iterator();
     fields.put("gapDetails", details);
+    fields.put("acceptedGaps", Lists.transform(report.acceptedGaps(), Gap::text));
+    fields.put("keptVolumes", report.keptVolumes());
     return fields;
   }
 

@@ -1,11 +1,14 @@
 package io.github.csihealth.examples.monitor.status;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.github.csihealth.examples.monitor.status.Gap.Subject;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +20,7 @@ import java.util.stream.Stream;
  *
  * @param items the oldest first
  * @param gaps what could not be known, each with the next step
+ * @param acceptedGaps those whose causes the user has accepted
  * @param counts the selected objects by kind
  */
 record StatusReport(
@@ -24,6 +28,8 @@ record StatusReport(
     List<AffectedPod> affectedPods,
     List<DriverCoverage> drivers,
     List<Gap> gaps,
+    List<Gap> acceptedGaps,
+    List<VolumeEntry.Kept> keptVolumes,
     Map<String, Integer> counts) {
 
   static StatusReport of(Snapshot snapshot, Scope scope) {
@@ -41,54 +47,89 @@ record StatusReport(
                 counts.put(kind.text, objects.size());
               }
             });
-    Stream<Gap> gaps =
+    List<Gap> gaps =
         Streams.concat(
-            snapshot.errors().stream().map(Gap::of),
-            snapshot.gaps().stream().map(Gap::of),
-            WaitingPods.in(selection, snapshot),
-            drivers.stream()
-                .flatMap(
-                    driver ->
-                        driver.gaps().stream()
-                            .map(
-                                gap ->
-                                    new Gap(
-                                        gap.cause(),
-                                        driver.driver() + ": " + gap.text(),
-                                        gap.subjects()))),
-            coverage.ofInlineVolumes().stream(),
-            gapsOfEvents(items, selection),
-            Gap.about(
-                "backend-not-listed",
-                affected.stream()
-                    .filter(pod -> !scope.shows(pod.worst().kind()))
-                    .map(pod -> new Subject(Kind.NODE, "", pod.node())),
-                "The storage backend is unhealthy on node %s. Omit --namespace and --selector to list its conditions."),
-            scope.heartbeatNamespaces().stream()
-                .filter(
-                    namespace ->
-                        snapshot
-                            .objects()
-                            .leases
-                            .all()
-                            .filter(lease -> lease.namespace().equals(namespace))
-                            .allMatch(
-                                lease -> lease.heartbeats().isEmpty() && lease.report().isEmpty()))
-                .map(
-                    namespace ->
-                        Gap.of(
-                            "No heartbeat was found in namespace "
-                                + namespace
-                                + ". Check --heartbeat-namespace, and the sidecar or node agent.")),
-            gapsIn(selection, snapshot.objects()));
-    return new StatusReport(items, affected, drivers, gaps.toList(), counts);
+                snapshot.errors().stream().map(error -> Gap.of(Cause.ERROR, error)),
+                withConsequences(snapshot.gaps(), coverage.ofClaims()),
+                WaitingPods.in(selection, snapshot),
+                coverage.ofInlineVolumes().stream(),
+                gapsOfEvents(items, selection),
+                unlistedBackends(affected, scope),
+                namespacesWithoutLease(snapshot.objects(), scope),
+                gapsIn(selection, snapshot.objects()))
+            .toList();
+    return new StatusReport(
+        items,
+        affected,
+        drivers,
+        gaps.stream().filter(gap -> !scope.accepts(gap)).toList(),
+        gaps.stream().filter(scope::accepts).toList(),
+        keptVolumes(selection, snapshot.objects(), scope),
+        counts);
+  }
+
+  /** The PVCs that are unverified because input is missing join the gap that says which. */
+  private static Stream<Gap> withConsequences(List<Gap> ofInput, List<Gap> ofClaims) {
+    var all = new ArrayList<>(ofInput);
+    int root = Iterables.indexOf(all, gap -> gap.cause() == Cause.INCOMPLETE_INPUT);
+    for (Gap gap : ofClaims) {
+      if (root >= 0 && gap.cause() == Cause.INCOMPLETE_INPUT) {
+        all.set(root, new Gap(gap.cause(), all.get(root).text(), gap.subjects()));
+      } else {
+        all.add(gap);
+      }
+    }
+    return all.stream();
+  }
+
+  private static Stream<Gap> unlistedBackends(List<AffectedPod> affected, Scope scope) {
+    return Gap.about(
+        Cause.BACKEND_NOT_LISTED,
+        affected.stream()
+            .filter(pod -> !scope.shows(pod.worst().kind()))
+            .map(pod -> new Subject(Kind.NODE, "", pod.node())));
+  }
+
+  private static Stream<Gap> namespacesWithoutLease(Inventory objects, Scope scope) {
+    var missing = new LinkedHashSet<>(scope.heartbeatNamespaces());
+    objects
+        .leases
+        .all()
+        .filter(lease -> !lease.heartbeats().isEmpty() || lease.report().isPresent())
+        .forEach(lease -> missing.remove(lease.namespace()));
+    if (missing.isEmpty()) {
+      return Stream.empty();
+    }
+    return Stream.of(
+        Gap.of(
+            Cause.NO_LEASE_IN_NAMESPACE,
+            "No heartbeat was found in namespace %s. Check --heartbeat-namespace, and the sidecar or node agent."
+                .formatted(String.join(", ", missing))));
+  }
+
+  /** With a selector, those whose successor is selected. */
+  private static List<VolumeEntry.Kept> keptVolumes(
+      Selection selection, Inventory objects, Scope scope) {
+    return objects
+        .volumes
+        .all()
+        .flatMap(entry -> entry.kept().stream())
+        .filter(kept -> scope.includes(kept.namespace()))
+        .filter(
+            kept ->
+                scope.selector() == null
+                    || objects
+                        .claims
+                        .named(kept.namespace(), kept.pvc())
+                        .anyMatch(selection.claims::contains))
+        .toList();
   }
 
   private static Stream<Gap> gapsOfEvents(List<Condition> items, Selection selection) {
     String start = "Only Events, which expire and can miss a recovery, record conditions of ";
     return Streams.concat(
         Gap.about(
-            "events-only",
+            Cause.EVENTS_ONLY,
             items.stream()
                 .filter(
                     item -> item.isEvent() && item.kind() == Kind.CLAIM && item.value().isKnown())
@@ -96,7 +137,7 @@ record StatusReport(
             start
                 + "PVC %s. Enable the CSIVolumeHealth feature gate, or set --annotate-claims on the sidecar."),
         Gap.about(
-            "events-only",
+            Cause.EVENTS_ONLY,
             selection
                 .unfinishedPods()
                 .map(PodEntry::pod)
@@ -104,7 +145,7 @@ record StatusReport(
                 .map(pod -> new Subject(Kind.POD, pod.namespace(), pod.name())),
             start + "pod %s. Set --annotate-pods on the node agent."),
         Gap.about(
-            "events-only",
+            Cause.EVENTS_ONLY,
             items.stream()
                 .filter(item -> item.isEvent() && item.kind() == Kind.NODE)
                 .map(Subject::of),
@@ -115,15 +156,14 @@ record StatusReport(
   private static Stream<Gap> gapsIn(Selection selection, Inventory objects) {
     return Streams.concat(
         selection.claims.isEmpty()
-            ? Stream.of(
-                Gap.of("No PVC was found. Check the input, context, namespace and selector."))
+            ? Stream.of(Gap.of(Cause.NO_PVCS, Cause.NO_PVCS.text))
             : Stream.empty(),
         Gap.about(
-            "not-read",
+            Cause.NOT_READ,
             selection.ofUnreadObjects().stream().map(Subject::of),
             "Events name objects that were not read: %s. Check whether they still exist."),
         Gap.about(
-            "not-read",
+            Cause.NOT_READ,
             selection
                 .unfinishedPods()
                 .filter(entry -> entry.hasMounts() && !selection.claims.isEmpty())
@@ -140,9 +180,7 @@ record StatusReport(
                                     new Subject(Kind.CLAIM, pod.namespace(), volume.claimName()))),
             "Running pods use PVCs that were not read: %s. Include them."),
         Gap.about(
-            "lost",
-            selection.claims.stream().filter(ClaimEntry::isLost).map(Subject::of),
-            "Lost PVCs are not monitored: %s. Restore their PVs."),
+            Cause.LOST, selection.claims.stream().filter(ClaimEntry::isLost).map(Subject::of)),
         invalidFields(selection));
   }
 
@@ -180,7 +218,7 @@ record StatusReport(
         ? Stream.empty()
         : Stream.of(
             new Gap(
-                "invalid",
+                Cause.INVALID,
                 "Fields are invalid or too new in "
                     + Gap.firstOf(names)
                     + ". Inspect them with kubectl.",
@@ -201,6 +239,8 @@ record StatusReport(
   boolean differsFrom(StatusReport other) {
     return !items.equals(other.items)
         || !affectedPods.equals(other.affectedPods)
-        || !gaps.equals(other.gaps);
+        || !gaps.equals(other.gaps)
+        || !acceptedGaps.equals(other.acceptedGaps)
+        || !keptVolumes.equals(other.keptVolumes);
   }
 }

@@ -2,12 +2,17 @@ package io.github.csihealth.examples.monitor.status;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Multimap;
 import io.github.csihealth.examples.monitor.telemetry.Errors;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -21,12 +26,21 @@ final class StatusTable {
 
   private StatusTable() {}
 
-  static void print(StatusReport report, Instant now, PrintWriter out) {
-    section(
-        "KIND NAMESPACE NAME VOLUME/DRIVER STATUS REASON FROM AGE MESSAGE",
-        report.items().stream().sorted(Condition.WORST_FIRST).toList(),
-        condition -> row(condition, now),
-        out);
+  private static final String CONDITION_COLUMNS =
+      "KIND NAMESPACE NAME VOLUME/DRIVER STATUS REASON FROM AGE ";
+
+  static void print(StatusReport report, boolean isWide, Instant now, PrintWriter out) {
+    List<Condition> conditions = report.items().stream().sorted(Condition.WORST_FIRST).toList();
+    if (isWide) {
+      Multimap<List<?>, AffectedPod> pods = podsBySubject(report.affectedPods());
+      section(
+          CONDITION_COLUMNS + "NODE PVC MESSAGE",
+          conditions,
+          each -> wideRow(each, pods, now),
+          out);
+    } else {
+      section(CONDITION_COLUMNS + "MESSAGE", conditions, each -> row(each, now), out);
+    }
     if (!report.affectedPods().isEmpty()) {
       section(
           "NAMESPACE POD WORKLOAD NODE VOLUME PVC STATUS REASON",
@@ -41,13 +55,28 @@ final class StatusTable {
           StatusTable::row,
           out);
     }
-    report.items().stream()
-        .sorted(Condition.WORST_FIRST)
+    if (!report.keptVolumes().isEmpty()) {
+      section(
+          "KEPT-VOLUME CAPACITY PHASE NAMESPACE PVC REPLACED",
+          report.keptVolumes(),
+          StatusTable::row,
+          out);
+      out.println(
+          "next step for kept volumes: They cost money. Once one is Released and its data is no longer needed, set its persistentVolumeReclaimPolicy to Delete.");
+    }
+    conditions.stream()
         .map(condition -> condition.value().reason())
         .distinct()
         .filter(reason -> !NextSteps.of(reason).isEmpty())
         .forEach(reason -> out.println("next step for " + reason + ": " + NextSteps.of(reason)));
-    report.gaps().forEach(gap -> out.println("gap: " + Errors.oneLine(gap.text())));
+    for (Gap gap : report.gaps()) {
+      out.println("gap: " + Errors.oneLine(gap.text()) + " [" + gap.cause().key() + "]");
+    }
+    if (conditions.isEmpty() && report.affectedPods().isEmpty()) {
+      out.println(withoutFaults(report));
+    } else if (!report.acceptedGaps().isEmpty()) {
+      out.println("Not counted: " + acceptedCauses(report) + ".");
+    }
     out.println(
         report.counts().entrySet().stream()
             .map(count -> count.getValue() + " " + count.getKey())
@@ -56,6 +85,30 @@ final class StatusTable {
                     ", ",
                     report.items().size() + " conditions in ",
                     report.gaps().isEmpty() ? "" : "; incomplete, see the gaps above")));
+  }
+
+  private static String withoutFaults(StatusReport report) {
+    String accepted = "";
+    if (!report.acceptedGaps().isEmpty()) {
+      accepted = " Not counted: " + acceptedCauses(report) + ".";
+    }
+    if (!report.gaps().isEmpty()) {
+      return "No unhealthy volume was found, but not all could be verified." + accepted;
+    }
+    return (accepted.isEmpty() ? "All volumes are healthy." : "All verified volumes are healthy.")
+        + accepted;
+  }
+
+  /** Reads like "not-mounted (3), not-csi (1)". */
+  private static String acceptedCauses(StatusReport report) {
+    var counts = new EnumMap<Cause, Integer>(Cause.class);
+    report
+        .acceptedGaps()
+        .forEach(
+            gap -> counts.merge(gap.cause(), Math.max(1, gap.subjects().size()), Integer::sum));
+    return counts.entrySet().stream()
+        .map(count -> count.getKey().key() + " (" + count.getValue() + ")")
+        .collect(Collectors.joining(", "));
   }
 
   private static <T> void section(
@@ -74,17 +127,58 @@ final class StatusTable {
   }
 
   private static List<String> row(Condition condition, Instant now) {
+    String message = Errors.oneLine(condition.value().message());
+    return row(condition, now, Ascii.truncate(message, MAX_MESSAGE_LENGTH, "..."));
+  }
+
+  private static List<String> wideRow(
+      Condition condition, Multimap<List<?>, AffectedPod> podsBySubject, Instant now) {
+    Collection<AffectedPod> pods = podsBySubject.get(subjectOf(condition));
+    List<String> nodes = pods.stream().map(AffectedPod::node).distinct().toList();
+    String claim = pods.stream().map(pod -> pod.volume().claimName()).findFirst().orElse("");
+    return row(
+        condition,
+        now,
+        condition.kind() == Kind.NODE ? condition.name() : Gap.firstOf(nodes).replace(", ", ","),
+        condition.kind() == Kind.CLAIM ? condition.name() : claim,
+        condition.value().message());
+  }
+
+  /** The pods by their own volume, and by its PVC. */
+  private static Multimap<List<?>, AffectedPod> podsBySubject(List<AffectedPod> pods) {
+    Multimap<List<?>, AffectedPod> index = ArrayListMultimap.create();
+    for (AffectedPod pod : pods) {
+      index.put(List.<Object>of(Kind.POD, pod.namespace(), pod.name(), pod.volume().name()), pod);
+      index.put(List.<Object>of(Kind.CLAIM, pod.namespace(), pod.volume().claimName(), ""), pod);
+    }
+    return index;
+  }
+
+  private static List<?> subjectOf(Condition condition) {
+    String volume = condition.kind() == Kind.POD ? condition.part() : "";
+    return List.<Object>of(condition.kind(), condition.namespace(), condition.name(), volume);
+  }
+
+  private static List<String> row(Condition condition, Instant now, String... lastCells) {
     Instant time = condition.time();
+    String age = time == null ? "" : age(Duration.between(time, now));
+    return ImmutableList.<String>builder()
+        .add(
+            condition.kind().text,
+            condition.namespace(),
+            condition.name(),
+            condition.part(),
+            condition.status(),
+            condition.value().reason(),
+            condition.node().isEmpty() ? condition.place() : condition.node(),
+            condition.isEvent() && time != null ? ">" + age : age)
+        .add(lastCells)
+        .build();
+  }
+
+  private static List<String> row(VolumeEntry.Kept kept) {
     return List.of(
-        condition.kind().text,
-        condition.namespace(),
-        condition.name(),
-        condition.part(),
-        condition.status(),
-        condition.value().reason(),
-        condition.node().isEmpty() ? condition.place() : condition.node(),
-        time == null ? "" : (condition.isEvent() ? ">" : "") + age(Duration.between(time, now)),
-        Ascii.truncate(Errors.oneLine(condition.value().message()), MAX_MESSAGE_LENGTH, "..."));
+        kept.volume(), kept.capacity(), kept.phase(), kept.namespace(), kept.pvc(), kept.since());
   }
 
   /** A fault of the pod's own mount has its row in the first table. */

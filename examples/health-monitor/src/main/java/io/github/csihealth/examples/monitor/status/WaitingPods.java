@@ -6,15 +6,14 @@ import com.google.common.collect.Multimaps;
 import io.github.csihealth.examples.monitor.status.EventEntry.MountFailure;
 import io.github.csihealth.model.Pod;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the pods that cannot start because a volume does not attach or mount. */
+/** Finds the pods that cannot start or terminate because of a volume. */
 final class WaitingPods {
-
-  private static final String CAUSE = "waiting-for-volume";
 
   /** Without an Event, a pod that has waited less is merely starting. */
   private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -23,8 +22,28 @@ final class WaitingPods {
 
   private WaitingPods() {}
 
-  /** A gap for each of the first few pods, and one for the rest. */
   static Stream<Gap> in(Selection selection, Snapshot snapshot) {
+    return Stream.concat(starting(selection, snapshot), terminating(selection, snapshot));
+  }
+
+  /** The kubelet emits no Event for an unmount that fails. */
+  private static Stream<Gap> terminating(Selection selection, Snapshot snapshot) {
+    Instant overdue = snapshot.time().minus(PATIENCE);
+    return Gap.about(
+        Cause.WAITING_FOR_UNMOUNT,
+        selection
+            .unfinishedPods()
+            .filter(entry -> entry.gracePeriodEnd().filter(overdue::isAfter).isPresent())
+            .map(PodEntry::pod)
+            .filter(pod -> !pod.volumes().isEmpty())
+            .map(
+                pod ->
+                    new Gap.Subject(
+                        Kind.POD, pod.namespace(), pod.name(), "on node " + pod.nodeName())));
+  }
+
+  /** A gap for each of the first few pods, and one for the rest. */
+  private static Stream<Gap> starting(Selection selection, Snapshot snapshot) {
     ImmutableListMultimap<String, MountFailure> failures =
         Multimaps.index(
             snapshot.objects().events(MountFailure.class).iterator(),
@@ -51,13 +70,13 @@ final class WaitingPods {
             .map(
                 pod ->
                     new Gap(
-                        CAUSE,
+                        Cause.WAITING_FOR_VOLUME,
                         "Pod %s waits for a volume to attach or mount. Run kubectl describe on it. %s"
                             .formatted(
                                 pod.fullName(), Ascii.truncate(pod.message(), MAX_MESSAGE, "...")),
                         List.of(pod))),
         Gap.about(
-            CAUSE,
+            Cause.WAITING_FOR_VOLUME,
             pods.stream().skip(Gap.MAX_NAMES),
             "More pods wait for a volume: %s. -o json has their messages."));
   }

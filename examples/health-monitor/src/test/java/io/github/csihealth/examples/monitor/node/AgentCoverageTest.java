@@ -89,6 +89,55 @@ class AgentCoverageTest extends AgentFixture {
   }
 
   @Test
+  void anOrdinaryClusterPassesOnceItsCausesAreAccepted() throws Exception {
+    link(publish("web", "plain"), "/proc");
+    server.boundClaim("shop", "spare", "plain", "spare");
+    server.boundClaim("shop", "idle", "other", "idle");
+    start();
+    eventually("it is published", () -> !server.list("leases").isEmpty());
+    assertThat(status().code()).isEqualTo(14);
+    assertThat(table().lines().filter(line -> line.startsWith("gap: ")))
+        .singleElement()
+        .asString()
+        .contains("other, plain: The health of 2 of 3 PVCs", "--accept-gap=not-mounted")
+        .endsWith("[not-mounted]");
+    assertThat(status("--accept-gap=not-csi").code()).isEqualTo(14);
+    assertThat(status("--accept-gap=not-csi,not-mounted").code()).isZero();
+    assertThat(table("--accept-gap=not-mounted"))
+        .contains("All verified volumes are healthy. Not counted: not-mounted (2).")
+        .doesNotContain("incomplete");
+    assertThat(status("--accept-gap=unmounted").code()).isEqualTo(2);
+    assertThat(status("--accept-gap=error").err()).contains("has no cause", "not-mounted");
+  }
+
+  @Test
+  void theLeaseOfAnEarlierPodIsTakenOverWhereItsOwnerCannotBeChanged() throws Exception {
+    server.create(
+        """
+        {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"namespace": "storage", "name": "csi-health-node.node"}, "spec": {}}
+        """);
+    server.failNext(
+        Integer.MAX_VALUE,
+        request -> request.verb().equals("patch") && request.body().contains("ownerReferences"),
+        Fault.status(403, "Forbidden")
+            .withMessage("cannot set an ownerRef on a resource you can't delete"));
+    link(publish("web", "plain"), "/proc");
+    start();
+    eventually("an all-clear", () -> status().code() == 0);
+  }
+
+  @Test
+  void aRejectedPvcIsPublishedWithWhatWasRejected() throws Exception {
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("get", "persistentvolumeclaims", ""),
+        Fault.status(403, "Forbidden"));
+    publish("web", "plain");
+    start();
+    eventually("it says why", () -> table().contains("get on the PVC returned 403"));
+  }
+
+  @Test
   void aFaultIsShownOnceEvenWithoutItsEvent() throws Exception {
     server.failNext(
         Integer.MAX_VALUE,

@@ -47,6 +47,7 @@ class HeldMountsTest {
   private String runtimeClass = "";
   private String flagOfHost = "rw";
   private String subPath = "";
+  private String sidecarStatus = "{\"name\": \"sidecar\", \"restartCount\": 1}";
   private VolumeHealthReport ofHost = VolumeHealthReport.HEALTHY;
   private VolumeHealthReport ofSubPath = VolumeHealthReport.HEALTHY;
   private VolumeHealthStatus known = VolumeHealthStatus.ABSENT;
@@ -162,6 +163,7 @@ class HeldMountsTest {
   @CsvSource({
     "kata-qemu, false, Unknown/MountedInGuest",
     "kata-qemu, true, Inaccessible/MountMissing",
+    "kata-qemu-nvidia-gpu, false, Unknown/MountedInGuest",
     "nvidia, false, Inaccessible/MountMissing"
   })
   void onlyASandboxMountsInAGuest(String runtimeClass, boolean isVisible, String verdict)
@@ -170,6 +172,37 @@ class HeldMountsTest {
     this.isVisible = isVisible;
     start("8:1 " + target + " xfs");
     assertThat(verdict()).isEqualTo(verdict);
+  }
+
+  @Test
+  void aFuseMountThatNeverRespondedIsUnknownWhileAnotherContainerStarts() throws IOException {
+    String hung = "Inaccessible/MountHung";
+    isVisible = false;
+    ofHost = MountFault.HUNG.report("");
+    assertThat(verdict(FUSE)).as("all have run").isEqualTo(hung);
+    String running = "{\"name\": \"sidecar\", \"state\": {\"running\": {\"startedAt\": \"%s\"}}}";
+    sidecarStatus = running.formatted(Instant.EPOCH.plusSeconds(1));
+    assertThat(verdict(FUSE)).isEqualTo(hung);
+    sidecarStatus = running.formatted(Instant.now().plusSeconds(600));
+    assertThat(verdict(FUSE)).isEqualTo("Unknown/MountStarting");
+    sidecarStatus = "{\"name\": \"sidecar\", \"state\": {\"waiting\": {}}}";
+    assertThat(verdict(FUSE)).isEqualTo("Unknown/MountStarting");
+
+    ofHost = VolumeHealthReport.HEALTHY;
+    assertThat(verdict(FUSE)).isEmpty();
+    ofHost = MountFault.HUNG.report("");
+    assertThat(verdict(FUSE)).as("it has been served").isEqualTo(hung);
+    restartAgent();
+    assertThat(verdict(DISK)).as("no container serves a disk").isEqualTo(hung);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"nvidia, true, true", "nvidia, false, false", "'', true, false"})
+  void containersThatTheHostDoesNotShowAreInAGuestWhateverTheirClass(
+      String runtimeClass, boolean isHidden, boolean expected) throws IOException {
+    String pod = "{\"spec\": {\"runtimeClassName\": \"" + runtimeClass + "\"}}";
+    assertThat(PodMounts.of(new JsonMapper().readTree(pod)).mayRunInAGuest(isHidden))
+        .isEqualTo(expected);
   }
 
   @Test
@@ -231,10 +264,17 @@ class HeldMountsTest {
         """
         {"metadata": {"uid": "1"}, "spec": {"runtimeClassName": "%s",
           "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}],
+          "initContainers": [{"name": "sidecar"}],
           "containers": [{"name": "app", "volumeMounts": [{"name": "data", "mountPath": "/data"%s}]}]},
-         "status": {"containerStatuses": [{"name": "app", "containerID": "%d", "state": {"running": {"startedAt": "%s"}}}]}}
+         "status": {"containerStatuses": [{"name": "app", "containerID": "%d", "state": {"running": {"startedAt": "%s"}}}],
+           "initContainerStatuses": [%s]}}
         """
-            .formatted(runtimeClass, options, container, Instant.ofEpochSecond(10 * container));
+            .formatted(
+                runtimeClass,
+                options,
+                container,
+                Instant.ofEpochSecond(10 * container),
+                sidecarStatus);
     Pod pod = Pod.parse(json);
     var volume =
         new NodeVolume(

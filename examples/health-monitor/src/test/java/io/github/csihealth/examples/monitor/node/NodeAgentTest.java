@@ -61,6 +61,28 @@ class NodeAgentTest extends AgentFixture {
   }
 
   @Test
+  void aDriverIsDownOnlyOnANodeThatHasItsSocketOrItsVolumes() throws IOException {
+    driver.stop();
+    Files.deleteIfExists(Path.of(driver.endpoint().path()));
+    link(publish("web", "plain"), "/proc");
+    start();
+    awaitRounds();
+    assertThat(metrics()).doesNotContain("csi_health_node_driver_up{");
+    link(publish("db", "polled"), "/proc");
+    eventually("it is down", () -> metrics().contains("driver_name=\"polled\",node=\"node\"} 0"));
+  }
+
+  @Test
+  void aPodThatTerminatesWithoutAMountIsNoLongerReported() throws IOException {
+    publish("web", "plain");
+    server.patch("pods", "shop", "web", "{\"metadata\": {\"finalizers\": [\"example.com/x\"]}}");
+    start();
+    eventually("it is stored", () -> reasons("web").equals(List.of("MountMissing")));
+    server.delete("pods", "shop", "web");
+    eventually("it clears", () -> reasons("web").isEmpty() && !metrics().contains("MountMissing"));
+  }
+
+  @Test
   void anAgentThatCannotEmitEventsIsNotReady() throws IOException {
     server.failNext(
         Integer.MAX_VALUE,

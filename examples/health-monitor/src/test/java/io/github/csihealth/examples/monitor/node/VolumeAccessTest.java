@@ -58,6 +58,20 @@ class VolumeAccessTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"true, READ_ONLY", "false, AS_MOUNTED"})
+  void aCompletedContainerStillCounts(boolean isReadOnly, VolumeAccess expected)
+      throws IOException {
+    String json =
+        """
+        {"spec": {"initContainers": [{"name": "copy", "volumeMounts": [{"name": "v", "readOnly": %s}]}]},
+         "status": {"initContainerStatuses": [{"name": "copy", "state": {"terminated": {"exitCode": 0}}}]}}
+        """
+            .formatted(isReadOnly);
+    assertThat(PodMounts.of(new JsonMapper().readTree(json)).accessTo("v", VolumeAccess.READ_WRITE))
+        .isEqualTo(expected);
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "ReadWriteOnce, false, errors=remount-ro, 0, READ_WRITE",
     "ReadOnlyMany, false, rw, 0, READ_ONLY",

@@ -196,6 +196,69 @@ class StatusReportTest {
   }
 
   @Test
+  void aHealthyReportSaysSoAndListsKeptVolumes() throws Exception {
+    assertThat(table()).contains("No unhealthy volume was found, but not all could be verified.");
+    server.create(
+        """
+        {"kind": "PersistentVolume", "metadata": {"name": "old", "labels": {"csihealth.github.io/replaced": "true"},
+           "annotations": {"csihealth.github.io/replaced-since": "2026-03-01T10:00:00Z"}},
+         "spec": {"capacity": {"storage": "8Gi"}, "claimRef": {"namespace": "shop", "name": "orders"}}, "status": {"phase": "Released"}}
+        """);
+    monitor();
+    assertThat(table())
+        .contains("All volumes are healthy.", "old 8Gi Released shop orders 2026-03-01T10:00:00Z");
+    assertThat(status("--fail-on-gaps").code()).isZero();
+    assertThat(table("-n", "bank")).doesNotContain("8Gi");
+    assertThat(JSON.readTree(status("-o", "json").out()).at("/keptVolumes/0/volume").asText())
+        .isEqualTo("old");
+  }
+
+  @Test
+  void theWideTableHasTheNodeThePvcAndTheWholeMessage() throws Exception {
+    String message = "long ".repeat(40) + "end";
+    var slow = new VolumeHealthCondition(DEGRADED, "Slow", message);
+    pod("web", "Running");
+    server.setHealth("shop", "orders", Instant.EPOCH, slow);
+    server.setPodHealth("shop", "web", "data", Instant.EPOCH, slow);
+    assertThat(table()).doesNotContain(message);
+    assertThat(table("-o", "wide").lines().limit(3))
+        .satisfiesExactly(
+            header -> assertThat(header).endsWith("AGE NODE PVC MESSAGE"),
+            claim -> assertThat(claim).endsWith("node-1 orders " + message),
+            pod -> assertThat(pod).startsWith("Pod").endsWith("node-1 orders " + message));
+  }
+
+  @Test
+  void missingClusterWidePermissionsAreOneGap() throws Exception {
+    server.failNext(
+        Integer.MAX_VALUE,
+        request -> request.namespace().isEmpty(),
+        Fault.status(403, "Forbidden"));
+    assertThat(table("-n", "shop").lines().filter(line -> line.startsWith("gap: ")))
+        .singleElement()
+        .asString()
+        .contains("You cannot list leases.coordination.k8s.io, csinodes", "pods in all namespaces");
+    assertThat(status("-n", "shop", "--fail-on-gaps", "--accept-gap=incomplete-input").code())
+        .isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"600, 30, true", "60, 30, false", "600, 0, false"})
+  void aPodThatIsOverdueToTerminateIsNamed(int overdue, int gracePeriod, boolean isNamed)
+      throws Exception {
+    Path dump =
+        Files.writeString(
+            folder.resolve("pod.json"),
+            """
+            {"kind": "Pod", "metadata": {"namespace": "shop", "name": "web", "deletionTimestamp": "%s", "deletionGracePeriodSeconds": %d},
+             "spec": {"nodeName": "node-1", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]}, "status": {"phase": "Succeeded"}}
+            """
+                .formatted(Instant.now().minusSeconds(overdue), gracePeriod));
+    assertThat(table("-f", dump.toString()).contains("Pods cannot terminate: shop/web."))
+        .isEqualTo(isNamed);
+  }
+
+  @Test
   void aPodThatWaitsForAVolumeIsAGapThatNoSidecarCloses() throws Exception {
     monitor();
     pod("web", "Pending");
@@ -245,7 +308,7 @@ class StatusReportTest {
 
   @Test
   void aWatchThatLosesItsConnectionDoesNotBlameTheSidecar() throws Exception {
-    var scope = new Scope("", null, Set.of());
+    var scope = new Scope("", null, Set.of(), Set.of());
     try (var client = Cluster.client(Config.fromKubeconfig(server.kubeconfig()));
         var cluster = new ClusterSource(client, true)) {
       cluster.load(scope);

@@ -1,0 +1,46 @@
+package io.github.csihealth.examples.monitor.node;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Optional;
+
+/**
+ * Judges the volumes of terminating pods by the mount table alone. A check that hangs would keep
+ * the kubelet from unmounting them.
+ */
+final class TerminatingVolumes {
+
+  /** After the grace period. The kubelet retries a failed unmount at least every two minutes. */
+  static final Duration PATIENCE = Duration.ofMinutes(5);
+
+  private static final VolumeHealthCondition STUCK =
+      AgentReason.UNMOUNT_STUCK.condition(
+          DEGRADED, "the pod is overdue to terminate, and the volume is still mounted");
+
+  private TerminatingVolumes() {}
+
+  /**
+   * The faults that the volume had, for as long as it is mounted; empty once it is not.
+   *
+   * @param known its health so far
+   */
+  static Optional<VolumeHealthReport> judge(
+      NodeVolume volume, VolumeHealthStatus known, HostMounts host, Instant now) {
+    if (volume.paths().keySet().stream().noneMatch(path -> host.topAt(path).isPresent())) {
+      return Optional.empty();
+    }
+    var conditions = new ArrayList<>(known.conditions());
+    conditions.removeIf(
+        last -> !PodView.REASONS.contains(last.reason()) || AgentReason.UNMOUNT_STUCK.isOf(last));
+    if (volume.mounts().gracePeriodEnd().orElseThrow().isBefore(now.minus(PATIENCE))) {
+      conditions.add(STUCK);
+    }
+    return Optional.of(VolumeHealthReport.of(conditions));
+  }
+}
