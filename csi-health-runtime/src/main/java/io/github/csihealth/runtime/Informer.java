@@ -295,9 +295,7 @@ public final class Informer implements AutoCloseable {
         parameter("resourceVersion", resourceVersion)
             + "watch=true&allowWatchBookmarks=true&timeoutSeconds="
             + seconds;
-    Duration pingedIdleLimit = idleLimit.plusSeconds(seconds);
-    mayWait(idleLimit);
-    try (IdleLimitedStream body = api.stream(path + query, idleLimit, pingedIdleLimit)) {
+    try (IdleLimitedStream body = open(query, idleLimit.plusSeconds(seconds))) {
       watches.opened();
       boolean wasRejected = true;
       try (JsonParser events = createParser(body)) {
@@ -404,8 +402,7 @@ public final class Informer implements AutoCloseable {
   private InputStream get(String query) throws ApiException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
       try {
-        mayWait(idleLimit.plus(MAX_THROTTLED_WAIT));
-        return api.stream(path + query, idleLimit, idleLimit);
+        return open(query, idleLimit);
       } catch (ApiException e) {
         boolean isThrottled = e.status() == 429 || (e.isRetryable() && !e.retryAfter().isZero());
         if (!isThrottled
@@ -417,6 +414,17 @@ public final class Informer implements AutoCloseable {
             "the API server throttles requests for " + resource + "; retrying: " + e.getMessage());
         Thread.sleep(Comparators.max(firstRetry, e.retryAfter()).toMillis());
       }
+    }
+  }
+
+  private IdleLimitedStream open(String query, Duration pingedIdleLimit)
+      throws ApiException, InterruptedException {
+    mayWait(idleLimit.plus(MAX_THROTTLED_WAIT));
+    try {
+      return api.stream(path + query, idleLimit, pingedIdleLimit);
+    } catch (ApiException e) {
+      watches.refused();
+      throw e;
     }
   }
 

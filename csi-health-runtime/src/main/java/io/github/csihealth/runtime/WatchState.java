@@ -24,6 +24,7 @@ final class WatchState {
 
   private boolean isOpen;
   private boolean hasDelivered;
+  private boolean isRefused;
 
   /** How long a silent watch must be open until it counts. */
   private Duration probation = Duration.ZERO;
@@ -46,7 +47,13 @@ final class WatchState {
     workedAt = ticker.read();
   }
 
+  /** Records that a list or a watch did not begin, as when the API server is down. */
+  synchronized void refused() {
+    isRefused = true;
+  }
+
   synchronized void opened() {
+    isRefused = false;
     openedAt = ticker.read();
     isOpen = true;
     hasDelivered = false;
@@ -85,9 +92,9 @@ final class WatchState {
     return !isWatched(time) && since(listedAt).compareTo(time) >= 0;
   }
 
-  /** Whether the last watch that opened was of no use. */
+  /** Whether the API server accepts watches, and the last one was of no use. */
   synchronized boolean areWatchesFruitless() {
-    return !probation.isZero();
+    return !probation.isZero() && !isRefused;
   }
 
   private Duration since(long time) {

@@ -54,6 +54,14 @@ class WatchStateTest {
   }
 
   @Test
+  void aServerThatEndsAWatchAtOnceAndThenStopsIsAnOutage() {
+    watch(0, false);
+    assertThat(state.areWatchesFruitless()).isTrue();
+    state.refused();
+    assertThat(state.areWatchesFruitless()).isFalse();
+  }
+
+  @Test
   void aListThatMakesProgressIsNotBlind() {
     ticker.advance(MINUTE);
     assertThat(state.isBlindFor(MINUTE)).isTrue();
