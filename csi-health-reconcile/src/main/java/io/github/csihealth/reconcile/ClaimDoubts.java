@@ -25,11 +25,13 @@ final class ClaimDoubts {
       unknown("HealthStale", "the health monitor does not vouch for the PVC");
   private static final VolumeHealthCondition NO_HEARTBEAT =
       unknown("NoHeartbeat", "no heartbeat in a trusted namespace covers the PVC");
+  private static final VolumeHealthCondition DRIVER_UNKNOWN =
+      unknown(
+          "DriverUnknown", "the PVC names no provisioner, and RBAC does not allow watching PVs");
   private static final VolumeHealthCondition WATCH_DOWN =
       unknown("WatchDown", "the API server cannot be watched");
 
-  /** Not empty, since that stands for a volume without CSI. */
-  private static final String UNKNOWN_DRIVER = "<unknown>";
+  private static final String PROVISIONER = "volume.kubernetes.io/storage-provisioner";
 
   private final ObservedClaims claims;
   private final ViewOptions options;
@@ -81,6 +83,9 @@ final class ClaimDoubts {
       forget(key(claim));
       return Optional.of(WATCH_DOWN);
     }
+    if (options.areVolumesForbidden && volumeOf(claim).isEmpty()) {
+      return Optional.of(DRIVER_UNKNOWN);
+    }
     Freshness freshness =
         volumeOf(claim).map(pv -> freshness(claim, pv, now)).orElse(Freshness.STALE);
     if (freshness == Freshness.FRESH) {
@@ -106,18 +111,13 @@ final class ClaimDoubts {
     if (!options.areVolumesForbidden) {
       return claims.volumeOf(claim);
     }
-    String provisioner =
-        claim
-            .annotations()
-            .getOrDefault("volume.kubernetes.io/storage-provisioner", UNKNOWN_DRIVER);
+    String provisioner = claim.annotations().get(PROVISIONER);
+    if (provisioner == null) {
+      return Optional.empty();
+    }
+    String driver = provisioner.contains("/") ? "" : provisioner; // No CSI driver has a slash.
     return Optional.of(
         new PersistentVolume(
-            claim.volumeName(),
-            provisioner,
-            "",
-            claim.uid(),
-            true,
-            Set.of(),
-            VolumeMode.FILESYSTEM));
+            claim.volumeName(), driver, "", claim.uid(), true, Set.of(), VolumeMode.FILESYSTEM));
   }
 }

@@ -245,7 +245,7 @@ public final class ClusterView {
 
   private WorkloadSelection select(String namespace, LabelSelector selector, Instant now) {
     requireCovered(namespace);
-    return new WorkloadSelection(claims, pods, namespace, selector, now);
+    return new WorkloadSelection(claims, pods, failures, namespace, selector, now);
   }
 
   private void requireCovered(String namespace) {

@@ -7,7 +7,9 @@ import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.LabelSelector;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.PodStorageHealth;
+import io.github.csihealth.model.PodStorageHealth.Finding;
 import io.github.csihealth.model.WorkloadHealth;
+import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +21,7 @@ import java.util.Set;
 final class WorkloadSelection {
   private final ObservedClaims claims;
   private final ObservedPods pods;
+  private final ObservedFailures failures;
   private final String namespace;
   private final LabelSelector selector;
   private final Instant now;
@@ -27,11 +30,13 @@ final class WorkloadSelection {
   WorkloadSelection(
       ObservedClaims claims,
       ObservedPods pods,
+      ObservedFailures failures,
       String namespace,
       LabelSelector selector,
       Instant now) {
     this.claims = claims;
     this.pods = pods;
+    this.failures = failures;
     this.namespace = namespace;
     this.selector = selector;
     this.now = now;
@@ -51,7 +56,7 @@ final class WorkloadSelection {
           && !claim.health().isHealthy()
           && !used.contains(claim.name())
           && belongsToWorkload(claim)) {
-        add(nameOf(claim), claims.storageOf(standIn(claim), null));
+        add(nameOf(claim), reportedOn(claim));
       }
     }
     return new WorkloadHealth(found, now);
@@ -78,8 +83,7 @@ final class WorkloadSelection {
       List<Pod> users = pods.usersOf(claim);
       users.forEach(pod -> add(pod.name(), pods.healthOf(pod, names::contains, now)));
       if (users.isEmpty()) {
-        Pod standIn = standIn(claim);
-        add(nameOf(claim), pods.withDoubts(standIn, claims.storageOf(standIn, null), now));
+        add(nameOf(claim), pods.withDoubts(standIn(claim), reportedOn(claim), now));
       }
     }
     return new WorkloadHealth(found, now);
@@ -89,6 +93,27 @@ final class WorkloadSelection {
     if (health.state() != HealthState.NOT_REPORTED) {
       found.put(name, health);
     }
+  }
+
+  /** The findings on the PVC itself, with the ages that its watch has shown. */
+  private PodStorageHealth reportedOn(Claim claim) {
+    PodStorageHealth stored = claims.storageOf(standIn(claim), null);
+    List<Finding> findings = stored.findings().stream().map(each -> aged(each, claim)).toList();
+    return new PodStorageHealth("", findings, stored.isReportedHealthy(), stored.healthySince());
+  }
+
+  private Finding aged(Finding stored, Claim claim) {
+    if (!failures.hasObserved(claim)) {
+      return stored;
+    }
+    return new Finding(
+        stored.volume(),
+        stored.claimName(),
+        stored.source(),
+        stored.severity(),
+        stored.condition(),
+        failures.failedSince(claim, Set.of(stored.severity()), now).orElse(stored.since()),
+        stored.lastChecked());
   }
 
   private static String nameOf(Claim claim) {

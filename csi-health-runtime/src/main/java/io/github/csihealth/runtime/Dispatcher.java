@@ -185,11 +185,16 @@ public final class Dispatcher implements AutoCloseable {
     return api.send(request.method(), request.path(), request.contentType(), request.body());
   }
 
+  /** Ends its loop, and waits for nothing. */
+  void stop() {
+    isClosed = true;
+    thread.interrupt();
+  }
+
   /** Waits for the requests in flight, each of which has a timeout. */
   @Override
   public void close() {
-    isClosed = true;
-    thread.interrupt();
+    stop();
     Uninterruptibles.joinUninterruptibly(thread);
     senders.shutdown();
     if (!Uninterruptibles.awaitTerminationUninterruptibly(senders, supervisor.patience)) {

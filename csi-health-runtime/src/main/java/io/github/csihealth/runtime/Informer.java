@@ -199,7 +199,7 @@ public final class Informer implements AutoCloseable {
         || error.getCause() instanceof JsonProcessingException) {
       resourceVersion = "";
     }
-    if (error.status() == 410) {
+    if (error.status() == 410 && !watches.keepFailing()) {
       return true;
     }
     boolean isRetried = listed.isDone() || retriesRejections || startup.shouldRetry(error);

@@ -274,7 +274,7 @@ final class Lifecycle {
     do {
       Uninterruptibles.joinUninterruptibly(thread, STALLED_TERM_WAIT);
     } while (thread.isAlive() && settings.supervisor().problem().isEmpty());
-    term.set(null);
+    Optional.ofNullable(term.getAndSet(null)).ifPresent(Term::stop);
   }
 
   /** Whether the driver responds within one lease duration, which lets it restart. */

@@ -194,11 +194,17 @@ final class Term implements AutoCloseable {
     return volumes.isWatched(grace) && claims.isWatched(grace);
   }
 
+  /** Ends its watches and its sending, and waits for nothing. Any thread may call it. */
+  void stop() {
+    volumes.close();
+    claims.close();
+    dispatcher.stop();
+  }
+
   /** Waits for the requests in flight, and sends no more. */
   @Override
   public void close() {
-    volumes.close();
-    claims.close();
+    stop();
     dispatcher.close();
     controller.withdrawHeartbeat().ifPresent(dispatcher::sendLast); // Otherwise it expires.
     ControllerSnapshot last = controller.snapshot();

@@ -10,6 +10,9 @@ import java.time.Duration;
  * or last twice as long. This class is thread-safe.
  */
 final class WatchState {
+  /** After this many in a row, lists no longer make up for watches. */
+  private static final int MAX_FRUITLESS = 3;
+
   private final Ticker ticker;
 
   /** A watch that ends sooner has failed, even without an error. */
@@ -25,6 +28,7 @@ final class WatchState {
   private boolean isOpen;
   private boolean hasDelivered;
   private boolean isRefused;
+  private int fruitlessInARow;
 
   /** How long a silent watch must be open until it counts. */
   private Duration probation = Duration.ZERO;
@@ -39,7 +43,14 @@ final class WatchState {
 
   /** Records that a list has ended, or has brought news. */
   synchronized void listed() {
-    listedAt = ticker.read();
+    if (!keepFailing()) {
+      listedAt = ticker.read();
+    }
+  }
+
+  /** Whether watches end without an event again and again, even after a list. */
+  synchronized boolean keepFailing() {
+    return fruitlessInARow >= MAX_FRUITLESS;
   }
 
   /** Records the end of the first list, before which no watch was due. */
@@ -78,6 +89,7 @@ final class WatchState {
         isFruitless
             ? Comparators.min(time.multipliedBy(2).plus(shortest), longestProbation)
             : Duration.ZERO;
+    fruitlessInARow = isFruitless ? Math.min(fruitlessInARow + 1, MAX_FRUITLESS) : 0;
     isOpen = false;
   }
 

@@ -236,7 +236,7 @@ class MonitorLivenessTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {WATCH_ERROR, ""})
+  @ValueSource(strings = {WATCH_ERROR, "{\"type\": \"ERROR\", \"object\": {\"code\": 410}}", ""})
   void aLeaderWhoseWatchesOpenOnlyToFailYields(String content) {
     faults.watchContent = content;
     HealthMonitor leader = startLeader(faulty().patience(Duration.ofSeconds(2)));

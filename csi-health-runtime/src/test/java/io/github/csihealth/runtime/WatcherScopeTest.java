@@ -297,6 +297,9 @@ class WatcherScopeTest {
     }
     assertThat(watcher.ofPods("shop", "app=db").since()).contains(start);
     awaitReason(Reason.SAFE);
+    server.delete("pods", "shop", "db-0");
+    awaitGone("db-0");
+    assertThat(watcher.ofPods("shop", "app=db").since()).contains(start);
   }
 
   @Test
@@ -361,7 +364,7 @@ class WatcherScopeTest {
     assertThat(faults.lines.has("so no volume can be replaced")).isTrue();
     assertThat(faults.lines.has("so a condition misses the faults")).isTrue();
     assertThat(watcher.readiness().isOk()).isTrue();
-    awaitPods("Unknown/NoHeartbeat");
+    awaitPods("Unknown/DriverUnknown");
 
     server.patch(
         CLAIMS,

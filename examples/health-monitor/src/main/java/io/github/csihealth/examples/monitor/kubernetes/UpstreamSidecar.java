@@ -9,6 +9,8 @@ public final class UpstreamSidecar {
   /** The name of its image, and of its field manager. */
   public static final String NAME = "csi-external-health-monitor-controller";
 
+  public static final String LEASE_PREFIX = "external-health-monitor-leader-";
+
   private UpstreamSidecar() {}
 
   /** Whether it has written the health that this PVC has. A recovery leaves no such trace. */
@@ -28,7 +30,7 @@ public final class UpstreamSidecar {
 
   /** Its Lease. It keeps upper-case letters, so for some drivers it is not a valid object name. */
   public static String leaseName(String driver) {
-    String name = "external-health-monitor-leader-" + driver.replaceAll("[^a-zA-Z0-9]", "-");
+    String name = LEASE_PREFIX + driver.replaceAll("[^a-zA-Z0-9]", "-");
     return name.endsWith("-") ? name + "X" : name;
   }
 }

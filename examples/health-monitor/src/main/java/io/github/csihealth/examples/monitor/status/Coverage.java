@@ -51,7 +51,9 @@ final class Coverage {
             .pods
             .all()
             .filter(PodEntry::runsUpstreamSidecar)
-            .map(entry -> entry.pod().namespace() + "/" + entry.pod().name())
+            .map(PodEntry::pod)
+            .filter(pod -> !holdsLease(pod))
+            .map(pod -> pod.namespace() + "/" + pod.name())
             .toList();
     awaited =
         selection
@@ -67,6 +69,18 @@ final class Coverage {
                     .claimsOf(mount.pod, mount.volume)
                     .forEach(claim -> mounts.put(claim, mount)));
     drivers = findDrivers();
+  }
+
+  /** Then its Lease names its driver. */
+  private boolean holdsLease(Pod pod) {
+    return snapshot
+        .objects()
+        .leases
+        .all()
+        .filter(lease -> lease.name().startsWith(UpstreamSidecar.LEASE_PREFIX))
+        .anyMatch(
+            lease ->
+                lease.namespace().equals(pod.namespace()) && lease.holder().equals(pod.name()));
   }
 
   private static Stream<Mount> mountsOf(Stream<PodEntry> pods) {

@@ -179,6 +179,10 @@ class StatusReportTest {
         .contains("no-heartbeat(storage)", "csi-external-health-monitor-controller writes")
         .doesNotContain("pgrade", "Install");
 
+    server.boundClaim("bank", "data", "other.example.com", "vol");
+    assertThat(table()).doesNotContain("unattributed-sidecar");
+    server.delete(CLAIMS, "bank", "data");
+
     server.delete("leases", "storage", leaseName);
     server.delete("pods", "storage", "a");
     try (var client = Cluster.client(Config.fromKubeconfig(server.kubeconfig()))) {
