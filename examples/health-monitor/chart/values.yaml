@@ -28,7 +28,8 @@ writeProbe: false
 privileged: false
 # Where SELinux is enforcing: {type: spc_t}.
 seLinuxOptions: {}
-# Their fields replace the chart's own. The agent must run as root. With hostPID its group is 65533, which closes
+# Their fields replace the chart's own, but capabilities can only be added.
+# The agent must run as root. With hostPID its group is 65533, which closes
 # the processes of other containers to it. For FUSE mounts without allow_other, set runAsGroup: 0.
 securityContext: {}
 podSecurityContext: {}

@@ -99,6 +99,10 @@ spec:
             {{- with .Values.securityContext }}
             {{- $fields := fromYaml $context }}
             {{- range $field, $value := . }}
+            {{- if eq $field "capabilities" }}
+            {{- $own := $fields.capabilities | default dict }}
+            {{- $value = merge (dict "add" (concat ($own.add | default list) ($value.add | default list))) $own }}
+            {{- end }}
             {{- $_ := set $fields $field $value }}
             {{- end }}
             {{- $context = toYaml $fields }}

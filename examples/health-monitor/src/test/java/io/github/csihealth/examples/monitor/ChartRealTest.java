@@ -178,7 +178,7 @@ class ChartRealTest {
             """
             updateStrategy: {type: OnDelete}
             env: [{name: JAVA_OPTS, value: -Xmx200m}]
-            securityContext: {runAsGroup: 0, readOnlyRootFilesystem: false}
+            securityContext: {runAsGroup: 0, readOnlyRootFilesystem: false, capabilities: {add: [DAC_READ_SEARCH]}}
             podSecurityContext: {fsGroup: 7}
             podMonitor: {enabled: true, interval: 15s}
             prometheusRule: {enabled: true, disabledAlerts: [NodeVolumeUnknown, NodeHealthWritesFailing]}
@@ -190,6 +190,7 @@ class ChartRealTest {
     assertThat(agent.findValue("env").findValuesAsText("name")).contains("NODE_NAME", "JAVA_OPTS");
     assertThat(agent.toString())
         .contains("\"runAsGroup\":0", "\"readOnlyRootFilesystem\":false", "\"runAsUser\":0")
+        .contains("\"drop\":[\"ALL\"]", "\"add\":[\"DAC_READ_SEARCH\"]")
         .contains("\"fsGroup\":7", "\"supplementalGroups\":[0]");
     assertThat(objects.get("PodMonitor").findValuesAsText("interval")).containsExactly("15s");
     List<String> all =
@@ -236,6 +237,7 @@ class ChartRealTest {
     "image.repository=, set image.repository",
     "podMonitor.enable=true, enable",
     "'prometheusRule.enabled=true,prometheusRule.disabledAlerts={NodeVolume}', not an alert",
+    "securityContext.runAsUser=1000, runAsUser",
     "resources.limit.cpu=1, limit",
     "kubeletDir=kubelet, kubeletDir",
     "checkInterval=30, checkInterval",

@@ -21,6 +21,8 @@ enum Cause {
       "The node agent on {nodes} has not checked them yet. Retry after its next round."),
   NOT_MOUNTED_YET(
       "They are not mounted yet: their pods are starting, or wait for a volume. Retry once they run."),
+  TERMINATING(
+      "Their pods are terminating, so node agents no longer check them. Retry once those are gone."),
   NOT_MOUNTED(
       "They are not mounted by any pod, so node agents cannot check them. Install the sidecar if the driver reports health, or pass --accept-gap=not-mounted."),
   NO_MONITOR(

@@ -103,7 +103,7 @@ final class ClusterSource implements AutoCloseable {
   private Gap ofPermissions() {
     return Gap.of(
         Cause.INCOMPLETE_INPUT,
-        "You cannot %s %s. %s. Ask for these permissions, or pass --accept-gap=incomplete-input."
+        "You cannot %s %s. %s. Ask for these permissions; with --heartbeat-namespace, Leases are needed only there. --accept-gap=incomplete-input accepts that faults may be missed."
             .formatted(
                 isWatching ? "list and watch" : "list",
                 String.join(", ", lossByForbidden.keySet()),

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,6 +37,7 @@ final class Coverage {
   private final NodeAgents agents;
   private final List<String> upstreamPods;
   private final Set<ClaimEntry> awaited;
+  private final Set<ClaimEntry> ofTerminatingPods;
   private final ListMultimap<ClaimEntry, Mount> mounts = ArrayListMultimap.create();
   private final List<Open<ClaimEntry>> openClaims = new ArrayList<>();
   private final List<DriverCoverage> drivers;
@@ -55,12 +57,8 @@ final class Coverage {
             .filter(pod -> !holdsLease(pod))
             .map(pod -> pod.namespace() + "/" + pod.name())
             .toList();
-    awaited =
-        selection
-            .unfinishedPods()
-            .filter(entry -> entry.waitingSince().isPresent())
-            .flatMap(entry -> snapshot.objects().claimsOf(entry.pod()))
-            .collect(Collectors.toSet());
+    awaited = claimsOfPods(entry -> entry.waitingSince().isPresent());
+    ofTerminatingPods = claimsOfPods(entry -> entry.gracePeriodEnd().isPresent());
     mountsOf(snapshot.objects().pods.all())
         .forEach(
             mount ->
@@ -69,6 +67,14 @@ final class Coverage {
                     .claimsOf(mount.pod, mount.volume)
                     .forEach(claim -> mounts.put(claim, mount)));
     drivers = findDrivers();
+  }
+
+  private Set<ClaimEntry> claimsOfPods(Predicate<PodEntry> test) {
+    return selection
+        .unfinishedPods()
+        .filter(test)
+        .flatMap(entry -> snapshot.objects().claimsOf(entry.pod()))
+        .collect(Collectors.toSet());
   }
 
   /** Then its Lease names its driver. */
@@ -221,11 +227,15 @@ final class Coverage {
 
   /** Empty if it is mounted, and each mount is checked. */
   private Optional<Unverified> whyUnchecked(ClaimEntry entry) {
-    return mounts.containsKey(entry)
-        ? mounts.get(entry).stream()
-            .flatMap(mount -> whyUnchecked(mount).stream())
-            .min(Comparator.comparing(Unverified::cause))
-        : Optional.of(awaited.contains(entry) ? Cause.NOT_MOUNTED_YET.alone() : NOT_MOUNTED);
+    if (mounts.containsKey(entry)) {
+      return mounts.get(entry).stream()
+          .flatMap(mount -> whyUnchecked(mount).stream())
+          .min(Comparator.comparing(Unverified::cause));
+    }
+    if (ofTerminatingPods.contains(entry)) {
+      return Optional.of(Cause.TERMINATING.alone());
+    }
+    return Optional.of(awaited.contains(entry) ? Cause.NOT_MOUNTED_YET.alone() : NOT_MOUNTED);
   }
 
   private Optional<Unverified> whyUnchecked(Mount mount) {

@@ -103,7 +103,7 @@ record StatusReport(
     return Stream.of(
         Gap.of(
             Cause.NO_LEASE_IN_NAMESPACE,
-            "No heartbeat was found in namespace %s. Check --heartbeat-namespace, and the sidecar or node agent."
+            "No heartbeat was found in namespace %s. Check --heartbeat-namespace, your permission to list Leases there, and the sidecar or node agent."
                 .formatted(String.join(", ", missing))));
   }
 

@@ -95,7 +95,12 @@ final class StatusTable {
     if (!report.gaps().isEmpty()) {
       return "No unhealthy volume was found, but not all could be verified." + accepted;
     }
-    return (accepted.isEmpty() ? "All volumes are healthy." : "All verified volumes are healthy.")
+    if (accepted.isEmpty()) {
+      return "All volumes are healthy.";
+    }
+    boolean hasVerified =
+        report.drivers().stream().anyMatch(driver -> driver.fresh() + driver.nodeAgent() > 0);
+    return (hasVerified ? "All verified volumes are healthy." : "No volume could be verified.")
         + accepted;
   }
 

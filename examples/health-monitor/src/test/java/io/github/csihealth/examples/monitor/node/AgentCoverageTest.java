@@ -111,6 +111,21 @@ class AgentCoverageTest extends AgentFixture {
   }
 
   @Test
+  void thePvcOfATerminatingPodIsNotAcceptedAsUnmounted() throws Exception {
+    link(publish("web", "plain"), "/proc");
+    server.boundClaim("shop", "leaving", "plain", "leaving");
+    server.create(
+        """
+        {"kind": "Pod", "metadata": {"namespace": "shop", "name": "leaving", "deletionTimestamp": "2099-01-01T00:00:00Z", "deletionGracePeriodSeconds": 30},
+         "spec": {"nodeName": "node", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "leaving"}}]}, "status": {"phase": "Running"}}
+        """);
+    start();
+    eventually("it is published", () -> !server.list("leases").isEmpty());
+    assertThat(table("--accept-gap=not-mounted"))
+        .contains("shop/leaving. Their pods are terminating");
+  }
+
+  @Test
   void theLeaseOfAnEarlierPodIsTakenOverWhereItsOwnerCannotBeChanged() throws Exception {
     server.create(
         """

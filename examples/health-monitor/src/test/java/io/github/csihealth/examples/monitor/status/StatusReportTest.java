@@ -244,6 +244,8 @@ class StatusReportTest {
         .contains("You cannot list leases.coordination.k8s.io, csinodes", "pods in all namespaces");
     assertThat(status("-n", "shop", "--fail-on-gaps", "--accept-gap=incomplete-input").code())
         .isZero();
+    assertThat(table("-n", "shop", "--accept-gap=incomplete-input"))
+        .contains("No volume could be verified.");
   }
 
   @ParameterizedTest
