@@ -17,9 +17,9 @@ import java.util.Optional;
 /** The output formats of {@code status}. None holds the whole output in memory. */
 enum StatusFormat {
   table,
-  wide,
   json,
-  yaml;
+  yaml,
+  wide;
 
   private static final JsonMapper JSON =
       JsonMapper.builder().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
