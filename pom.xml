@@ -557,6 +557,7 @@
                   <exclude>io.github.csihealth.reconcile.HealthController#HealthController()</exclude>
                   <exclude>io.github.csihealth.reconcile.Heartbeat#Heartbeat(java.lang.String,java.lang.String,java.time.Instant,java.lang.String,java.util.BitSet)</exclude>
                   <exclude>io.github.csihealth.testkit.apiserver.FakeMonitor#FakeMonitor(io.github.csihealth.testkit.apiserver.InMemoryApiServer)</exclude>
+                  <exclude>io.github.csihealth.runtime.Dispatcher#Dispatcher(io.github.csihealth.reconcile.HealthController,io.github.csihealth.runtime.KubernetesApi,java.util.function.BooleanSupplier,io.github.csihealth.runtime.Log)</exclude>
                 </excludes>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
