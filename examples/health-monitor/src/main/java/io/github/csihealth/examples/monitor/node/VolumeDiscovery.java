@@ -50,8 +50,7 @@ final class VolumeDiscovery {
         } catch (IOException e) {
           PodMounts mounts = mountsByUid.get(pod.uid());
           if (mounts != null && mounts.isTerminating()) {
-            controller.ignore(pod.uid(), volume.name()); // The kubelet is removing its files.
-            continue;
+            continue; // It is not checked anyway, and keeps its health.
           }
           List<VolumeHealthCondition> unknown =
               MountFault.CHECK_FAILED.report(Errors.describe(e)).unknownConditions();
@@ -78,7 +77,8 @@ final class VolumeDiscovery {
       return Optional.empty();
     }
     KubeletDirectory.Location location =
-        kubelet.find(pod, volume, claim == null ? volume.name() : claim.volumeName()).orElse(null);
+        locate(pod, volume, claim == null ? volume.name() : claim.volumeName(), mounts)
+            .orElse(null);
     if (location == null) {
       return Optional.empty();
     }
@@ -89,6 +89,18 @@ final class VolumeDiscovery {
     // Some drivers mount every inline volume read-only.
     VolumeAccess access = claim == null ? VolumeAccess.AS_MOUNTED : claims.accessOf(claim);
     return Optional.of(new NodeVolume(pod, volume, mounts, location, access));
+  }
+
+  private Optional<KubeletDirectory.Location> locate(
+      Pod pod, Pod.Volume volume, String name, PodMounts mounts) throws IOException {
+    try {
+      return kubelet.find(pod, volume, name);
+    } catch (IOException e) {
+      if (mounts.isTerminating()) {
+        return Optional.empty(); // The kubelet removes its files after the unmount.
+      }
+      throw e;
+    }
   }
 
   private ClaimCache.Entry claimOf(Pod pod, Pod.Volume volume)

@@ -74,12 +74,33 @@ class NodeAgentTest extends AgentFixture {
 
   @Test
   void aPodThatTerminatesWithoutAMountIsNoLongerReported() throws IOException {
-    publish("web", "plain");
+    Path mount = publish("web", "plain");
     server.patch("pods", "shop", "web", "{\"metadata\": {\"finalizers\": [\"example.com/x\"]}}");
     start();
     eventually("it is stored", () -> reasons("web").equals(List.of("MountMissing")));
     server.delete("pods", "shop", "web");
     eventually("it clears", () -> reasons("web").isEmpty() && !metrics().contains("MountMissing"));
+    Files.delete(mount.resolveSibling("vol_data.json"));
+    awaitRounds();
+    assertThat(metrics()).doesNotContain("csi_health_node_volume_status{");
+  }
+
+  @Test
+  void aTerminatingPodKeepsItsStoredFaultWhileItsPvcCannotBeRead() throws IOException {
+    publish("web", "plain");
+    var stored = new VolumeHealthStatus(MountFault.HUNG.report("").conditions(), Instant.EPOCH);
+    String patch =
+        PodHealthAnnotation.patch(server.pod("shop", "web"), Map.of("web", stored)).body();
+    server.patchStatus("pods", "shop", "web", patch);
+    server.patch("pods", "shop", "web", "{\"metadata\": {\"finalizers\": [\"example.com/x\"]}}");
+    server.delete("pods", "shop", "web");
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("get", "persistentvolumeclaims", ""),
+        Fault.status(503, "Unavailable"));
+    start();
+    awaitRounds();
+    assertThat(reasons("web")).containsExactly("MountHung");
   }
 
   @Test
