@@ -38,6 +38,8 @@ final class Backend {
     LAST_PAGE_FAILS,
     UNAVAILABLE,
     NOT_FOUND,
+    /** Lists fail, and Get responds without {@code volume_health}. */
+    EMPTY_GET,
     /** The next list omits all volumes, and Get fails until the list after it. */
     GAP,
     IN_GAP,
@@ -74,6 +76,7 @@ final class Backend {
   private final Set<String> otherCalls = new TreeSet<>();
 
   final Hang hang = new Hang();
+  final EndlessLists endlessLists = new EndlessLists();
 
   Backend(String driverName) {
     driver =
@@ -91,6 +94,7 @@ final class Backend {
     offersList = true;
     aborts.clear();
     hang.disarm();
+    endlessLists.end();
     driver.controllerCapabilities(
         RPC.Type.CREATE_DELETE_VOLUME, RPC.Type.GET_VOLUME_HEALTH, RPC.Type.LIST_VOLUME_HEALTH);
   }
@@ -160,6 +164,9 @@ final class Backend {
     }
     failIf(mode == Mode.UNAVAILABLE || mode == Mode.IN_GAP, Status.UNAVAILABLE);
     failIf(mode == Mode.NOT_FOUND || !volumes.containsKey(handle), Status.NOT_FOUND);
+    if (mode == Mode.EMPTY_GET) {
+      return ControllerGetVolumeHealthResponse.getDefaultInstance();
+    }
     return ControllerGetVolumeHealthResponse.newBuilder().setVolumeHealth(health(handle)).build();
   }
 
@@ -182,7 +189,13 @@ final class Backend {
     } else {
       otherCalls.add("ControllerListVolumeHealth, but only for further pages");
     }
-    failIf(mode == Mode.UNAVAILABLE || mode == Mode.NOT_FOUND, Status.UNAVAILABLE);
+    failIf(
+        mode == Mode.UNAVAILABLE || mode == Mode.NOT_FOUND || mode == Mode.EMPTY_GET,
+        Status.UNAVAILABLE);
+    if (endlessLists.repeatsAfter(token)) {
+      return FakeDriver.page(EndlessLists.TOKEN);
+    }
+    failIf(token.equals(EndlessLists.TOKEN), Status.INTERNAL);
     if (mode == Mode.IN_GAP) {
       return FakeDriver.page("");
     }

@@ -38,7 +38,10 @@ public enum ContractRule {
   UNKNOWN_STATUSES_ARE_TOLERATED("KEP-1432, Goals"),
   /** A Pending PVC that names the PV gets no health, nor does one of another driver. */
   ONLY_THE_BOUND_PVC_GETS_HEALTH("Kubernetes API, PersistentVolume spec.claimRef and spec.csi"),
-  /** A PVC that is recreated under its name ends up with the health of its own volume. */
+  /**
+   * A PVC that is recreated under its name ends up with the health of its own volume, once the old
+   * PV is Released.
+   */
   RECREATED_PVCS_GET_THEIR_OWN_HEALTH("Kubernetes API, metadata.uid"),
   /** Health is stored despite a conflict, throttling, a server error or a lost response. */
   FAILED_WRITES_ARE_RETRIED(Source.IMPLIED),
@@ -95,7 +98,31 @@ public enum ContractRule {
   ALL_API_PAGES_ARE_READ("Kubernetes API, ListOptions limit and continue"),
 
   /** Health is stored although a get, list or watch has failed. */
-  FAILED_READS_ARE_RETRIED("Kubernetes API conventions, HTTP Status codes");
+  FAILED_READS_ARE_RETRIED("Kubernetes API conventions, HTTP Status codes"),
+
+  /**
+   * A PVC gets no health from a Bound PV whose {@code claimRef} has its name but another UID. The
+   * PV of a deleted PVC is in that state until Kubernetes releases it.
+   */
+  BINDINGS_ARE_MATCHED_BY_UID("Kubernetes API, PersistentVolume spec.claimRef.uid"),
+
+  /**
+   * Optional: a list whose {@code next_token} repeats for ever is abandoned within the {@linkplain
+   * ContractOptions#timeout timeout}, and clears nothing.
+   */
+  ENDLESS_LISTS_ARE_ABANDONED(Source.SDK),
+
+  /**
+   * Optional: a write that the API server never responds to is sent again within four times the
+   * {@linkplain ContractOptions#timeout timeout}.
+   */
+  HUNG_API_REQUESTS_TIME_OUT(Source.SDK),
+
+  /**
+   * Optional: a Get response without {@code volume_health} is no recovery. CSI requires that field,
+   * but does not say what to do without it.
+   */
+  EMPTY_RESPONSES_CLEAR_NOTHING(Source.SDK);
 
   private static final class Source {
     static final String RECONCILIATION = "KEP-1432, Reconciliation contract";

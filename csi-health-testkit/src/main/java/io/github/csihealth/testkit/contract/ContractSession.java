@@ -3,33 +3,40 @@ package io.github.csihealth.testkit.contract;
 import static io.github.csihealth.testkit.contract.ContractRule.ALL_API_PAGES_ARE_READ;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_READS_ARE_RETRIED;
 import static io.github.csihealth.testkit.contract.ContractRule.NEW_MESSAGES_ARE_STORED;
-import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
 import static io.github.csihealth.testkit.contract.ContractRule.WATCHES_ARE_RESUMED;
 
-import com.google.common.collect.Iterables;
+import io.github.csihealth.testkit.contract.HistoryPlayer.Outcome;
 import io.github.csihealth.testkit.contract.Step.Kind;
-import io.github.csihealth.testkit.contract.Violation.Symptom;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * Runs the tests of one {@link ControllerContract}, one at a time, on one API server and driver.
+ * Runs the tests of one {@link ControllerContract}, one at a time, on one API server and driver. A
+ * violation fails only the test of its own rule. Any other test that runs into it is skipped.
  */
 final class ContractSession {
-  private record Failure(Violation violation, History history) {}
-
   private final ContractOptions options;
   private final ContractEnvironment environment;
   private final ControllerRunner controller;
-  private boolean isHopeless;
-  private boolean hasPassedAStep;
-  private int histories;
-  private int stepsBegun;
+  private final HistoryPlayer player;
+
+  /** The first violation of each rule, in whichever test it occurred. */
+  private final Map<ContractRule, Failure> violated = new EnumMap<>(ContractRule.class);
+
+  /** The rules whose test has failed. */
+  private final Set<ContractRule> reported = EnumSet.noneOf(ContractRule.class);
+
+  /** The rule whose violation keeps the controller from working at all. */
+  private @Nullable ContractRule blocker;
 
   ContractSession(ControllerContract contract, ContractOptions options) throws IOException {
     this.options = options;
@@ -37,26 +44,104 @@ final class ContractSession {
     environment.server.boundClaim("default", "idle", options.driverName, Backend.IDLE_VOLUME);
     controller =
         new ControllerRunner(environment, () -> contract.start(environment), options.timeout);
+    player = new HistoryPlayer(environment, controller, options);
   }
 
   synchronized void check(ContractRule rule) throws Exception {
     Assumptions.assumeTrue(options.rules.contains(rule), "the rule is disabled");
+    failIfViolated(rule);
     start();
     assumeApplicable(rule);
-    var history =
-        new History(
-            Scenarios.of(rule, options).steps().stream()
-                .filter(step -> isPlayable(step.kind()))
-                .toList());
-    try {
-      play(history);
-    } catch (Violation violation) {
-      Failure cause = causeOf(violation, history);
-      Assumptions.assumeTrue(
-          isHopeless || options.rules.contains(cause.violation.rule),
-          "it depends on the disabled rule " + cause.violation.rule);
-      throw cause.history.failure(cause.violation, "History");
+    List<Failure> failures = playScenario(rule);
+    failIfViolated(rule);
+    if (!failures.isEmpty()) {
+      skipBecauseOf(failures.get(0));
     }
+    assumeExercised(rule);
+  }
+
+  /** The enabled rules that were violated only after their own test had ended. */
+  synchronized List<ContractRule> unreportedRules() {
+    return violated.keySet().stream()
+        .filter(rule -> options.rules.contains(rule) && !reported.contains(rule))
+        .toList();
+  }
+
+  private void failIfViolated(ContractRule rule) {
+    Failure failure = violated.get(rule);
+    if (failure != null) {
+      reported.add(rule);
+      throw failure.toError();
+    }
+  }
+
+  private void skipBecauseOf(Failure other) {
+    String state = options.rules.contains(other.rule()) ? "" : ", which is disabled";
+    Assumptions.abort(
+        "it depends on the rule %s%s. %s"
+            .formatted(other.rule(), state, other.toError().getMessage()));
+  }
+
+  /**
+   * Plays the history of a rule, and returns the violations of all rules. A step that violates
+   * another rule is left out, so that the steps after it can still find a violation of this one.
+   */
+  private List<Failure> playScenario(ContractRule rule) throws Exception {
+    var steps = new ArrayList<>(Scenarios.of(rule, options).steps());
+    steps.removeIf(step -> !isPlayable(step.kind()));
+    var failures = new ArrayList<Failure>();
+    int stepsLeft = steps.size();
+    while (stepsLeft > 0 && !violated.containsKey(rule)) {
+      Outcome outcome = player.play(new History(steps));
+      for (Failure failure : withCauses(outcome)) {
+        failures.add(failure);
+        violated.putIfAbsent(failure.rule(), failure);
+      }
+      int stepsBegun = outcome.stop().map(stop -> stop.history().steps().size()).orElse(0);
+      if (stepsBegun == 0) {
+        break;
+      }
+      stepsLeft = steps.size() - stepsBegun;
+      steps.remove(stepsBegun - 1);
+    }
+    return failures;
+  }
+
+  /** The failures of a history. The one that ended it is replaced by its cause. */
+  private List<Failure> withCauses(Outcome outcome) throws Exception {
+    var failures = new ArrayList<>(outcome.sideFailures());
+    if (outcome.stop().isPresent()) {
+      Failure stop = outcome.stop().get();
+      Failure cause = violated.containsKey(stop.rule()) ? stop : player.causeOf(stop);
+      if (player.preventsEverything(cause)) {
+        blocker = cause.rule();
+        reported.add(cause.rule());
+        throw cause.toError();
+      }
+      failures.add(cause);
+    }
+    return failures;
+  }
+
+  private void assumeApplicable(ContractRule rule) {
+    switch (rule) {
+      case ALL_PAGES_ARE_READ,
+          REPEATED_ENTRIES_ARE_TOLERATED,
+          HUNG_RPCS_TIME_OUT,
+          DRIVERS_WITHOUT_LIST_ARE_POLLED,
+          INVALID_REPORTS_ARE_REPAIRED,
+          NEW_MESSAGES_ARE_STORED,
+          ENDLESS_LISTS_ARE_ABANDONED,
+          EMPTY_RESPONSES_CLEAR_NOTHING ->
+          Assumptions.assumeFalse(
+              environment.backend.isVendorApiUsed(), "it does not apply to a vendor API");
+      case ORDER_IS_NO_CHANGE, UNKNOWN_STATUSES_ARE_TOLERATED ->
+          Assumptions.assumeTrue(options.maxConditions > 1, "a volume has only one condition");
+      default -> {}
+    }
+  }
+
+  private void assumeExercised(ContractRule rule) {
     Assumptions.assumeTrue(
         rule != NEW_MESSAGES_ARE_STORED || environment.isTimeSimulated(),
         "it needs a stepped controller on the environment's clock");
@@ -67,140 +152,67 @@ final class ContractSession {
         "the controller makes no such request");
   }
 
-  private void assumeApplicable(ContractRule rule) {
-    switch (rule) {
-      case ALL_PAGES_ARE_READ,
-          REPEATED_ENTRIES_ARE_TOLERATED,
-          HUNG_RPCS_TIME_OUT,
-          DRIVERS_WITHOUT_LIST_ARE_POLLED,
-          INVALID_REPORTS_ARE_REPAIRED,
-          NEW_MESSAGES_ARE_STORED ->
-          Assumptions.assumeFalse(
-              environment.backend.isVendorApiUsed(), "it does not apply to a vendor API");
-      case ORDER_IS_NO_CHANGE, UNKNOWN_STATUSES_ARE_TOLERATED ->
-          Assumptions.assumeTrue(options.maxConditions > 1, "a volume has only one condition");
-      default -> {}
-    }
-  }
-
   private boolean isPlayable(Kind kind) {
     return !(kind.needsCsi() && environment.backend.isVendorApiUsed())
         && (kind != Kind.MIXED || options.maxConditions > 1);
   }
 
   synchronized void checkRandomHistories() throws Exception {
+    // They would mostly find the same bug again, under whichever rule it breaks first.
+    violated.values().stream()
+        .filter(failure -> options.rules.contains(failure.rule()))
+        .findFirst()
+        .ifPresent(this::skipBecauseOf);
     start();
-    // Restarting a process takes seconds, so only its named tests do that.
-    List<Kind> kinds =
-        Stream.of(Kind.values())
-            .filter(
-                kind ->
-                    kind == Kind.REPORT
-                        || (isPlayable(kind)
-                            && !kind.isSlow()
-                            && options.rules.contains(kind.rule)
-                            && (controller.isStepped() || !kind.restarts())))
-            .toList();
+    List<Kind> kinds = Stream.of(Kind.values()).filter(this::occursInRandomHistories).toList();
+    int histories =
+        Objects.requireNonNullElse(options.histories, environment.isTimeSimulated() ? 25 : 3);
     int passed = 0;
-    for (int i = 0;
-        i < Objects.requireNonNullElse(options.histories, environment.isTimeSimulated() ? 25 : 3);
-        i++) {
-      History history = History.random(options.seed + i, kinds, List.of("a", "a", "b"), options);
-      try {
-        play(history);
+    for (long seed = options.seed; seed < options.seed + histories; seed++) {
+      History history = History.random(seed, kinds, List.of("a", "a", "b"), options);
+      List<Failure> failures = withCauses(player.play(history));
+      for (Failure failure : failures) {
+        if (options.rules.contains(failure.rule())) {
+          throw shrink(failure, seed);
+        }
+      }
+      if (failures.isEmpty()) {
         passed++;
-      } catch (Violation violation) {
-        Failure cause = causeOf(violation, history);
-        if (isHopeless) {
-          throw cause.history.failure(cause.violation, "History");
-        }
-        if (options.rules.contains(cause.violation.rule)) {
-          throw cause.history.shrink(cause.violation, options.seed + i, this::play);
-        }
       }
     }
     Assumptions.assumeTrue(passed > 0, "every history ran into a disabled rule");
   }
 
-  /**
-   * If a report was not stored in a step with a disturbance, repeats the history without it. If the
-   * report is still not stored, the controller breaks a more basic rule than the step's.
-   */
-  private Failure causeOf(Violation violation, History history) throws Exception {
-    History played = playedPartOf(history);
-    // It has no step if the controller did not start.
-    Step last = Iterables.getLast(played.steps(), new Step(Kind.REPORT, "", List.of()));
-    boolean recreates = last.kind().undisturbed() == Kind.RECREATE;
-    if (recreates || (violation.isMissingWrite() && last.kind() != Kind.REPORT)) {
-      var steps = new ArrayList<>(played.steps());
-      steps.set(steps.size() - 1, new Step(last.kind().undisturbed(), last.pvc(), last.report()));
-      var undisturbed = new History(steps);
-      try {
-        play(undisturbed);
-      } catch (Violation basic) {
-        if (recreates) {
-          return causeOf(basic, undisturbed);
-        }
-        if (basic.isMissingWrite()) {
-          return stopIfHopeless(new Failure(basic, playedPartOf(undisturbed)));
-        }
-      }
-    }
-    return stopIfHopeless(new Failure(violation, played));
+  private boolean occursInRandomHistories(Kind kind) {
+    // Restarting a process takes seconds, so only its named tests do that.
+    return kind == Kind.REPORT
+        || (isPlayable(kind)
+            && !kind.isSlow()
+            && options.rules.contains(kind.rule)
+            && (controller.isStepped() || !kind.restarts()));
   }
 
-  /** Each further test would wait for its timeout, and fail for the same reason. */
-  private Failure stopIfHopeless(Failure failure) {
-    Violation violation = failure.violation;
-    isHopeless =
-        violation.symptom == Symptom.STANDSTILL
-            ? !hasPassedAStep
-                && failure.history.steps().stream().allMatch(step -> step.kind() == Kind.REPORT)
-            : violation.isMissingWrite()
-                && violation.rule == REPORTS_ARE_STORED
-                && !environment.hasStoredHealth;
-    return failure;
-  }
-
-  private History playedPartOf(History history) {
-    return new History(history.steps().subList(0, stepsBegun));
+  private AssertionError shrink(Failure failure, long seed) throws Exception {
+    History.Player findsTheSameRule =
+        candidate -> {
+          for (Failure again : player.play(candidate).failures()) {
+            if (again.rule() == failure.rule()) {
+              throw again.violation();
+            }
+          }
+        };
+    return failure.history().shrink(failure.violation(), seed, findsTheSameRule);
   }
 
   private void start() throws Exception {
-    Assumptions.assumeFalse(
-        isHopeless, "the controller cannot work at all; see the test that failed");
+    Assumptions.assumeTrue(
+        blocker == null,
+        () -> "the controller cannot work at all; see the violation of the rule " + blocker);
     try {
-      controller.start(REPORTS_ARE_STORED);
+      player.startController();
     } catch (Violation violation) {
-      isHopeless = true;
-      throw withEvidence(violation);
-    }
-  }
-
-  private Violation withEvidence(Violation violation) throws IOException {
-    return violation.plus(environment.describeRejections() + controller.lastWords());
-  }
-
-  private void play(History history) throws Exception {
-    var claims = new TestClaims(environment, "test-" + ++histories);
-    boolean isReusable = false;
-    stepsBegun = 0;
-    try {
-      controller.start(REPORTS_ARE_STORED);
-      for (Step step : history.steps()) {
-        stepsBegun++;
-        new StepPlayer(environment, controller, claims, step, options).play();
-        hasPassedAStep = true;
-      }
-      isReusable = !controller.isStepped() && environment.backend.offersList();
-    } catch (Violation violation) {
-      throw withEvidence(violation);
-    } finally {
-      if (!isReusable) {
-        controller.stop();
-      }
-      claims.deleteAll();
-      environment.endHistory();
+      blocker = violation.rule;
+      throw violation;
     }
   }
 

@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.contract;
 
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
 import java.io.IOException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -11,8 +13,11 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * JUnit tests of KEP-1432's reconciliation contract for your controller: one for each {@link
- * ContractRule}, and random histories. They observe only RPCs and API requests. If the controller
- * cannot work at all, one test fails and the others are skipped.
+ * ContractRule}, and random histories. They observe only RPCs and API requests.
+ *
+ * <p>A violation fails the test of the rule that it breaks. Other tests that run into it are
+ * skipped, and name that rule. If the rule's own test has already passed, a second test of that
+ * rule fails at the end.
  *
  * <pre>{@code
  * class MyControllerTest extends ControllerContract {
@@ -45,11 +50,18 @@ public abstract class ControllerContract {
     configure(options);
     var tests = new ContractSession(this, options);
     session = tests;
-    return Stream.concat(
+    Stream<DynamicTest> rules =
         Stream.of(ContractRule.values())
             .filter(rule -> !rule.isOptional() || options.rules.contains(rule))
-            .map(rule -> DynamicTest.dynamicTest(rule.name(), () -> tests.check(rule))),
-        Stream.of(DynamicTest.dynamicTest("random histories", tests::checkRandomHistories)));
+            .map(rule -> dynamicTest(rule.name(), () -> tests.check(rule)));
+    Stream<DynamicTest> random =
+        Stream.of(dynamicTest("random histories", tests::checkRandomHistories));
+    // The stream is lazy, so these are created after all others have run.
+    Stream<DynamicTest> foundLate =
+        Stream.of(tests)
+            .flatMap(finished -> finished.unreportedRules().stream())
+            .map(rule -> dynamicTest(rule + ", found by a later test", () -> tests.check(rule)));
+    return Stream.concat(rules, Stream.concat(random, foundLate));
   }
 
   @AfterEach

@@ -9,11 +9,10 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lets one RPC hang. If it has a deadline, it fails at once as it would then, which saves the wait.
- */
+/** Lets one RPC or API request hang, and finds out whether the caller gives up on it. */
 final class Hang {
 
   /** A longer deadline is as good as none. */
@@ -30,7 +29,7 @@ final class Hang {
 
   private final AtomicReference<State> state = new AtomicReference<>(State.IDLE);
   private volatile Duration limit = Duration.ZERO;
-  private volatile @Nullable Message hanging;
+  private volatile @Nullable Object hanging;
 
   void arm(Duration limit) {
     this.limit = limit;
@@ -45,22 +44,44 @@ final class Hang {
     return state.get();
   }
 
-  /** Returns the request if it is to be answered. */
+  boolean isOver() {
+    return state().compareTo(State.HANGING) > 0;
+  }
+
+  /**
+   * Returns the request of an RPC that does not hang. One with a deadline fails at once as it would
+   * then, which saves the wait.
+   */
   <Q extends Message> Q before(Q request) {
-    if (!state.compareAndSet(State.ARMED, State.HANGING)) {
-      if (request.equals(hanging)) {
-        state.compareAndSet(State.HANGING, State.GIVEN_UP);
-      }
-      return request;
-    }
-    hanging = request;
     Context call = Context.current();
     Deadline deadline = call.getDeadline();
     boolean hasDeadline =
         deadline != null && deadline.timeRemaining(TimeUnit.SECONDS) < MAX_DEADLINE.toSeconds();
+    if (hold(request, () -> hasDeadline || call.isCancelled())) {
+      throw Status.DEADLINE_EXCEEDED
+          .withDescription("injected by the contract")
+          .asRuntimeException();
+    }
+    return request;
+  }
+
+  /**
+   * Blocks the first request after {@link #arm}, until the caller gives up or the limit has passed.
+   *
+   * @param request equal for a repetition of the request
+   * @return whether this was the request that hangs
+   */
+  boolean hold(Object request, BooleanSupplier isAbandoned) {
+    if (!state.compareAndSet(State.ARMED, State.HANGING)) {
+      if (request.equals(hanging)) {
+        state.compareAndSet(State.HANGING, State.GIVEN_UP);
+      }
+      return false;
+    }
+    hanging = request;
     var elapsed = Stopwatch.createStarted();
     while (state.get() == State.HANGING) {
-      if (hasDeadline || call.isCancelled()) {
+      if (isAbandoned.getAsBoolean()) {
         state.compareAndSet(State.HANGING, State.GIVEN_UP);
       } else if (elapsed.elapsed().compareTo(limit) > 0) {
         state.compareAndSet(State.HANGING, State.WAITED_FOR);
@@ -68,6 +89,6 @@ final class Hang {
         Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(5));
       }
     }
-    throw Status.DEADLINE_EXCEEDED.withDescription("injected by the contract").asRuntimeException();
+    return true;
   }
 }

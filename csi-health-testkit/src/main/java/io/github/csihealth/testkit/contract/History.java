@@ -96,7 +96,7 @@ record History(List<Step> steps) {
   private List<History> smaller() {
     var candidates = new ArrayList<History>();
     for (int i = 1; i < steps.size() - 1; i++) {
-      candidates.add(new History(steps.subList(0, i)));
+      candidates.add(first(i));
     }
     for (int i = 0; i < steps.size(); i++) {
       candidates.add(new History(splice(steps, i, List.of())));
@@ -112,6 +112,15 @@ record History(List<Step> steps) {
       }
     }
     return candidates;
+  }
+
+  History first(int count) {
+    return new History(List.copyOf(steps.subList(0, count)));
+  }
+
+  /** This history without the disturbance of its last step. */
+  History withUndisturbedEnd() {
+    return new History(splice(steps, steps.size() - 1, Iterables.getLast(steps).undisturbed()));
   }
 
   private History with(int index, Step step) {

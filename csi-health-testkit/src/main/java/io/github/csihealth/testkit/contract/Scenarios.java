@@ -103,6 +103,16 @@ final class Scenarios {
               List.of(fails, step(Kind.WATCH_ENDS, other), step(Kind.WATCH_EXPIRES, one));
           case ALL_API_PAGES_ARE_READ -> List.of(step(Kind.SHORT_PAGES, one));
           case FAILED_READS_ARE_RETRIED -> List.of(fails, step(Kind.READS_FAIL, other));
+          case BINDINGS_ARE_MATCHED_BY_UID -> List.of(fails, step(Kind.STALE_BINDING, none));
+          case ENDLESS_LISTS_ARE_ABANDONED ->
+              List.of(fails, step(Kind.ENDLESS_LIST, one), step(Kind.REPORT, other));
+          case HUNG_API_REQUESTS_TIME_OUT -> List.of(step(Kind.WRITE_HANGS, one));
+          case EMPTY_RESPONSES_CLEAR_NOTHING ->
+              List.of(
+                  fails,
+                  step(Kind.EMPTY_GET, one),
+                  step(Kind.GET_ONLY, one),
+                  step(Kind.EMPTY_GET, one));
         });
   }
 

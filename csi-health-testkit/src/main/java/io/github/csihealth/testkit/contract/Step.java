@@ -2,12 +2,16 @@ package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.testkit.contract.ContractRule.ALL_API_PAGES_ARE_READ;
 import static io.github.csihealth.testkit.contract.ContractRule.ALL_PAGES_ARE_READ;
+import static io.github.csihealth.testkit.contract.ContractRule.BINDINGS_ARE_MATCHED_BY_UID;
 import static io.github.csihealth.testkit.contract.ContractRule.DRIVERS_WITHOUT_LIST_ARE_POLLED;
 import static io.github.csihealth.testkit.contract.ContractRule.DROPPED_WRITES_SLOW_DOWN;
+import static io.github.csihealth.testkit.contract.ContractRule.EMPTY_RESPONSES_CLEAR_NOTHING;
+import static io.github.csihealth.testkit.contract.ContractRule.ENDLESS_LISTS_ARE_ABANDONED;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_READS_ARE_RETRIED;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_RPCS_CLEAR_NOTHING;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_WRITES_ARE_RETRIED;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILURES_BLOCK_NO_OTHER_VOLUME;
+import static io.github.csihealth.testkit.contract.ContractRule.HUNG_API_REQUESTS_TIME_OUT;
 import static io.github.csihealth.testkit.contract.ContractRule.HUNG_RPCS_TIME_OUT;
 import static io.github.csihealth.testkit.contract.ContractRule.INVALID_REPORTS_ARE_REPAIRED;
 import static io.github.csihealth.testkit.contract.ContractRule.LATE_BINDINGS_ARE_FOLLOWED;
@@ -70,7 +74,7 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
         "a Pending PVC names the PV of PVC %s, and another driver's PV has its volume handle"),
     RECREATE(
         RECREATED_PVCS_GET_THEIR_OWN_HEALTH,
-        "PVC %s is recreated on a new volume with %s; the old PV stays"),
+        "PVC %s is recreated on a new volume with %s; the old PV is Released"),
     RECREATE_IN_WRITE(
         RECREATED_PVCS_GET_THEIR_OWN_HEALTH,
         "while %2$s is being written, PVC %1$s is recreated on a healthy volume"),
@@ -132,7 +136,19 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
         "the controller restarts; API lists have short and empty pages, and one continue token expires; the driver reports %2$s for PVC %1$s"),
     READS_FAIL(
         FAILED_READS_ARE_RETRIED,
-        "watches end, and the next read of PVCs and of PVs gets 503; PVC %s is recreated on a volume with %s");
+        "watches end, and the next read of PVCs and of PVs gets 503; PVC %s is recreated on a volume with %s"),
+    STALE_BINDING(
+        BINDINGS_ARE_MATCHED_BY_UID,
+        "PVC %s is recreated on a new volume with %s; the old PV stays Bound for a few polls"),
+    ENDLESS_LIST(ENDLESS_LISTS_ARE_ABANDONED, "three lists return the same next_token for ever"),
+    WRITE_HANGS(
+        HUNG_API_REQUESTS_TIME_OUT,
+        "the driver reports %2$s for PVC %1$s, and the write gets no response"),
+    EMPTY_GET(
+        EMPTY_RESPONSES_CLEAR_NOTHING,
+        "lists fail, and Get responds without volume_health, for a few polls"),
+    OUTDATED(
+        STORED_HEALTH_IS_THE_BASELINE, "PVC %s appears with %s stored, but its volume is healthy");
 
     final ContractRule rule;
     private final String text;
@@ -146,16 +162,30 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
       return this == RESTART || this == GET_ONLY || this == GATE;
     }
 
-    /** What remains of it without the disturbance that its rule is about. */
-    Kind undisturbed() {
-      return Set.of(LATE_BINDING, WATCH_ENDS, WATCH_EXPIRES, SHORT_PAGES, READS_FAIL).contains(this)
-          ? RECREATE
-          : REPORT;
+    private Kind undisturbed() {
+      return switch (this) {
+        case BROKEN_LIST, EXPIRED_TOKEN -> PAGED;
+        case WRITE_HANGS -> SERVER_ERROR;
+        case RECREATE_IN_WRITE -> OUTDATED;
+        case SHORT_PAGES -> WATCH_EXPIRES;
+        case READS_FAIL -> WATCH_ENDS;
+        case LATE_BINDING, STALE_BINDING, WATCH_ENDS, WATCH_EXPIRES -> RECREATE;
+        case EMPTY_GET, ENDLESS_LIST -> OUTAGE;
+        default -> REPORT;
+      };
     }
 
     /** Whether a correct controller may need seconds of real time for it. */
     boolean isSlow() {
-      return Set.of(THROTTLED, HANG, WATCH_ENDS, WATCH_EXPIRES, SHORT_PAGES, READS_FAIL)
+      return Set.of(
+              THROTTLED,
+              HANG,
+              ENDLESS_LIST,
+              WRITE_HANGS,
+              WATCH_ENDS,
+              WATCH_EXPIRES,
+              SHORT_PAGES,
+              READS_FAIL)
           .contains(this);
     }
 
@@ -169,9 +199,20 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
               HEALTHY_LISTED,
               EXPIRED_TOKEN,
               REPEATED,
-              HANG)
+              HANG,
+              ENDLESS_LIST,
+              EMPTY_GET)
           .contains(this);
     }
+  }
+
+  /** The steps that ask the same of the controller, without what this step's rule is about. */
+  List<Step> undisturbed() {
+    var simpler = new Step(kind.undisturbed(), pvc, report);
+    if (kind == Kind.OUTDATED) {
+      return List.of(simpler, new Step(Kind.REPORT, pvc, List.of()));
+    }
+    return List.of(simpler);
   }
 
   @Override

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -65,19 +66,26 @@ final class StepPlayer {
     claims.beginStep(rule);
     act();
     awaitTruth();
+    awaitRelease();
     awaitSilence();
     awaitTruth();
     environment.backend.set(Mode.NORMAL);
   }
 
+  /** Gives the controller's cache time to see that the PV of a recreated PVC was released. */
+  private void awaitRelease() throws Exception {
+    if (claims.mayInheritHealth()) {
+      controller.polls(rule, 2);
+      awaitTruth();
+      claims.forbidInheritedHealth();
+    }
+  }
+
   private void act() throws Exception {
     switch (step.kind()) {
       case REPORT -> claim().report(step.report());
-      case EXISTING ->
-          claims.recreate(
-              step.pvc(),
-              step.report(),
-              new VolumeHealthStatus(step.report(), Instant.now().minus(Duration.ofHours(1))));
+      case EXISTING -> recreateWithStoredHealth();
+      case OUTDATED -> claims.recreate(step.pvc(), List.of(), storedAnHourAgo());
       case PAGED -> reportIn(Mode.PAGED);
       case REPEATED -> reportIn(Mode.REPEATED);
       case HEALTHY_LISTED -> reportIn(Mode.HEALTHY_LISTED);
@@ -111,11 +119,33 @@ final class StepPlayer {
       case WATCH_EXPIRES -> recreateUnwatched(environment.server::expireWatches);
       case SHORT_PAGES -> shortenPages();
       case READS_FAIL -> failReads();
+      case STALE_BINDING -> recreateBesideBoundVolume();
+      case ENDLESS_LIST -> repeatTokens();
+      case WRITE_HANGS -> hangWrite();
+      case EMPTY_GET -> failPolls(Mode.EMPTY_GET);
     }
   }
 
   private void recreate() {
     claims.recreate(step.pvc(), step.report(), VolumeHealthStatus.ABSENT);
+  }
+
+  /** The driver reports the conditions in their stored order: another order has its own rule. */
+  private void recreateWithStoredHealth() {
+    VolumeHealthStatus stored = storedAnHourAgo();
+    claims.recreate(step.pvc(), stored.conditions(), stored);
+  }
+
+  private VolumeHealthStatus storedAnHourAgo() {
+    return new VolumeHealthStatus(step.report(), Instant.now().minus(Duration.ofHours(1)));
+  }
+
+  private void recreateBesideBoundVolume() throws Exception {
+    TestClaim predecessor = claim();
+    claims.recreateWithoutRelease(step.pvc(), step.report());
+    controller.polls(rule, 4);
+    claims.check();
+    predecessor.releaseVolume();
   }
 
   private void reportIn(Mode mode) {
@@ -138,13 +168,40 @@ final class StepPlayer {
             "the controller keeps sending a starting_token that got ABORTED; it must list from the start");
   }
 
+  private void repeatTokens() throws Exception {
+    EndlessLists lists = environment.backend.endlessLists;
+    lists.begin(options.timeout);
+    controller.await(rule, lists::haveEnded, options.timeout.multipliedBy(2));
+    lists.end();
+    rule.require(
+        !lists.wasFollowedForEver(),
+        () ->
+            "the controller requested the same page for %s. End a list whose next_token repeats"
+                .formatted(options.timeout));
+  }
+
+  private void hangWrite() throws Exception {
+    Duration limit = options.timeout.multipliedBy(4);
+    TestClaim target = claim();
+    var hang = new Hang();
+    hang.arm(limit);
+    environment.server.failNext(
+        1, request -> target.isWrittenBy(request) && hang.hold(target, () -> false), Fault.cut());
+    target.report(step.report());
+    try {
+      controller.await(rule, hang::isOver, limit.plus(options.timeout));
+      rule.require(
+          hang.state() != Hang.State.WAITED_FOR,
+          () -> "the write was not sent again within %s. Set a request timeout".formatted(limit));
+    } finally {
+      hang.disarm();
+    }
+  }
+
   private void hang() throws Exception {
     Hang hang = environment.backend.hang;
     hang.arm(options.timeout);
-    controller.await(
-        rule,
-        () -> hang.state().compareTo(Hang.State.HANGING) > 0,
-        options.timeout.multipliedBy(3));
+    controller.await(rule, hang::isOver, options.timeout.multipliedBy(3));
     rule.require(
         hang.state() == Hang.State.GIVEN_UP,
         () ->
@@ -298,7 +355,9 @@ final class StepPlayer {
 
   private void recreateHealthy() {
     TestClaim successor = claims.recreate(step.pvc(), List.of(), VolumeHealthStatus.ABSENT);
-    if (rule != WRITES_HAVE_A_PRECONDITION) {
+    if (rule == WRITES_HAVE_A_PRECONDITION) {
+      claims.forbidInheritedHealth();
+    } else {
       successor.tolerate(stored -> true);
     }
   }
@@ -340,34 +399,54 @@ final class StepPlayer {
   }
 
   private void awaitTruth() throws Exception {
-    awaitTruth(rule, false);
-    if (options.rules.contains(NEW_MESSAGES_ARE_STORED)) {
-      awaitTruth(NEW_MESSAGES_ARE_STORED, true);
+    Optional<TestClaim> outdated = awaitWrites(false);
+    if (outdated.isPresent()) {
+      throw missingWrite(rule, outdated.get());
+    }
+    if (options.rules.contains(NEW_MESSAGES_ARE_STORED)
+        && !claims.sideViolations.has(NEW_MESSAGES_ARE_STORED)) {
+      awaitWrites(true)
+          .map(claim -> missingWrite(NEW_MESSAGES_ARE_STORED, claim))
+          .ifPresent(claims.sideViolations::add);
     }
   }
 
-  private void awaitTruth(ContractRule blamed, boolean withNewMessages) throws Exception {
+  /** Returns a PVC that is still outdated when the time is up. */
+  private Optional<TestClaim> awaitWrites(boolean withNewMessages) throws Exception {
     environment.backend.resetPolls();
-    if (!controller.await(blamed, () -> claims.outdated(withNewMessages).isEmpty())) {
-      throw missingWrite(blamed, claims.outdated(withNewMessages).orElseGet(this::claim));
+    if (controller.await(rule, () -> claims.outdated(withNewMessages).isEmpty())) {
+      return Optional.empty();
     }
+    return Optional.of(claims.outdated(withNewMessages).orElseGet(this::claim));
   }
 
   /** A controller whose cache lags may repeat a write a few times. */
   private void awaitSilence() throws Exception {
-    ContractRule noOp = rule == ORDER_IS_NO_CHANGE ? rule : UNCHANGED_HEALTH_IS_NOT_WRITTEN;
-    long before = -1;
-    for (int round = 0; before != claims.writes(); round++) {
-      noOp.require(
-          round < 6,
-          () -> "the controller keeps writing, although the PVCs store what is reported");
-      before = claims.writes();
-      controller.polls(rule, controller.isStepped() ? 3 : 4);
-      claims.check();
+    if (claims.sideViolations.has(UNCHANGED_HEALTH_IS_NOT_WRITTEN)) {
+      isSilentForAFewPolls(); // Only to check the PVCs: its writes show nothing new.
+      return;
     }
-    noOp.require(
-        claims.needlessWrites() == 0,
-        () -> "a PVC was written, although it already stored these conditions");
+    boolean isSilent = false;
+    for (int round = 0; round < 6 && !isSilent; round++) {
+      isSilent = isSilentForAFewPolls();
+    }
+    if (!isSilent) {
+      blameNeedlessWrite("the controller keeps writing, although the PVCs store what is reported");
+    } else if (claims.needlessWrites() > 0) {
+      blameNeedlessWrite("a PVC was written, although it already stored these conditions");
+    }
+  }
+
+  private boolean isSilentForAFewPolls() throws Exception {
+    long before = claims.writes();
+    controller.polls(rule, controller.isStepped() ? 3 : 4);
+    claims.check();
+    return claims.writes() == before;
+  }
+
+  private void blameNeedlessWrite(String detail) {
+    ContractRule blamed = rule == ORDER_IS_NO_CHANGE ? rule : UNCHANGED_HEALTH_IS_NOT_WRITTEN;
+    claims.sideViolations.add(new Violation(blamed, detail));
   }
 
   private Violation missingWrite(ContractRule blamed, TestClaim claim) {

@@ -40,6 +40,14 @@ final class TestClaim {
   /** If set, it replaces the usual checks of conditions and time until the step ends. */
   private @Nullable Predicate<VolumeHealthStatus> tolerated;
 
+  /**
+   * The conditions of the volume of an earlier PVC with this name. It may store them until the
+   * controller has seen that the PV of that volume is Released.
+   */
+  private List<VolumeHealthCondition> inheritable = List.of();
+
+  private boolean hasInherited;
+
   TestClaim(
       ContractEnvironment environment, String namespace, String name, String handle, int number) {
     volumeName = "pv-" + namespace + "-" + name + "-" + number;
@@ -83,6 +91,14 @@ final class TestClaim {
     environment.server.delete(RESOURCE, namespace, name);
   }
 
+  /** Does what Kubernetes does a moment after the PVC is deleted: the claimRef stays. */
+  void releaseVolume() {
+    if (environment.server.get(VOLUMES, "", volumeName).isPresent()) {
+      environment.server.patchStatus(
+          VOLUMES, "", volumeName, "{\"status\": {\"phase\": \"Released\"}}");
+    }
+  }
+
   void deleteWithVolume() {
     delete();
     environment.server.delete(VOLUMES, "", volumeName);
@@ -123,10 +139,19 @@ final class TestClaim {
     tolerated = states;
   }
 
+  synchronized void setInheritable(List<VolumeHealthCondition> conditions) {
+    inheritable = conditions;
+  }
+
+  synchronized boolean mayInheritHealth() {
+    return !inheritable.isEmpty();
+  }
+
   synchronized void beginStep() {
     baseline = stored();
     stepStart = environment.now();
     tolerated = null;
+    hasInherited = false;
   }
 
   VolumeHealthStatus stored() {
@@ -134,17 +159,19 @@ final class TestClaim {
   }
 
   /** Checks that it stores the old or the new health, with the right time. */
-  synchronized void check(ContractRule rule) {
+  synchronized void check(ContractRule rule, SideViolations sideViolations) {
     String json = environment.server.get(RESOURCE, namespace, name).orElse("");
-    OTHER_FIELDS_ARE_KEPT.require(
-        json.contains("\"capacity\":{\"storage\":\"" + capacity + "Gi\"}"),
-        () -> "PVC " + name + " lost its status.capacity of " + capacity + "Gi");
+    sideViolations.check(() -> checkCapacity(json));
     VolumeHealthStatus stored = Claim.parse(json).healthIn(HealthPlace.STATUS);
     if (!stored.isHealthy() && !stored.equals(baseline)) {
       environment.hasStoredHealth = true;
     }
     if (tolerated != null) {
       rule.require(tolerated.test(stored), () -> describe(stored));
+      return;
+    }
+    if (isInherited(stored)) {
+      hasInherited = true;
       return;
     }
     boolean isMixture =
@@ -156,7 +183,21 @@ final class TestClaim {
             Laws.sameKeys(stored.conditions(), baseline.conditions())
                 || Laws.sameKeys(stored.conditions(), truth),
             () -> describe(stored));
-    Laws.checkTime(baseline, stored, stepStart, environment.now());
+    if (!hasInherited) {
+      sideViolations.check(() -> Laws.checkTime(baseline, stored, stepStart, environment.now()));
+    }
+  }
+
+  private boolean isInherited(VolumeHealthStatus stored) {
+    return mayInheritHealth()
+        && Laws.sameKeys(stored.conditions(), inheritable)
+        && !Laws.sameKeys(inheritable, truth);
+  }
+
+  private void checkCapacity(String json) {
+    OTHER_FIELDS_ARE_KEPT.require(
+        json.contains("\"capacity\":{\"storage\":\"" + capacity + "Gi\"}"),
+        () -> "PVC " + name + " lost its status.capacity of " + capacity + "Gi");
   }
 
   /** A controller words the messages of a vendor API itself, and may delay new ones for minutes. */
@@ -175,6 +216,7 @@ final class TestClaim {
    */
   synchronized boolean needsNoWrite() {
     return tolerated == null
+        && !hasInherited
         && !mayLagInMessages
         && !truth.isEmpty()
         && Laws.sameKeys(baseline.conditions(), truth)
@@ -223,6 +265,9 @@ final class TestClaim {
         + Ascii.truncate(write.body(), 400, "...")
         + (write.subresource().isEmpty()
             ? "\nHealth is stored only through the subresource /status"
+            : "")
+        + (write.contentType().contains("strategic")
+            ? "\nA strategic merge patch merges conditions by status alone. Use a JSON merge patch"
             : "")
         + (hasDraftName
             ? "\nThe API server drops the KEP's field \"conditions\": it shipped as \"healthConditions\""

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * wrong state is caught however briefly it lasts.
  */
 final class TestClaims {
+  final SideViolations sideViolations = new SideViolations();
+
   private final ContractEnvironment environment;
   private final String namespace;
   private final Map<String, TestClaim> byName = new LinkedHashMap<>();
@@ -65,6 +67,21 @@ final class TestClaims {
     claim.report(report);
     claim.createBound(environment.driverName(), stored);
     return claim;
+  }
+
+  /** Recreates a PVC before Kubernetes has released the old PV, which is still Bound. */
+  synchronized void recreateWithoutRelease(String name, List<VolumeHealthCondition> report) {
+    get(name).delete();
+    byName.remove(namespace + "/" + name);
+    recreate(name, report, VolumeHealthStatus.ABSENT);
+  }
+
+  synchronized boolean mayInheritHealth() {
+    return byName.values().stream().anyMatch(TestClaim::mayInheritHealth);
+  }
+
+  synchronized void forbidInheritedHealth() {
+    byName.values().forEach(claim -> claim.setInheritable(List.of()));
   }
 
   synchronized void addLookalikes(TestClaim original) {
@@ -180,7 +197,12 @@ final class TestClaims {
 
   private TestClaim replace(String inNamespace, String name, String handle) {
     var claim = new TestClaim(environment, inNamespace, name, handle, created.size());
-    Optional.ofNullable(byName.put(inNamespace + "/" + name, claim)).ifPresent(TestClaim::delete);
+    TestClaim predecessor = byName.put(inNamespace + "/" + name, claim);
+    if (predecessor != null) {
+      predecessor.delete();
+      predecessor.releaseVolume();
+      claim.setInheritable(predecessor.truth());
+    }
     created.add(claim);
     return claim;
   }
@@ -197,7 +219,7 @@ final class TestClaims {
     if (violation != null) {
       throw violation;
     }
-    byName.values().forEach(claim -> claim.check(rule));
+    byName.values().forEach(claim -> claim.check(rule, sideViolations));
   }
 
   synchronized Optional<TestClaim> outdated(boolean withNewMessages) {

@@ -47,6 +47,20 @@ public final class ControlPlane {
     return KubeApiServer.kubeconfig(server.url(), token.at("/status/token").asText());
   }
 
+  /** Creates an object in this collection, and returns it as stored. */
+  public JsonNode create(String path, JsonNode object) {
+    return created(rest.post(path, object.toString()));
+  }
+
+  /** Returns the object at this path, or a {@code Status} if there is none. */
+  public JsonNode get(String path) {
+    return rest.get(path).json();
+  }
+
+  public void delete(String path) {
+    assertThat(rest.delete(path).code()).isEqualTo(200);
+  }
+
   private static JsonNode created(Rest.Answer answer) {
     assertThat(answer.code()).as(answer.text()).isEqualTo(201);
     return answer.json();

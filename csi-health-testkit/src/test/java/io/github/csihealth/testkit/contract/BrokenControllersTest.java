@@ -1,8 +1,13 @@
 package io.github.csihealth.testkit.contract;
 
+import static io.github.csihealth.testkit.contract.ContractRule.ENDLESS_LISTS_ARE_ABANDONED;
+import static io.github.csihealth.testkit.contract.ContractRule.HUNG_API_REQUESTS_TIME_OUT;
+import static io.github.csihealth.testkit.contract.ContractRule.HUNG_RPCS_TIME_OUT;
 import static io.github.csihealth.testkit.contract.ContractRule.ONE_ABSENCE_IS_NO_RECOVERY;
+import static io.github.csihealth.testkit.contract.ContractRule.RECREATED_PVCS_GET_THEIR_OWN_HEALTH;
 import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
 import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
+import static io.github.csihealth.testkit.contract.ContractRule.WATCHES_ARE_RESUMED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,12 +15,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.github.csihealth.testkit.contract.PlainController.Bug;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -30,6 +44,36 @@ class BrokenControllersTest {
     ControllerUnderTest start(ContractEnvironment env) throws Exception;
   }
 
+  /** The contract for a stepped controller with these bugs, and with their rules enabled. */
+  private static final class BrokenContract extends ControllerContract {
+    private final Set<Bug> bugs;
+
+    BrokenContract(Bug... bugs) {
+      this.bugs = Set.of(bugs);
+    }
+
+    @Override
+    protected ControllerUnderTest start(ContractEnvironment env) {
+      return PlainController.stepped(env, bugs, breaks(WATCHES_ARE_RESUMED));
+    }
+
+    @Override
+    protected void configure(ContractOptions options) {
+      bugs.forEach(bug -> options.enable(bug.rule));
+      // These fail by waiting for the timeout.
+      if (breaks(WATCHES_ARE_RESUMED)) {
+        options.timeout(Duration.ofSeconds(3));
+      } else if (breaks(
+          HUNG_RPCS_TIME_OUT, HUNG_API_REQUESTS_TIME_OUT, ENDLESS_LISTS_ARE_ABANDONED)) {
+        options.timeout(Duration.ofSeconds(1));
+      }
+    }
+
+    private boolean breaks(ContractRule... rules) {
+      return bugs.stream().anyMatch(bug -> List.of(rules).contains(bug.rule));
+    }
+  }
+
   private void open(Starter starter) throws IOException {
     session =
         new ContractSession(
@@ -42,12 +86,33 @@ class BrokenControllersTest {
             options);
   }
 
-  private void openWith(Bug bug) throws IOException {
-    boolean watches = bug != null && bug.rule == ContractRule.WATCHES_ARE_RESUMED;
-    if (watches || (bug != null && bug.rule == ContractRule.HUNG_RPCS_TIME_OUT)) {
-      options.timeout(Duration.ofSeconds(3)); // These fail by waiting for it.
+  private void openWith(Bug... bugs) throws IOException {
+    var contract = new BrokenContract(bugs);
+    contract.configure(options);
+    session = new ContractSession(contract, options);
+  }
+
+  /** Runs the tests whose name matches as JUnit does, and returns the failures by test name. */
+  private static Map<String, String> failuresOf(
+      ControllerContract contract, Predicate<String> names) throws Throwable {
+    var failures = new LinkedHashMap<String, String>();
+    try {
+      for (Iterator<DynamicTest> tests = contract.contract().iterator(); tests.hasNext(); ) {
+        DynamicTest test = tests.next();
+        try {
+          if (names.test(test.getDisplayName())) {
+            test.getExecutable().execute();
+          }
+        } catch (AssertionError e) {
+          failures.put(test.getDisplayName(), e.getMessage());
+        } catch (TestAbortedException e) {
+          // A skipped test is no failure.
+        }
+      }
+    } finally {
+      contract.closeContract();
     }
-    open(env -> PlainController.stepped(env, bug, watches));
+    return failures;
   }
 
   @AfterEach
@@ -66,9 +131,79 @@ class BrokenControllersTest {
   @ParameterizedTest
   @EnumSource
   void eachBugFailsTheTestOfItsRule(Bug bug) throws Exception {
-    options.enable(bug.rule);
     openWith(bug);
     assertViolates(bug.rule);
+  }
+
+  @Tag("nightly")
+  @Execution(ExecutionMode.CONCURRENT)
+  @ParameterizedTest
+  @EnumSource
+  void eachBugFailsItsOwnTestFirstAndAtMostTwoOthers(Bug bug) throws Throwable {
+    Map<String, String> failures = failuresOf(new BrokenContract(bug), name -> true);
+
+    assertThat(failures).hasSizeBetween(1, 3);
+    assertThat(failures.keySet()).as("%s", failures).startsWith(bug.rule.name());
+    failures.forEach(
+        (test, message) -> assertThat(test).startsWith(message.split(" is violated", 2)[0]));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ALWAYS_WRITES, CLEARS_AT_ONCE",
+    "ALWAYS_WRITES, RESETS_TIME",
+    "KEEPS_TIME, DROPS_UNKNOWN",
+    "NEVER_CLEARS, GIVES_UP_ON_429"
+  })
+  void oneBugDoesNotHideAnother(Bug one, Bug other) throws Exception {
+    openWith(one, other);
+    assertViolates(one.rule);
+    assertViolates(other.rule);
+  }
+
+  @Test
+  void aViolationFoundAfterTheTestOfItsRuleFailsAnotherTestAtTheEnd() throws Throwable {
+    Set<String> selected =
+        Set.of("REPORTS_ARE_STORED", "UNCHANGED_HEALTH_IS_NOT_WRITTEN, found by a later test");
+
+    Map<String, String> failures =
+        failuresOf(new BrokenContract(Bug.ALWAYS_WRITES), selected::contains);
+
+    assertThat(failures).containsOnlyKeys("UNCHANGED_HEALTH_IS_NOT_WRITTEN, found by a later test");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ALWAYS_WRITES, REPORTS_ARE_STORED",
+    "ALWAYS_WRITES, ORDER_IS_NO_CHANGE",
+    "JOINS_BY_NAME, FAILED_READS_ARE_RETRIED",
+    "JOINS_BY_NAME, BINDINGS_ARE_MATCHED_BY_UID",
+    "STOPS_AT_EMPTY_PAGE, FAILED_RPCS_CLEAR_NOTHING",
+    "NEVER_CLEARS, FAILED_WRITES_ARE_RETRIED"
+  })
+  void aTestThatRunsIntoAnotherRuleIsSkippedAndNamesIt(Bug bug, ContractRule tested)
+      throws Exception {
+    openWith(bug);
+    assertSkipped(() -> session.check(tested), bug.rule);
+    assertViolates(bug.rule);
+    assertSkipped(session::checkRandomHistories, bug.rule);
+    assertThat(session.unreportedRules()).isEmpty();
+  }
+
+  private static void assertSkipped(ThrowingCallable test, ContractRule violated) {
+    assertThatThrownBy(test)
+        .isInstanceOf(TestAbortedException.class)
+        .hasMessageStartingWith("it depends on the rule " + violated);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"JOINS_BOUND_PVS_BY_NAME", "JOINS_LAGGING_PVS_BY_NAME"})
+  void aControllerThatTrustsTheNameInABoundPvPassesOnceThePvIsReleased(Bug bug) throws Exception {
+    openWith(bug);
+    for (ContractRule rule :
+        List.of(RECREATED_PVCS_GET_THEIR_OWN_HEALTH, ContractRule.FAILED_READS_ARE_RETRIED)) {
+      assertThatCode(() -> session.check(rule)).doesNotThrowAnyException();
+    }
   }
 
   @ParameterizedTest
@@ -77,12 +212,11 @@ class BrokenControllersTest {
     "NEVER_WRITES, ALL_PAGES_ARE_READ",
     "NEVER_WRITES, UNKNOWN_STATUSES_ARE_TOLERATED",
     "NEVER_WRITES, DROPPED_WRITES_SLOW_DOWN",
-    "JOINS_BY_NAME, FAILED_READS_ARE_RETRIED",
     "NEVER_WRITES, WATCHES_ARE_RESUMED",
-    "NEVER_WRITES, LATE_BINDINGS_ARE_FOLLOWED",
-    "NEVER_CLEARS, FAILED_WRITES_ARE_RETRIED"
+    "NEVER_WRITES, LATE_BINDINGS_ARE_FOLLOWED"
   })
-  void aFailureNamesTheRuleThatIsBroken(Bug bug, ContractRule tested) throws Exception {
+  void aControllerThatCannotWorkFailsWhicheverTestRunsFirst(Bug bug, ContractRule tested)
+      throws Exception {
     openWith(bug);
     assertThatThrownBy(() -> session.check(tested))
         .hasMessageStartingWith(bug.rule + " is violated");
@@ -96,9 +230,9 @@ class BrokenControllersTest {
   @Test
   void thePlainControllerBreaksTheOtherOptionalRules() throws Exception {
     options.enable(ContractRule.values());
-    openWith(null);
+    openWith();
     Stream.of(ContractRule.values())
-        .filter(rule -> rule.isOptional() && rule != Bug.IGNORES_MESSAGES.rule)
+        .filter(rule -> Stream.of(Bug.values()).noneMatch(bug -> bug.rule == rule))
         .forEach(this::assertViolates);
   }
 
@@ -119,7 +253,7 @@ class BrokenControllersTest {
         env ->
             ControllerUnderTest.loop(
                 () -> {
-                  var controller = new PlainController(env, Bug.CLEARS_AT_ONCE, false);
+                  var controller = new PlainController(env, Set.of(Bug.CLEARS_AT_ONCE), false);
                   while (!Thread.interrupted()) {
                     controller.poll();
                   }
@@ -129,7 +263,7 @@ class BrokenControllersTest {
 
   @Test
   void aControllerThatWatchesPassesTheRulesAboutReads() throws Exception {
-    open(env -> PlainController.stepped(env, null, true));
+    open(env -> PlainController.stepped(env, Set.of(), true));
     for (ContractRule rule :
         List.of(
             ContractRule.WATCHES_ARE_RESUMED,
@@ -141,7 +275,7 @@ class BrokenControllersTest {
 
   @Test
   void aRuleAboutRequestsThatTheControllerNeverMakesIsSkipped() throws Exception {
-    openWith(null);
+    openWith();
     assertThatThrownBy(() -> session.check(ContractRule.WATCHES_ARE_RESUMED))
         .isInstanceOf(TestAbortedException.class);
   }
@@ -225,16 +359,16 @@ class BrokenControllersTest {
 
   @Test
   void aDisabledRuleIsSkippedNotPassed() throws Exception {
-    options.disable(UNCHANGED_HEALTH_IS_NOT_WRITTEN);
     openWith(Bug.ALWAYS_WRITES);
-    assertThatThrownBy(() -> session.check(REPORTS_ARE_STORED))
-        .isInstanceOf(TestAbortedException.class);
+    options.disable(UNCHANGED_HEALTH_IS_NOT_WRITTEN);
+    assertSkipped(() -> session.check(REPORTS_ARE_STORED), UNCHANGED_HEALTH_IS_NOT_WRITTEN);
+    assertThat(session.unreportedRules()).isEmpty();
   }
 
   @Test
   void ignoringNewMessagesIsAllowedByDefault() throws Exception {
     options.histories(5);
-    openWith(Bug.IGNORES_MESSAGES);
+    open(env -> PlainController.stepped(env, Set.of(Bug.IGNORES_MESSAGES), false));
     assertThatCode(
             () -> {
               session.check(ContractRule.ONLY_TRANSITIONS_MOVE_THE_TIME);

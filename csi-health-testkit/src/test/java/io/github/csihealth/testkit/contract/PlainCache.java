@@ -11,6 +11,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** The objects of one resource for a {@link PlainController}: listed for each poll, or watched. */
@@ -20,17 +21,17 @@ final class PlainCache implements AutoCloseable {
 
   private final ContractEnvironment env;
   private final String path;
-  private final Bug bug;
+  private final Set<Bug> bugs;
   private final boolean watches;
   private final Thread watcher = new Thread(this::watch);
   private volatile Map<String, JsonNode> objects = Map.of();
   private volatile boolean isStopped;
   private String version = "";
 
-  PlainCache(ContractEnvironment env, String resource, Bug bug, boolean watches) {
+  PlainCache(ContractEnvironment env, String resource, Set<Bug> bugs, boolean watches) {
     this.env = env;
     this.path = "/api/v1/" + resource;
-    this.bug = bug;
+    this.bugs = bugs;
     this.watches = watches;
     watcher.setDaemon(true);
   }
@@ -54,8 +55,8 @@ final class PlainCache implements AutoCloseable {
           PlainController.send(env, "GET", path + "?limit=50&continue=" + token, "none", "");
       if (response.statusCode() != 200) {
         isStopped |=
-            bug
-                == (response.statusCode() == 410
+            bugs.contains(
+                response.statusCode() == 410
                     ? Bug.STOPS_AT_AN_EXPIRED_PAGE
                     : Bug.STOPS_AT_A_FAILED_READ);
         throw new IOException(response.body());
@@ -63,7 +64,7 @@ final class PlainCache implements AutoCloseable {
       page = JSON.readTree(response.body());
       page.get("items").forEach(item -> listed.put(keyOf(item), item));
       token =
-          bug == Bug.STOPS_AT_A_SHORT_PAGE && page.get("items").size() < 50
+          bugs.contains(Bug.STOPS_AT_A_SHORT_PAGE) && page.get("items").size() < 50
               ? ""
               : page.at("/metadata/continue").asText();
     } while (!token.isEmpty());
@@ -77,13 +78,13 @@ final class PlainCache implements AutoCloseable {
         if (version.isEmpty()) {
           var before = objects;
           list();
-          objects = bug == Bug.WATCHES_FROM_NOW_AFTER_410 ? before : objects;
+          objects = bugs.contains(Bug.WATCHES_FROM_NOW_AFTER_410) ? before : objects;
         }
         watchOnce();
       } catch (Exception e) {
         // It is retried.
       }
-      isStopped |= bug == Bug.WATCHES_ONCE;
+      isStopped |= bugs.contains(Bug.WATCHES_ONCE);
     }
   }
 
@@ -106,7 +107,7 @@ final class PlainCache implements AutoCloseable {
         switch (event.get("type").asText()) {
           case "ADDED", "MODIFIED" -> objects.put(keyOf(object), object);
           case "DELETED" -> objects.remove(keyOf(object));
-          case "BOOKMARK" -> isStopped |= bug == Bug.DIES_ON_A_BOOKMARK; // It has no name.
+          case "BOOKMARK" -> isStopped |= bugs.contains(Bug.DIES_ON_A_BOOKMARK); // It has no name.
           default -> {}
         }
       }

@@ -2,12 +2,16 @@ package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.testkit.contract.ContractRule.ALL_API_PAGES_ARE_READ;
 import static io.github.csihealth.testkit.contract.ContractRule.ALL_PAGES_ARE_READ;
+import static io.github.csihealth.testkit.contract.ContractRule.BINDINGS_ARE_MATCHED_BY_UID;
 import static io.github.csihealth.testkit.contract.ContractRule.DRIVERS_WITHOUT_LIST_ARE_POLLED;
 import static io.github.csihealth.testkit.contract.ContractRule.DROPPED_WRITES_SLOW_DOWN;
+import static io.github.csihealth.testkit.contract.ContractRule.EMPTY_RESPONSES_CLEAR_NOTHING;
+import static io.github.csihealth.testkit.contract.ContractRule.ENDLESS_LISTS_ARE_ABANDONED;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_READS_ARE_RETRIED;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_RPCS_CLEAR_NOTHING;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_WRITES_ARE_RETRIED;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILURES_BLOCK_NO_OTHER_VOLUME;
+import static io.github.csihealth.testkit.contract.ContractRule.HUNG_API_REQUESTS_TIME_OUT;
 import static io.github.csihealth.testkit.contract.ContractRule.HUNG_RPCS_TIME_OUT;
 import static io.github.csihealth.testkit.contract.ContractRule.LATE_BINDINGS_ARE_FOLLOWED;
 import static io.github.csihealth.testkit.contract.ContractRule.NAMESPACES_ARE_DISTINCT;
@@ -46,6 +50,7 @@ import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -54,6 +59,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -64,7 +70,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** A controller written from the KEP on gRPC, HTTP and Jackson alone, with one bug at most. */
+/** A controller written from the KEP on gRPC, HTTP and Jackson alone, with the given bugs. */
 final class PlainController implements AutoCloseable {
   enum Bug {
     NEVER_WRITES(REPORTS_ARE_STORED),
@@ -115,7 +121,14 @@ final class PlainController implements AutoCloseable {
     DIES_ON_A_BOOKMARK(WATCHES_ARE_RESUMED),
     STOPS_AT_A_SHORT_PAGE(ALL_API_PAGES_ARE_READ),
     STOPS_AT_AN_EXPIRED_PAGE(ALL_API_PAGES_ARE_READ),
-    STOPS_AT_A_FAILED_READ(FAILED_READS_ARE_RETRIED);
+    STOPS_AT_A_FAILED_READ(FAILED_READS_ARE_RETRIED),
+    JOINS_BOUND_PVS_BY_NAME(BINDINGS_ARE_MATCHED_BY_UID),
+    /** Its PVs are those of the poll before, as if their informer lagged. */
+    JOINS_LAGGING_PVS_BY_NAME(BINDINGS_ARE_MATCHED_BY_UID),
+    FOLLOWS_A_TOKEN_FOR_EVER(ENDLESS_LISTS_ARE_ABANDONED),
+    A_REPEATED_TOKEN_IS_THE_END(ENDLESS_LISTS_ARE_ABANDONED),
+    WRITES_WITHOUT_TIMEOUT(HUNG_API_REQUESTS_TIME_OUT),
+    EMPTY_GET_IS_HEALTHY(EMPTY_RESPONSES_CLEAR_NOTHING);
 
     final ContractRule rule;
 
@@ -126,16 +139,18 @@ final class PlainController implements AutoCloseable {
 
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final JsonMapper JSON = new JsonMapper();
   private static final Map<Integer, String> STATUSES =
       Map.of(1, "Degraded", 2, "Inaccessible", 3, "DataLoss");
 
   private final ContractEnvironment env;
-  private final Bug bug;
+  private final Set<Bug> bugs;
   private final ControllerGrpc.ControllerBlockingStub driver;
   private final boolean lists;
   private final Map<String, Integer> absences = new HashMap<>();
   private final Map<String, List<JsonNode>> sent = new HashMap<>();
+  private List<JsonNode> lastPvs;
   private Instant pausedUntil = Instant.MIN;
 
   private final Set<String> counted = new HashSet<>();
@@ -143,19 +158,19 @@ final class PlainController implements AutoCloseable {
   private final PlainCache claims;
   private final PlainCache volumes;
 
-  static ControllerUnderTest stepped(ContractEnvironment env, Bug bug, boolean watches) {
-    var controller = new PlainController(env, bug, watches);
+  static ControllerUnderTest stepped(ContractEnvironment env, Set<Bug> bugs, boolean watches) {
+    var controller = new PlainController(env, bugs, watches);
     return ControllerUnderTest.stepped(controller::poll, controller);
   }
 
-  PlainController(ContractEnvironment env, Bug bug, boolean watches) {
-    claims = new PlainCache(env, "persistentvolumeclaims", bug, watches);
-    volumes = new PlainCache(env, "persistentvolumes", bug, watches);
+  PlainController(ContractEnvironment env, Set<Bug> bugs, boolean watches) {
+    claims = new PlainCache(env, "persistentvolumeclaims", bugs, watches);
+    volumes = new PlainCache(env, "persistentvolumes", bugs, watches);
     this.env = env;
-    this.bug = bug;
+    this.bugs = bugs;
     driver = ControllerGrpc.newBlockingStub(env.driverChannel());
     lists =
-        bug == Bug.ONLY_LISTS
+        bugs.contains(Bug.ONLY_LISTS)
             || driver
                 .controllerGetCapabilities(ControllerGetCapabilitiesRequest.getDefaultInstance())
                 .getCapabilitiesList()
@@ -166,10 +181,10 @@ final class PlainController implements AutoCloseable {
   void poll() throws Exception {
     Instant now = env.clock().instant();
     Map<String, VolumeHealth> listed =
-        bug == Bug.CLEARS_WHAT_A_VENDOR_OMITS ? listOfVendor() : lists ? list() : Map.of();
+        bugs.contains(Bug.CLEARS_WHAT_A_VENDOR_OMITS) ? listOfVendor() : lists ? list() : Map.of();
     counted.clear();
     List<JsonNode> pvcs = claims.objects();
-    if (bug == Bug.KEYS_BY_NAME) {
+    if (bugs.contains(Bug.KEYS_BY_NAME)) {
       pvcs =
           List.copyOf(
               pvcs.stream()
@@ -180,29 +195,30 @@ final class PlainController implements AutoCloseable {
                           (one, other) -> other))
                   .values());
     }
-    if (bug == Bug.SKIPS_WHAT_WAS_PENDING) {
+    if (bugs.contains(Bug.SKIPS_WHAT_WAS_PENDING)) {
       pvcs.stream()
           .filter(claim -> !claim.get("spec").has("volumeName"))
           .forEach(claim -> skipped.add(claim.at("/metadata/uid")));
     }
     var handles = new HashSet<String>();
-    for (JsonNode volume : volumes.objects()) {
-      if (bug == Bug.ASSUMES_CSI || bug == Bug.ASSUMES_A_CLAIM) {
-        volume.get("spec").required(bug == Bug.ASSUMES_CSI ? "csi" : "claimRef");
+    for (JsonNode volume : pvs()) {
+      if (bugs.contains(Bug.ASSUMES_CSI) || bugs.contains(Bug.ASSUMES_A_CLAIM)) {
+        volume.get("spec").required(bugs.contains(Bug.ASSUMES_CSI) ? "csi" : "claimRef");
       }
       if (!handles.add(volume.at("/spec/csi/volumeHandle").asText())
-          && bug == Bug.ONE_PVC_PER_VOLUME) {
+          && bugs.contains(Bug.ONE_PVC_PER_VOLUME)) {
         continue;
       }
-      String key = bug == Bug.JOINS_BY_NAME ? "name" : "uid";
       for (JsonNode claim : pvcs) {
         if (!skipped.contains(claim.at("/metadata/uid"))
-            && volume.at("/spec/claimRef/" + key).equals(claim.at("/metadata/" + key))
-            && (bug == Bug.IGNORES_DRIVER
+            && isBound(volume, claim)
+            && (bugs.contains(Bug.IGNORES_DRIVER)
                 || volume.at("/spec/csi/driver").asText().equals(env.driverName()))) {
           String handle = volume.at("/spec/csi/volumeHandle").asText();
           VolumeHealth health =
-              health(bug == Bug.LOWERS_THE_HANDLE ? Ascii.toLowerCase(handle) : handle, listed);
+              health(
+                  bugs.contains(Bug.LOWERS_THE_HANDLE) ? Ascii.toLowerCase(handle) : handle,
+                  listed);
           if (health != null && !now.isBefore(pausedUntil)) {
             reconcile(claim, health);
           }
@@ -211,7 +227,29 @@ final class PlainController implements AutoCloseable {
     }
   }
 
+  private List<JsonNode> pvs() throws Exception {
+    List<JsonNode> before = lastPvs;
+    lastPvs = volumes.objects();
+    return bugs.contains(Bug.JOINS_LAGGING_PVS_BY_NAME) && before != null ? before : lastPvs;
+  }
+
+  private boolean isBound(JsonNode volume, JsonNode claim) {
+    JsonNode reference = volume.at("/spec/claimRef");
+    boolean hasItsName =
+        reference.path("name").equals(claim.at("/metadata/name"))
+            && reference.path("namespace").equals(claim.at("/metadata/namespace"));
+    if (bugs.contains(Bug.JOINS_BY_NAME)) {
+      return hasItsName;
+    }
+    if (bugs.contains(Bug.JOINS_BOUND_PVS_BY_NAME)
+        || bugs.contains(Bug.JOINS_LAGGING_PVS_BY_NAME)) {
+      return hasItsName && volume.at("/status/phase").asText().equals("Bound");
+    }
+    return reference.path("uid").equals(claim.at("/metadata/uid"));
+  }
+
   private Map<String, VolumeHealth> list() {
+    var tokens = new HashSet<String>();
     var listed = new HashMap<String, VolumeHealth>();
     String token = "";
     try {
@@ -219,19 +257,25 @@ final class PlainController implements AutoCloseable {
         ControllerListVolumeHealthResponse page = page(token);
         for (VolumeHealth entry : page.getEntriesList()) {
           Preconditions.checkState(
-              listed.put(entry.getVolumeId(), entry) == null || bug != Bug.REJECTS_REPEATS);
+              listed.put(entry.getVolumeId(), entry) == null
+                  || !bugs.contains(Bug.REJECTS_REPEATS));
         }
         token =
-            bug == Bug.STOPS_AT_EMPTY_PAGE && page.getEntriesCount() == 0
+            bugs.contains(Bug.STOPS_AT_EMPTY_PAGE) && page.getEntriesCount() == 0
                 ? ""
                 : page.getNextToken();
+        if (!tokens.add(token) && !bugs.contains(Bug.FOLLOWS_A_TOKEN_FOR_EVER)) {
+          Preconditions.checkState(
+              bugs.contains(Bug.A_REPEATED_TOKEN_IS_THE_END), "the token repeats");
+          token = "";
+        }
       } while (!token.isEmpty());
     } catch (StatusRuntimeException e) {
       Bug ofToken =
           e.getStatus().getCode() == Status.Code.ABORTED
               ? Bug.ABORTED_IS_THE_END
               : Bug.USES_PARTIAL_LIST;
-      if (bug != (token.isEmpty() ? Bug.ERROR_IS_EMPTY : ofToken)) {
+      if (!bugs.contains(token.isEmpty() ? Bug.ERROR_IS_EMPTY : ofToken)) {
         throw e;
       }
     }
@@ -247,7 +291,7 @@ final class PlainController implements AutoCloseable {
                   .setStartingToken(token)
                   .build());
     } catch (StatusRuntimeException e) {
-      if (bug == Bug.RETRIES_THE_TOKEN && e.getStatus().getCode() == Status.Code.ABORTED) {
+      if (bugs.contains(Bug.RETRIES_THE_TOKEN) && e.getStatus().getCode() == Status.Code.ABORTED) {
         return page(token);
       }
       throw e;
@@ -255,7 +299,7 @@ final class PlainController implements AutoCloseable {
   }
 
   private ControllerGrpc.ControllerBlockingStub driverWithDeadlineUnless(Bug without) {
-    return bug == without ? driver : driver.withDeadlineAfter(1, TimeUnit.MINUTES);
+    return bugs.contains(without) ? driver : driver.withDeadlineAfter(1, TimeUnit.MINUTES);
   }
 
   private Map<String, VolumeHealth> listOfVendor() throws IOException {
@@ -265,13 +309,14 @@ final class PlainController implements AutoCloseable {
             FakeDriver.health(
                 "",
                 conditions.stream()
-                    .map(
-                        each ->
-                            FakeDriver.entry(
-                                VolumeHealthErrorType.valueOf(each.status().name()),
-                                each.reason(),
-                                each.message()))
+                    .map(each -> FakeDriver.entry(numberOf(each), each.reason(), each.message()))
                     .toArray(VolumeHealth.VolumeHealthEntry[]::new)));
+  }
+
+  private static int numberOf(VolumeHealthCondition condition) {
+    return condition.isKnown()
+        ? VolumeHealthErrorType.valueOf(condition.status().name()).getNumber()
+        : VolumeHealthErrorType.UNKNOWN_VOLUME_HEALTH_TYPE_VALUE;
   }
 
   @Override
@@ -285,28 +330,32 @@ final class PlainController implements AutoCloseable {
       return get(handle);
     }
     if (listed.containsKey(handle)) {
-      if (bug != Bug.ADDS_UP_ABSENCES) {
+      if (!bugs.contains(Bug.ADDS_UP_ABSENCES)) {
         absences.remove(handle);
       }
-      return bug == Bug.IGNORES_HEALTHY_ENTRIES && listed.get(handle).getHealthStatusesCount() == 0
+      return bugs.contains(Bug.IGNORES_HEALTHY_ENTRIES)
+              && listed.get(handle).getHealthStatusesCount() == 0
           ? null
           : listed.get(handle);
     }
     return absences.merge(handle, counted.add(handle) ? 1 : 0, Integer::sum) >= 2
-            || bug == Bug.CLEARS_AT_ONCE
-            || bug == Bug.CLEARS_WHAT_A_VENDOR_OMITS
+            || bugs.contains(Bug.CLEARS_AT_ONCE)
+            || bugs.contains(Bug.CLEARS_WHAT_A_VENDOR_OMITS)
         ? VolumeHealth.getDefaultInstance()
         : null;
   }
 
   private VolumeHealth get(String handle) {
     try {
-      return driverWithDeadlineUnless(Bug.GETS_WITHOUT_DEADLINE)
-          .controllerGetVolumeHealth(
-              ControllerGetVolumeHealthRequest.newBuilder().setVolumeId(handle).build())
-          .getVolumeHealth();
+      var response =
+          driverWithDeadlineUnless(Bug.GETS_WITHOUT_DEADLINE)
+              .controllerGetVolumeHealth(
+                  ControllerGetVolumeHealthRequest.newBuilder().setVolumeId(handle).build());
+      return response.hasVolumeHealth() || bugs.contains(Bug.EMPTY_GET_IS_HEALTHY)
+          ? response.getVolumeHealth()
+          : null;
     } catch (StatusRuntimeException e) {
-      if (bug == Bug.STOPS_AT_FAILED_GET) {
+      if (bugs.contains(Bug.STOPS_AT_FAILED_GET)) {
         throw e;
       }
       return null;
@@ -316,11 +365,11 @@ final class PlainController implements AutoCloseable {
   private void reconcile(JsonNode claim, VolumeHealth health) throws Exception {
     List<JsonNode> stored = ImmutableList.copyOf(claim.at("/status/healthStatus/healthConditions"));
     var byKey = new LinkedHashMap<String, JsonNode>();
-    if (bug == Bug.MERGES) {
+    if (bugs.contains(Bug.MERGES)) {
       stored.forEach(condition -> byKey.put(key(condition), condition));
     }
     for (var entry : health.getHealthStatusesList()) {
-      if (STATUSES.containsKey(entry.getStatusValue()) || bug == Bug.WRITES_UNKNOWN) {
+      if (STATUSES.containsKey(entry.getStatusValue()) || bugs.contains(Bug.WRITES_UNKNOWN)) {
         ObjectNode condition =
             JSON.createObjectNode()
                 .put("status", STATUSES.getOrDefault(entry.getStatusValue(), "Unknown"))
@@ -335,41 +384,47 @@ final class PlainController implements AutoCloseable {
     List<JsonNode> wanted = List.copyOf(byKey.values());
     String uid = claim.at("/metadata/uid").asText();
     boolean isUnknown =
-        bug != Bug.DROPS_UNKNOWN
+        !bugs.contains(Bug.DROPS_UNKNOWN)
             && health.getHealthStatusesList().stream()
-                .anyMatch(entry -> entry.getStatusValue() != 0 || bug != Bug.DROPS_STATUS_ZERO);
+                .anyMatch(
+                    entry -> entry.getStatusValue() != 0 || !bugs.contains(Bug.DROPS_STATUS_ZERO));
     if (wanted.isEmpty()
         && (isUnknown
-            || bug == Bug.NEVER_CLEARS
-            || (bug == Bug.CLEARS_ONLY_ITS_OWN && !sent.containsKey(uid)))) {
+            || bugs.contains(Bug.NEVER_CLEARS)
+            || (bugs.contains(Bug.CLEARS_ONLY_ITS_OWN) && !sent.containsKey(uid)))) {
       return;
     }
     boolean hasSameKeys =
         byKey.keySet().equals(stored.stream().map(this::key).collect(Collectors.toSet()));
     boolean isSame =
-        bug == Bug.COMPARES_ORDER
+        bugs.contains(Bug.COMPARES_ORDER)
             ? stored.equals(wanted)
             : Set.copyOf(stored).equals(Set.copyOf(wanted));
-    if ((isSame && bug != Bug.ALWAYS_WRITES)
-        || bug == Bug.NEVER_WRITES
-        || (bug == Bug.IGNORES_MESSAGES && hasSameKeys)
-        || (bug == Bug.WRITES_ONCE && wanted.equals(sent.get(uid)))) {
+    if ((isSame && !bugs.contains(Bug.ALWAYS_WRITES))
+        || bugs.contains(Bug.NEVER_WRITES)
+        || (bugs.contains(Bug.IGNORES_MESSAGES) && hasSameKeys)
+        || (bugs.contains(Bug.WRITES_ONCE) && wanted.equals(sent.get(uid)))) {
       return;
     }
     sent.put(uid, wanted);
-    write(claim, wanted, bug == Bug.KEEPS_TIME || (hasSameKeys && bug != Bug.RESETS_TIME));
+    write(
+        claim,
+        wanted,
+        bugs.contains(Bug.KEEPS_TIME) || (hasSameKeys && !bugs.contains(Bug.RESETS_TIME)));
   }
 
   private String key(JsonNode condition) {
     return condition.get("status")
-        + (bug == Bug.KEYS_BY_STATUS ? "" : condition.get("reason").asText());
+        + (bugs.contains(Bug.KEYS_BY_STATUS) ? "" : condition.get("reason").asText());
   }
 
   private void write(JsonNode claim, List<JsonNode> conditions, boolean keepsTime)
       throws Exception {
     Instant now = env.clock().instant();
     ObjectNode status =
-        bug == Bug.SENDS_WHOLE_STATUS ? claim.get("status").deepCopy() : JSON.createObjectNode();
+        bugs.contains(Bug.SENDS_WHOLE_STATUS)
+            ? claim.get("status").deepCopy()
+            : JSON.createObjectNode();
     status.putNull("healthStatus");
     if (!conditions.isEmpty()) {
       status
@@ -383,41 +438,51 @@ final class PlainController implements AutoCloseable {
           .addAll(conditions);
     }
     JsonNode response =
-        request(
-            "PATCH",
+        patch(
             "/api/v1/namespaces/%s/persistentvolumeclaims/%s/status"
                 .formatted(
                     claim.at("/metadata/namespace").asText(), claim.at("/metadata/name").asText()),
             "{\"status\": "
-                + (bug == Bug.DOES_NOT_ESCAPE ? status.toString().replace("\\\"", "\"") : status)
+                + (bugs.contains(Bug.DOES_NOT_ESCAPE)
+                    ? status.toString().replace("\\\"", "\"")
+                    : status)
                 + "}");
-    if (bug == Bug.GIVES_UP_ON_429 && response.path("code").asInt() == 429) {
+    if (bugs.contains(Bug.GIVES_UP_ON_429) && response.path("code").asInt() == 429) {
       skipped.add(claim.at("/metadata/uid"));
     }
-    Preconditions.checkState(bug != Bug.STOPS_AT_404 || response.path("code").asInt() != 404);
-    if (bug == Bug.STOPS_AT_FAILED_WRITE && !response.has("spec")) {
+    Preconditions.checkState(
+        !bugs.contains(Bug.STOPS_AT_404) || response.path("code").asInt() != 404);
+    if (bugs.contains(Bug.STOPS_AT_FAILED_WRITE) && !response.has("spec")) {
       throw new IOException(response.toString());
     }
     if (!conditions.isEmpty()
         && response.has("spec")
         && !response.get("status").has("healthStatus")
-        && bug != Bug.IGNORES_GATE) {
-      pausedUntil = bug == Bug.GIVES_UP_ON_GATE ? Instant.MAX : now.plusSeconds(600);
+        && !bugs.contains(Bug.IGNORES_GATE)) {
+      pausedUntil = bugs.contains(Bug.GIVES_UP_ON_GATE) ? Instant.MAX : now.plusSeconds(600);
     }
   }
 
-  private JsonNode request(String method, String path, String body) throws Exception {
-    return JSON.readTree(send(env, method, path, "application/merge-patch+json", body).body());
+  private JsonNode patch(String path, String body) throws Exception {
+    var request = request(env, "PATCH", path, "application/merge-patch+json", body);
+    if (!bugs.contains(Bug.WRITES_WITHOUT_TIMEOUT)) {
+      request.timeout(TIMEOUT);
+    }
+    return JSON.readTree(HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString()).body());
   }
 
   static HttpResponse<String> send(
       ContractEnvironment env, String method, String path, String contentType, String body)
       throws Exception {
     return HTTP.send(
-        HttpRequest.newBuilder(URI.create(env.apiServerUrl() + path))
-            .header("Content-Type", contentType)
-            .method(method, HttpRequest.BodyPublishers.ofString(body))
-            .build(),
+        request(env, method, path, contentType, body).timeout(TIMEOUT).build(),
         HttpResponse.BodyHandlers.ofString());
+  }
+
+  private static HttpRequest.Builder request(
+      ContractEnvironment env, String method, String path, String contentType, String body) {
+    return HttpRequest.newBuilder(URI.create(env.apiServerUrl() + path))
+        .header("Content-Type", contentType)
+        .method(method, HttpRequest.BodyPublishers.ofString(body));
   }
 }

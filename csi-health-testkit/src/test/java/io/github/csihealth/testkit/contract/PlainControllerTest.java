@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.contract;
 
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 
 /** A correct controller passes without the SDK's engine or any of its choices. */
@@ -7,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 class PlainControllerTest extends ControllerContract {
   @Override
   protected ControllerUnderTest start(ContractEnvironment env) {
-    return PlainController.stepped(env, null, false);
+    return PlainController.stepped(env, Set.of(), false);
   }
 
   @Override

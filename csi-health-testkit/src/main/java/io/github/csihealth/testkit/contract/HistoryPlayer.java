@@ -1,0 +1,107 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
+
+import com.google.common.collect.Iterables;
+import io.github.csihealth.testkit.contract.Step.Kind;
+import io.github.csihealth.testkit.contract.Violation.Symptom;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Plays histories against the controller, and finds out which rule a violation really breaks. */
+final class HistoryPlayer {
+  /**
+   * What a history has shown.
+   *
+   * @param sideFailures the {@link SideViolations} of the steps that were completed
+   * @param stop the violation that ended the history early
+   */
+  record Outcome(List<Failure> sideFailures, Optional<Failure> stop) {
+    List<Failure> failures() {
+      return Stream.concat(sideFailures.stream(), stop.stream()).toList();
+    }
+  }
+
+  private final ContractEnvironment environment;
+  private final ControllerRunner controller;
+  private final ContractOptions options;
+  private boolean hasPassedAStep;
+  private int histories;
+
+  HistoryPlayer(
+      ContractEnvironment environment, ControllerRunner controller, ContractOptions options) {
+    this.environment = environment;
+    this.controller = controller;
+    this.options = options;
+  }
+
+  /** Starts the controller unless it is running, and throws a {@link Violation} if that fails. */
+  void startController() throws Exception {
+    try {
+      controller.start(REPORTS_ARE_STORED);
+    } catch (Violation violation) {
+      throw withEvidence(violation);
+    }
+  }
+
+  Outcome play(History history) throws Exception {
+    var claims = new TestClaims(environment, "test-" + ++histories);
+    var sideFailures = new ArrayList<Failure>();
+    boolean isReusable = false;
+    int stepsBegun = 0;
+    try {
+      controller.start(REPORTS_ARE_STORED);
+      for (Step step : history.steps()) {
+        stepsBegun++;
+        new StepPlayer(environment, controller, claims, step, options).play();
+        hasPassedAStep = true;
+        for (Violation violation : claims.sideViolations.takeNew()) {
+          sideFailures.add(new Failure(withEvidence(violation), history.first(stepsBegun)));
+        }
+      }
+      isReusable = !controller.isStepped() && environment.backend.offersList();
+      return new Outcome(sideFailures, Optional.empty());
+    } catch (Violation violation) {
+      var stop = new Failure(withEvidence(violation), history.first(stepsBegun));
+      return new Outcome(sideFailures, Optional.of(stop));
+    } finally {
+      if (!isReusable) {
+        controller.stop();
+      }
+      claims.deleteAll();
+      environment.endHistory();
+    }
+  }
+
+  /**
+   * Repeats the history without the disturbance of its last step. If it still fails, the controller
+   * breaks a more basic rule than that of the step.
+   */
+  Failure causeOf(Failure failure) throws Exception {
+    List<Step> steps = failure.history().steps(); // Empty if the controller did not start.
+    if (steps.isEmpty() || Iterables.getLast(steps).kind() == Kind.REPORT) {
+      return failure;
+    }
+    Optional<Failure> moreBasic = play(failure.history().withUndisturbedEnd()).stop();
+    return moreBasic.isPresent() ? causeOf(moreBasic.get()) : failure;
+  }
+
+  /** Whether every other history would wait for its timeout, and fail for the same reason. */
+  boolean preventsEverything(Failure failure) {
+    Violation violation = failure.violation();
+    if (violation.symptom == Symptom.STANDSTILL) {
+      return !hasPassedAStep
+          && failure.history().steps().stream().allMatch(step -> step.kind() == Kind.REPORT);
+    }
+    return violation.isMissingWrite()
+        && violation.rule == REPORTS_ARE_STORED
+        && !environment.hasStoredHealth;
+  }
+
+  private Violation withEvidence(Violation violation) throws IOException {
+    return violation.plus(environment.describeRejections() + controller.lastWords());
+  }
+}
