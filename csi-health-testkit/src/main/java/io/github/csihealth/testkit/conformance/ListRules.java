@@ -37,10 +37,12 @@ final class ListRules {
                   trial
                       .askList(0, "csi-health-conformance-no-such-token")
                       .expect(Status.Code.ABORTED)),
+          // CSI forbids the caller to send such a request, so a driver need not expect one.
           rule(
-              "fails with INVALID_ARGUMENT for negative max_entries",
-              REQUEST + ".max_entries",
-              trial -> trial.askList(-1, "").expect(Status.Code.INVALID_ARGUMENT)),
+                  "fails with INVALID_ARGUMENT for negative max_entries",
+                  REQUEST + ".max_entries",
+                  trial -> trial.askList(-1, "").expect(Status.Code.INVALID_ARGUMENT))
+              .optional(),
           rule(
               "sets the volume_id of each entry",
               "VolumeHealth.volume_id",

@@ -6,6 +6,7 @@ import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
+import io.github.csihealth.csi.v1.VolumeCapability;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import java.util.Comparator;
 import java.util.List;
@@ -23,17 +24,20 @@ record Report(List<Entry> entries, List<String> problems) {
 
   /**
    * @param status its name in csi.proto, or its number
+   * @param modes the access mode and volume mode that a storage condition is limited to; empty if
+   *     it has no volume capability
    */
-  record Entry(String status, String reason, String message) {
+  record Entry(String status, String reason, String message, String modes) {
 
+    /** What identifies the condition of a volume. */
     String key() {
-      return status + " " + quote(reason);
+      return status + " " + reason;
     }
 
     @Override
     public String toString() {
-      return "{status: %s, reason: %s, message: %s}"
-          .formatted(status, quote(reason), quote(message));
+      return "{status: %s, reason: %s, message: %s%s}"
+          .formatted(status, quote(reason), quote(message), modes.isEmpty() ? "" : ", " + modes);
     }
   }
 
@@ -49,7 +53,8 @@ record Report(List<Entry> entries, List<String> problems) {
                     new Entry(
                         nameOf(each.getStatus(), each.getStatusValue()),
                         each.getReason(),
-                        each.getMessage()))
+                        each.getMessage(),
+                        ""))
             .toList(),
         HealthMapping.toReport(health).problems());
   }
@@ -62,9 +67,19 @@ record Report(List<Entry> entries, List<String> problems) {
                     new Entry(
                         nameOf(each.getStatus(), each.getStatusValue()),
                         each.getReason(),
-                        each.getMessage()))
+                        each.getMessage(),
+                        each.hasVolumeCapability() ? modesOf(each.getVolumeCapability()) : ""))
             .toList(),
         HealthMapping.toReport(response).problems());
+  }
+
+  /** Leaves out the rest of the capability, since mount flags may be sensitive. */
+  private static String modesOf(VolumeCapability capability) {
+    VolumeCapability.AccessMode accessMode = capability.getAccessMode();
+    return "access_mode: %s, access_type: %s"
+        .formatted(
+            nameOf(accessMode.getMode(), accessMode.getModeValue()),
+            capability.getAccessTypeCase());
   }
 
   private static String nameOf(Enum<?> status, int number) {

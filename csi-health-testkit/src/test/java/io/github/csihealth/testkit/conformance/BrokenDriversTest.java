@@ -16,6 +16,10 @@ import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerServiceCapability;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
+import io.github.csihealth.csi.v1.VolumeCapability;
+import io.github.csihealth.csi.v1.VolumeCapability.AccessMode.Mode;
+import io.github.csihealth.csi.v1.VolumeCapability.BlockVolume;
+import io.github.csihealth.csi.v1.VolumeCapability.MountVolume;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.grpc.ClientInterceptor;
@@ -105,6 +109,7 @@ class BrokenDriversTest {
     for (HealthCall call : HealthCall.values()) {
       addReports(drivers, call);
     }
+    addModes(drivers);
     addHealthy(drivers);
     addCalls(drivers);
     return drivers.stream();
@@ -448,6 +453,41 @@ class BrokenDriversTest {
           .setMessage(entry.getMessage());
     }
     return storage.build();
+  }
+
+  // The modes that a storage condition is limited to
+
+  private static void addModes(List<Broken> drivers) {
+    String same = "NodeGetStorageHealth reports the same as long as nothing changes";
+    VolumeCapability mounted = capability(Mode.SINGLE_NODE_WRITER);
+    VolumeCapability block = mounted.toBuilder().setBlock(BlockVolume.getDefaultInstance()).build();
+    drivers.add(
+        new Broken(
+            "the access mode changes",
+            alternating(mounted, capability(Mode.MULTI_NODE_MULTI_WRITER)),
+            same));
+    drivers.add(new Broken("the volume mode changes", alternating(mounted, block), same));
+  }
+
+  static VolumeCapability capability(Mode mode) {
+    return VolumeCapability.newBuilder()
+        .setAccessMode(VolumeCapability.AccessMode.newBuilder().setMode(mode))
+        .setMount(MountVolume.getDefaultInstance())
+        .build();
+  }
+
+  private static ClientInterceptor alternating(VolumeCapability one, VolumeCapability other) {
+    var calls = new AtomicInteger();
+    return Lie.changing(
+        NODE_GET_STORAGE_HEALTH,
+        answer -> {
+          VolumeCapability capability = calls.getAndIncrement() % 2 == 0 ? one : other;
+          var changed = answer.toBuilder();
+          changed
+              .getBackendHealthBuilderList()
+              .forEach(backend -> backend.setVolumeCapability(capability));
+          return changed.build();
+        });
   }
 
   // Healthy volumes

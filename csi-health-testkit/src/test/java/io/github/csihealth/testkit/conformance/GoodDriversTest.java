@@ -8,11 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerServiceCapability;
 import io.github.csihealth.csi.v1.NodeServiceCapability;
+import io.github.csihealth.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -139,6 +142,52 @@ class GoodDriversTest {
     driver.fake.controllerCapabilities();
     assertThat(run(silent).get(Verdict.INCONCLUSIVE))
         .contains("NodeGetVolumeHealth reports no conditions after a recovery");
+  }
+
+  @Test
+  void acceptingNegativeMaxEntriesIsOnlyAWarning() {
+    Channel lenient =
+        ClientInterceptors.intercept(
+            driver.fake.channel(),
+            Lie.insteadOf(
+                Status.Code.INVALID_ARGUMENT,
+                CsiMethods.LIST_VOLUME_HEALTH,
+                request -> FakeDriver.page("")));
+    var results = run(DriverConformance.of(lenient).faults(driver));
+    assertThat(results).containsOnlyKeys(Verdict.PASS, Verdict.WARN);
+    assertThat(results.get(Verdict.WARN))
+        .containsExactly(
+            "ControllerListVolumeHealth fails with INVALID_ARGUMENT for negative max_entries");
+  }
+
+  @Test
+  void storageConditionsThatDifferOnlyInTheirModesMayComeInAnyOrder() {
+    var modes = new ArrayList<>(List.of(Mode.SINGLE_NODE_WRITER, Mode.MULTI_NODE_MULTI_WRITER));
+    Channel shuffling =
+        ClientInterceptors.intercept(
+            driver.fake.channel(),
+            Lie.changing(
+                CsiMethods.NODE_GET_STORAGE_HEALTH,
+                answer -> {
+                  Collections.reverse(modes);
+                  var changed = answer.toBuilder().clearBackendHealth();
+                  for (var backend : answer.getBackendHealthList()) {
+                    for (Mode mode : modes) {
+                      changed.addBackendHealth(
+                          backend.toBuilder()
+                              .setVolumeCapability(BrokenDriversTest.capability(mode)));
+                    }
+                  }
+                  return changed.build();
+                }));
+    assertThat(run(DriverConformance.of(shuffling).faults(driver))).containsOnlyKeys(Verdict.PASS);
+  }
+
+  @Test
+  void reasonsAreComparedInFull() {
+    String start = "R".repeat(400);
+    assertThat(new Report.Entry("DEGRADED", start + "A", "", "").key())
+        .isNotEqualTo(new Report.Entry("DEGRADED", start + "B", "", "").key());
   }
 
   @Test
