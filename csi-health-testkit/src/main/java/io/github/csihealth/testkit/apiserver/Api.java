@@ -146,7 +146,8 @@ final class Api {
 
   private Answer patch(WriteTarget target, String contentType, String body) {
     if (!contentType.equals("application/apply-patch+yaml")) {
-      return Answer.ok(writes.patch(target, Patch.parse(contentType, body)));
+      return Answer.ok(
+          writes.patch(target, Patch.parse(contentType, body, target.type(), writes.version())));
     }
     if (target.manager().isEmpty()) {
       throw ApiException.of(422, "Invalid", "fieldManager is required for apply");
@@ -165,7 +166,8 @@ final class Api {
             yield writes.patch(workload, old -> scale.set(key, old, given));
           }
           case "patch" -> {
-            UnaryOperator<JsonNode> patch = Patch.parse(request.contentType(), request.body());
+            UnaryOperator<JsonNode> patch =
+                Patch.parse(request.contentType(), request.body(), key.type(), writes.version());
             yield writes.patch(workload, old -> scale.set(key, old, patch.apply(scale.show(old))));
           }
           default -> throw ApiException.methodNotAllowed();

@@ -40,9 +40,9 @@ import java.util.function.Supplier;
  *
  * <p>It serves all resources of Kubernetes, and custom ones once their CustomResourceDefinition is
  * created, with watches, pages, selectors, the subresources status, scale and eviction, JSON merge
- * patch, JSON patch and a simple server-side apply. It treats health as a kube-apiserver v1.37
- * does: what it refuses, drops and stores, and the feature gate. For v1.38, use {@link
- * #start(KubernetesVersion)}.
+ * patch, JSON patch, strategic merge patch and a simple server-side apply. It treats health as a
+ * kube-apiserver v1.37 does: what it refuses, drops and stores, and the feature gate. For v1.38,
+ * use {@link #start(KubernetesVersion)}.
  *
  * <p>Where it is simpler than a real server:
  *
@@ -52,7 +52,9 @@ import java.util.function.Supplier;
  *       what must be there and must not change. Other content is stored as it is sent, without
  *       defaults.
  *   <li>Server-side apply takes JSON, and never conflicts, as if {@code force} was set.
- *   <li>Strategic merge patches with lists, protobuf and dry runs other than evictions are refused.
+ *   <li>Strategic merge patches may have lists and directives only for health, and {@code $patch}
+ *       and {@code $retainKeys} also for the status that holds it. Others are rejected with 415.
+ *   <li>Protobuf and dry runs other than evictions are rejected.
  * </ul>
  *
  * <p>All methods may be called from any thread. Resources are named by their plural ({@code

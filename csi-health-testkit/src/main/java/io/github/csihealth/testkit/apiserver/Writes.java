@@ -158,7 +158,7 @@ final class Writes {
   }
 
   /**
-   * Carries out a merge patch or JSON patch.
+   * Carries out a patch other than server-side apply.
    *
    * @param patch returns a patched copy
    */

@@ -93,11 +93,31 @@ class DifferentialRealTest {
       IntStream.range(0, OBJECTS).forEach(seed -> twins.add(Twin.create(real, type, seed)));
     }
     twins.parallelStream().forEach(twin -> twin.compare(real, WRITES));
+    compareStrategicExamples(real);
+    twins.parallelStream().forEach(twin -> twin.compareStrategic(real, WRITES));
 
     kube.kill();
     Rest gateOff = kube.start(false);
     inMemory.setVolumeHealthEnabled(false);
     twins.parallelStream().forEach(twin -> twin.compare(gateOff, WRITES));
+    twins.parallelStream().forEach(twin -> twin.compareStrategic(gateOff, WRITES / 4));
+  }
+
+  private static void compareStrategicExamples(Rest real) {
+    if (inMemory.version() != V1_37) {
+      return; // The examples have the fields and merge keys of v1.37.
+    }
+    for (ResourceType type : TYPES) {
+      Twin twin = Twin.create(real, type, OBJECTS + 2);
+      for (StrategicExample example : StrategicExample.all()) {
+        if (example.type().equals(type)) {
+          example
+              .setUp()
+              .forEach(patch -> twin.compare(real, new Write("PATCH", Rest.MERGE, patch)));
+          twin.compare(real, new Write("PATCH", Rest.STRATEGIC, example.body()));
+        }
+      }
+    }
   }
 
   /** Whatever the server in memory offers is offered in the same way by a real one. */
@@ -161,7 +181,12 @@ class DifferentialRealTest {
   }
 
   /** An object of one name on both servers. */
-  private record Twin(ResourceType type, String path, RandomWrites writes, List<String> history) {
+  private record Twin(
+      ResourceType type,
+      String path,
+      RandomWrites writes,
+      StrategicPatches strategicPatches,
+      List<String> history) {
 
     static Twin create(Rest real, ResourceType type, int seed) {
       String collection =
@@ -194,7 +219,11 @@ class DifferentialRealTest {
         }
       }
       return new Twin(
-          type, path, new RandomWrites(seed, type, inMemory.version()), new ArrayList<>());
+          type,
+          path,
+          new RandomWrites(seed, type, inMemory.version()),
+          new StrategicPatches(seed, type, inMemory.version()),
+          new ArrayList<>());
     }
 
     void comparePatches(Rest real) {
@@ -224,6 +253,12 @@ class DifferentialRealTest {
     void compare(Rest real, int count) {
       for (int i = 0; i < count; i++) {
         compare(real, writes.next());
+      }
+    }
+
+    void compareStrategic(Rest real, int count) {
+      for (int i = 0; i < count; i++) {
+        compare(real, strategicPatches.next());
       }
     }
 

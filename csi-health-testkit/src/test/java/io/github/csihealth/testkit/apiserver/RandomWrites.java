@@ -42,8 +42,8 @@ final class RandomWrites {
   /**
    * A write to the status.
    *
-   * @param body a JSON patch if that is the content type, or else a merge patch: a PUT is to send
-   *     the stored object with it. {@code UID} and {@code VERSION} stand for those of the object.
+   * @param body a patch of that content type; a PUT is to send the stored object with this merge
+   *     patch applied. {@code UID} and {@code VERSION} stand for those of the object.
    */
   record Write(String method, String contentType, JsonNode body) {}
 

@@ -19,8 +19,6 @@ import org.junit.jupiter.api.TestFactory;
 class RecordedFactsTest {
   private static final String FACTS = "/facts/apiserver-v1.37.2-status-patches.json";
 
-  private static final String STRATEGIC = "application/strategic-merge-patch+json";
-
   @TestFactory
   Stream<DynamicTest> answersAsRecorded() throws IOException {
     return cases().stream()
@@ -35,15 +33,13 @@ class RecordedFactsTest {
 
   @Test
   void allRecordsAreReplayed() throws IOException {
-    assertThat(cases()).hasSize(63);
+    assertThat(cases()).hasSize(68);
   }
 
-  /** All records but those of strategic merge patches, which are not served. */
   private static List<JsonNode> cases() throws IOException {
     try (InputStream in = RecordedFactsTest.class.getResourceAsStream(FACTS)) {
       return StreamSupport.stream(
               new ObjectMapper().readTree(in).path("cases").spliterator(), false)
-          .filter(recorded -> !recorded.findValuesAsText("contentType").contains(STRATEGIC))
           .toList();
     }
   }

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /** Plain HTTP requests to a server, for tests. */
 public final class Rest {
   static final String MERGE = "application/merge-patch+json";
+  static final String STRATEGIC = "application/strategic-merge-patch+json";
   static final String JSON_PATCH = "application/json-patch+json";
   static final String APPLY = "application/apply-patch+yaml";
   static final String CLAIMS = "/api/v1/namespaces/shop/persistentvolumeclaims";

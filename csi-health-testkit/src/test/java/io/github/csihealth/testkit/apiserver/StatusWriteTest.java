@@ -4,7 +4,6 @@ import static io.github.csihealth.testkit.apiserver.Rest.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -186,22 +185,6 @@ class StatusWriteTest extends ServerFixture {
                 + "\"message\":\"persistentvolumeclaims \\\"none\\\" not found\","
                 + "\"reason\":\"NotFound\",\"details\":{\"name\":\"none\","
                 + "\"kind\":\"persistentvolumeclaims\"},\"code\":404}");
-  }
-
-  @Test
-  void strategicMergePatchIsTakenIfItIsNoMoreThanAMergePatch() {
-    String strategic = "application/strategic-merge-patch+json";
-
-    assertThat(rest.patch(STATUS, strategic, "{\"status\": {\"phase\": \"Lost\"}}").code())
-        .isEqualTo(200);
-    assertThat(rest.get(CLAIMS + "/data").text()).contains("\"phase\":\"Lost\"");
-    for (String patch :
-        List.of("{\"status\": {\"a\": [1]}}", "{\"status\": {\"$patch\": \"replace\"}}")) {
-      Rest.Answer answer = rest.patch(STATUS, strategic, patch);
-      assertThat(answer.code()).isEqualTo(415);
-      assertThat(answer.json().path("message").asText())
-          .contains("application/merge-patch+json", patch);
-    }
   }
 
   @Test
