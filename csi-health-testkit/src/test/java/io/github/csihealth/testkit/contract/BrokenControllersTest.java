@@ -223,6 +223,14 @@ class BrokenControllersTest {
   }
 
   @Test
+  void aStrategicMergePatchFailsWithItsEffectAndItsFix() throws Exception {
+    openWith(Bug.PATCHES_STRATEGICALLY);
+    assertThatThrownBy(() -> session.check(Bug.PATCHES_STRATEGICALLY.rule))
+        .hasMessageContainingAll("stores [Inaccessible/PathDown", "Use a JSON merge patch")
+        .hasMessageNotContaining("rejected");
+  }
+
+  @Test
   void eachRequiredRuleHasABug() {
     assertThat(Stream.of(Bug.values()).map(bug -> bug.rule)).containsAll(options.rules);
   }

@@ -75,6 +75,7 @@ final class PlainController implements AutoCloseable {
   enum Bug {
     NEVER_WRITES(REPORTS_ARE_STORED),
     MERGES(REPORTS_REPLACE_CONDITIONS),
+    PATCHES_STRATEGICALLY(REPORTS_REPLACE_CONDITIONS),
     KEYS_BY_STATUS(REPORTS_ARE_STORED),
     NEVER_CLEARS(RECOVERY_CLEARS_CONDITIONS),
     ALWAYS_WRITES(UNCHANGED_HEALTH_IS_NOT_WRITTEN),
@@ -464,7 +465,9 @@ final class PlainController implements AutoCloseable {
   }
 
   private JsonNode patch(String path, String body) throws Exception {
-    var request = request(env, "PATCH", path, "application/merge-patch+json", body);
+    String type =
+        bugs.contains(Bug.PATCHES_STRATEGICALLY) ? "strategic-merge-patch" : "merge-patch";
+    var request = request(env, "PATCH", path, "application/" + type + "+json", body);
     if (!bugs.contains(Bug.WRITES_WITHOUT_TIMEOUT)) {
       request.timeout(TIMEOUT);
     }
