@@ -10,11 +10,18 @@ import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -70,6 +77,19 @@ class JacksonTest {
     expectRead(json, value);
   }
 
+  @Property
+  void everyStatusRoundTrips(@ForAll("statuses") Health<?> status) throws Exception {
+    assertThat(TWO.readValue(TWO.writeValueAsString(status), status.getClass())).isEqualTo(status);
+    assertThat(THREE.readValue(THREE.writeValueAsString(status), status.getClass()))
+        .isEqualTo(status);
+  }
+
+  @Provide
+  Arbitrary<Health<?>> statuses() {
+    return Arbitraries.oneOf(
+        HealthArbitraries.volumeStatuses(), HealthArbitraries.storageStatuses());
+  }
+
   private static void expectRead(String text, Object value) throws Exception {
     String json = text.replace('\'', '"');
     assertThat(
@@ -97,6 +117,7 @@ class JacksonTest {
             .formatted(time),
         StorageHealthStatus.ABSENT.with(BUSY));
     expectRead("{'unknown':false}", VolumeHealthReport.UNKNOWN);
+    expectRead("{'unknown':false}", StorageHealthReport.UNKNOWN);
   }
 
   /** The file has what commit 0b0a909 wrote for {@link #values}. Never change a line of it. */
@@ -106,6 +127,26 @@ class JacksonTest {
     for (String line : Files.readAllLines(Path.of("src/test/resources/jackson-format-3.jsonl"))) {
       expectRead(line, values.next());
     }
+  }
+
+  @Test
+  void nullFieldsAreAbsent() throws Exception {
+    expectRead("{'healthConditions':null,'lastTransitionTime':null}", VolumeHealthStatus.ABSENT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"99999999999, SECONDS", "100000000000, MILLIS"})
+  void aTimestampIsInSecondsUntilTheYear5138(long timestamp, ChronoUnit unit) throws Exception {
+    expectRead(
+        "{'lastTransitionTime':%d}".formatted(timestamp),
+        VolumeHealthStatus.ABSENT.since(Instant.EPOCH.plus(timestamp, unit)));
+  }
+
+  @Test
+  void aFindingWithoutASeverityIsUnknown() throws Exception {
+    var finding = TWO.readValue("{}", PodStorageHealth.Finding.class);
+    assertThat(finding.severity()).isEqualTo(UNKNOWN);
+    assertThat(finding.source()).isEqualTo(PodStorageHealth.Source.NONE);
   }
 
   @Test

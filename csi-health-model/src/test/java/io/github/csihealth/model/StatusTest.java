@@ -1,18 +1,26 @@
 package io.github.csihealth.model;
 
-import static io.github.csihealth.model.KubernetesVersion.V1_37;
-import static io.github.csihealth.model.KubernetesVersion.V1_38;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
+import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
+import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
+import static java.util.Comparator.comparing;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.stream.Stream;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 class StatusTest {
+  private static final Instant TIME = Instant.parse("2026-03-01T10:00:00Z");
   private static final VolumeHealthCondition SLOW =
       new VolumeHealthCondition(DEGRADED, "Slow", "1");
   private static final VolumeHealthCondition DOWN =
@@ -64,19 +72,85 @@ class StatusTest {
   }
 
   @Test
-  void aRecoveryPatchClearsOnlyItsOwnHealth() {
-    String pod =
-        "{'metadata':{'resourceVersion':'7'},'status':{'volumeStatuses':[{'name':'a',%s'hostPhase':'HostMounted'},{'name':'b','healthStatus':{'future':1}}]}}"
-            .replace('\'', '"');
-    assertThat(HealthPatch.ofPod(pod.formatted("\"healthStatus\":{},"), "a", read(), V1_38).body())
-        .isEqualTo(pod.formatted(""));
-    assertThat(HealthPatch.ofClaim(Claim.parse("{}"), read("Healthy"), V1_37).body())
-        .contains("\"healthStatus\":null");
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> HealthPatch.ofPod("{}", "a", read(), V1_38))
-        .withMessageContaining("resourceVersion");
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> HealthPatch.ofClaim(Claim.parse("{}"), read("Unknown"), V1_37))
-        .withMessageContaining("v1.37");
+  void aVolumeConditionIsFoundByStatusAndReason() {
+    var status = new VolumeHealthStatus(List.of(SLOW, DOWN), TIME);
+    assertThat(status.has(DEGRADED)).isTrue();
+    assertThat(status.has(DATA_LOSS)).isFalse();
+    assertThat(status.get(INACCESSIBLE, "Down")).contains(DOWN);
+    assertThat(status.get(INACCESSIBLE, "Slow")).isEmpty();
+    assertThat(status.without(DEGRADED, "Slow"))
+        .isEqualTo(new VolumeHealthStatus(List.of(DOWN), TIME));
+    assertThat(read("Frozen").get(UNKNOWN, "R").map(VolumeHealthCondition::statusText))
+        .contains("Frozen");
+  }
+
+  @Test
+  void aStorageConditionIsFoundByStatusAndReason() {
+    var busy = new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "");
+    var slow = new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "");
+    var status = new StorageHealthStatus(List.of(busy, slow));
+    assertThat(status.has(STORAGE_DEGRADED)).isTrue();
+    assertThat(status.has(STORAGE_UNREACHABLE)).isFalse();
+    assertThat(status.get(STORAGE_DEGRADED, "Slow")).containsExactly(slow);
+    assertThat(status.get(STORAGE_UNREACHABLE, "Slow")).isEmpty();
+    assertThat(status.without(STORAGE_DEGRADED, "Slow").conditions()).containsExactly(busy);
+  }
+
+  @Test
+  void removingAnAbsentConditionKeepsAStatusReportedHealthy() {
+    var volume = VolumeHealthStatus.reportedHealthy(TIME);
+    var storage = StorageHealthStatus.reportedHealthy(TIME);
+    assertThat(volume.without(DEGRADED, "Slow")).isEqualTo(volume);
+    assertThat(storage.without(STORAGE_DEGRADED, "Slow")).isEqualTo(storage);
+  }
+
+  @Test
+  void aStatusWithConditionsIsNotReportedHealthy() {
+    assertThat(new VolumeHealthStatus(List.of(SLOW), TIME, true).isReportedHealthy()).isFalse();
+    var busy = new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "");
+    var storage = new StorageHealthStatus(List.of(busy), true, TIME);
+    assertThat(storage.isReportedHealthy()).isFalse();
+    assertThat(storage.healthySince()).isNull();
+    assertThat(storage.state()).isEqualTo(HealthState.UNHEALTHY);
+  }
+
+  @Test
+  void aStorageStatusIsReportedHealthySinceAWholeSecond() {
+    var healthy = StorageHealthStatus.reportedHealthy(TIME.plusMillis(999));
+    assertThat(healthy.state()).isEqualTo(HealthState.REPORTED_HEALTHY);
+    assertThat(healthy.healthySince()).isEqualTo(TIME);
+    assertThat(StorageHealthStatus.ABSENT.state()).isEqualTo(HealthState.NOT_REPORTED);
+  }
+
+  @Test
+  void aV137PodEntryCannotSayHealthy() {
+    assertThat(VolumeHealthStatus.reportedHealthy(TIME).toJson("data"))
+        .isEqualTo("{\"name\":\"data\",\"lastTransitionTime\":\"2026-03-01T10:00:00Z\"}");
+  }
+
+  @Property
+  void aStatusChangesAsAMapKeyedByStatusAndReason(
+      @ForAll("conditions") List<VolumeHealthCondition> puts,
+      @ForAll("conditions") List<VolumeHealthCondition> removals) {
+    var expected = new HashMap<String, VolumeHealthCondition>();
+    VolumeHealthStatus status = VolumeHealthStatus.ABSENT.since(TIME);
+    for (VolumeHealthCondition condition : puts) {
+      expected.put(condition.status() + "/" + condition.reason(), condition);
+      status = status.with(condition);
+    }
+    for (VolumeHealthCondition condition : removals) {
+      expected.remove(condition.status() + "/" + condition.reason());
+      status = status.without(condition.status(), condition.reason());
+    }
+    assertThat(status.conditions())
+        .containsExactlyInAnyOrderElementsOf(expected.values())
+        .isSortedAccordingTo(
+            comparing(VolumeHealthCondition::status).thenComparing(VolumeHealthCondition::reason));
+    assertThat(status.lastTransitionTime()).isEqualTo(TIME);
+  }
+
+  @Provide
+  Arbitrary<List<VolumeHealthCondition>> conditions() {
+    return HealthArbitraries.volumeConditions().list().ofMaxSize(10);
   }
 }

@@ -4,9 +4,12 @@ import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class StorageHealthReportTest {
+  private static final StorageHealthReport SLOW = StorageHealthReport.of(condition(null, null));
 
   @Test
   void conditionsThatDifferOnlyInTheirModesAreDistinct() {
@@ -35,6 +38,35 @@ class StorageHealthReportTest {
     assertThat(StorageHealthReport.of().isUnknown()).isFalse();
     assertThat(StorageHealthStatus.ABSENT.toJson("a.example.com"))
         .isEqualTo("{\"name\":\"a.example.com\"}");
+  }
+
+  @Test
+  void aReportHasTheStatusesOfItsKnownAndUnknownConditions() {
+    assertThat(Stream.of(StorageHealthStatusType.values()).filter(SLOW::has))
+        .containsExactly(STORAGE_DEGRADED);
+    assertThat(StorageHealthReport.UNKNOWN.has(StorageHealthStatusType.UNKNOWN)).isTrue();
+  }
+
+  @Test
+  void aFailedCheckMakesTheResultUnknownAndKeepsWhatOthersFound() {
+    var result = StorageHealthReport.combine(List.of(StorageHealthReport.UNKNOWN, SLOW));
+    assertThat(result.isUnknown()).isTrue();
+    assertThat(result.conditions()).isEqualTo(SLOW.conditions());
+    assertThat(StorageHealthReport.combine(List.of(StorageHealthReport.HEALTHY, SLOW)))
+        .isEqualTo(SLOW);
+  }
+
+  @Test
+  void withoutAnyCheckTheResultIsUnknown() {
+    assertThat(StorageHealthReport.combine(List.of())).isEqualTo(StorageHealthReport.UNKNOWN);
+  }
+
+  @Test
+  void onlyAKnownReportClearsEarlierConditions() {
+    assertThat(StorageHealthReport.HEALTHY.after(SLOW)).isEqualTo(StorageHealthReport.HEALTHY);
+    StorageHealthReport known = StorageHealthReport.UNKNOWN.after(SLOW);
+    assertThat(known.conditions()).isEqualTo(SLOW.conditions());
+    assertThat(known.isUnknown()).isTrue();
   }
 
   private static StorageHealthCondition condition(AccessMode accessMode, VolumeMode volumeMode) {

@@ -29,6 +29,9 @@ class VolumeHealthReportTest {
 
   private static final String EURO = "\u20ac";
   private static final String SMILE = "\ud83d\ude00";
+  private static final VolumeHealthReport SLOW = VolumeHealthReport.of(degraded("Slow", "now"));
+  private static final VolumeHealthReport PARTLY_SLOW =
+      VolumeHealthReport.combine(List.of(SLOW, VolumeHealthReport.UNKNOWN));
 
   @Property
   void whateverIsReportedCanBeWritten(@ForAll("conditions") List<VolumeHealthCondition> reported) {
@@ -160,8 +163,7 @@ class VolumeHealthReportTest {
 
   @Test
   void ofTooManyConditionsTheWorstStay() {
-    var reported =
-        new ArrayList<>(IntStream.range(10, 26).mapToObj(i -> degraded("R" + i, "")).toList());
+    var reported = new ArrayList<>(sixteenDegraded());
     reported.add(new VolumeHealthCondition(DATA_LOSS, "Z", ""));
     VolumeHealthReport report = VolumeHealthReport.of(reported);
     assertThat(report.conditions())
@@ -238,6 +240,119 @@ class VolumeHealthReportTest {
                 VolumeHealthReport.of(degraded("A", "slow"), degraded("B", ""))))
         .extracting(Object::toString)
         .containsExactly("healthy", "[Degraded/A: slow, Degraded/B]");
+  }
+
+  @Test
+  void sixteenConditionsAreNoProblem() {
+    var report = VolumeHealthReport.of(sixteenDegraded());
+    assertThat(report.conditions()).isEqualTo(sixteenDegraded());
+    assertThat(report.problems()).isEmpty();
+  }
+
+  @Test
+  void aReportIsHealthyUnhealthyOrUnknown() {
+    var reports =
+        List.of(VolumeHealthReport.HEALTHY, SLOW, PARTLY_SLOW, VolumeHealthReport.UNKNOWN);
+    assertThat(reports)
+        .map(VolumeHealthReport::state)
+        .containsExactly(
+            HealthState.REPORTED_HEALTHY,
+            HealthState.UNHEALTHY,
+            HealthState.UNHEALTHY,
+            HealthState.UNKNOWN);
+    assertThat(reports).map(Health::isHealthy).containsExactly(true, false, false, false);
+  }
+
+  @Test
+  void aReportHasTheStatusesOfItsKnownAndUnknownConditions() {
+    assertThat(Stream.of(VolumeHealthStatusType.values()).filter(SLOW::has))
+        .containsExactly(DEGRADED);
+    assertThat(Stream.of(VolumeHealthStatusType.values()).filter(PARTLY_SLOW::has))
+        .containsExactly(DEGRADED, UNKNOWN);
+  }
+
+  @Test
+  void aFailedCheckMakesTheResultUnknownAndKeepsWhatOthersFound() {
+    var failure = new VolumeHealthCondition(UNKNOWN, "CheckFailed", "timeout");
+    var result = VolumeHealthReport.combine(List.of(VolumeHealthReport.of(failure), SLOW));
+    assertThat(result.isUnknown()).isTrue();
+    assertThat(result.conditions()).isEqualTo(SLOW.conditions());
+    assertThat(result.unknownConditions()).containsExactly(failure);
+    assertThat(result.problems()).singleElement().asString().contains("CheckFailed");
+  }
+
+  @Test
+  void withoutAnyCheckTheResultIsUnknown() {
+    assertThat(VolumeHealthReport.combine(List.of())).isEqualTo(VolumeHealthReport.UNKNOWN);
+  }
+
+  @Test
+  void twoChecksThatFindTheSameConditionAreNoProblem() {
+    var one = VolumeHealthReport.of(degraded("Slow", "1"));
+    var other = VolumeHealthReport.of(degraded("Slow", "2"));
+    assertThat(VolumeHealthReport.combine(List.of(other, one))).isEqualTo(one);
+  }
+
+  @Test
+  void aPartlyUnknownReportStaysUnknownInASum() {
+    var full = VolumeHealthReport.of(degraded("Full", ""));
+    assertThat(PARTLY_SLOW.plus(full).isUnknown()).isTrue();
+    assertThat(full.plus(PARTLY_SLOW).isUnknown()).isTrue();
+    assertThat(full.plus(VolumeHealthReport.UNKNOWN).isUnknown()).isFalse();
+  }
+
+  @Test
+  void aKnownReportReplacesTheEarlierOne() {
+    var full = VolumeHealthReport.of(degraded("disk full", ""));
+    assertThat(full.after(SLOW)).isEqualTo(full);
+    assertThat(VolumeHealthReport.HEALTHY.after(SLOW)).isEqualTo(VolumeHealthReport.HEALTHY);
+  }
+
+  @Test
+  void anUnknownReportUpdatesTheEarlierConditionsAndClearsNone() {
+    var earlier = VolumeHealthReport.of(degraded("Full", ""), degraded("Slow", "earlier"));
+    assertThat(VolumeHealthReport.UNKNOWN.after(earlier).conditions())
+        .isEqualTo(earlier.conditions());
+    VolumeHealthReport known = PARTLY_SLOW.after(earlier);
+    assertThat(known.conditions()).containsExactly(degraded("Full", ""), degraded("Slow", "now"));
+    assertThat(known.isUnknown()).isTrue();
+  }
+
+  @Test
+  void addingToStoredConditionsKeepsTheWorstSixteenKnownOnes() {
+    assertThat(SLOW.addedTo(VolumeHealthReport.UNKNOWN.unknownConditions()))
+        .isEqualTo(SLOW.conditions());
+    var lost = new VolumeHealthCondition(DATA_LOSS, "Lost", "");
+    assertThat(VolumeHealthReport.of(lost).addedTo(sixteenDegraded()))
+        .hasSize(16)
+        .startsWith(lost)
+        .containsAll(sixteenDegraded().subList(0, 15));
+  }
+
+  @Property
+  void theOrderOfTheChecksDoesNotMatter(
+      @ForAll("reports") VolumeHealthReport one, @ForAll("reports") VolumeHealthReport other) {
+    var result = VolumeHealthReport.combine(List.of(one, other));
+    var reversed = VolumeHealthReport.combine(List.of(other, one));
+    assertThat(result.conditions()).isEqualTo(reversed.conditions());
+    assertThat(result.unknownConditions()).isEqualTo(reversed.unknownConditions());
+    assertThat(result.isUnknown()).isEqualTo(one.isUnknown() || other.isUnknown());
+  }
+
+  @Provide
+  Arbitrary<VolumeHealthReport> reports() {
+    return HealthArbitraries.volumeConditions().list().ofMaxSize(3).map(VolumeHealthReport::of);
+  }
+
+  @Test
+  void reportsThatDifferOnlyInTheirConditionsAreNotEqual() {
+    assertThat(SLOW).isNotEqualTo(VolumeHealthReport.HEALTHY);
+    // Both have the same problem, but the sum ignores the unknown condition.
+    assertThat(PARTLY_SLOW).isNotEqualTo(SLOW.plus(VolumeHealthReport.UNKNOWN));
+  }
+
+  private static List<VolumeHealthCondition> sixteenDegraded() {
+    return IntStream.range(10, 26).mapToObj(i -> degraded("R" + i, "")).toList();
   }
 
   private static VolumeHealthCondition degraded(String reason, String message) {

@@ -1,0 +1,104 @@
+package io.github.csihealth.model;
+
+import static io.github.csihealth.model.AccessMode.READ_WRITE_MANY;
+import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
+import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
+import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
+import static io.github.csihealth.model.VolumeMode.BLOCK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ConditionTest {
+  private static final Instant TIME = Instant.parse("2026-03-01T10:00:00Z");
+  private static final StorageHealthCondition BUSY =
+      new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "m", READ_WRITE_MANY, BLOCK, TIME);
+
+  @Test
+  void volumeConditionsThatDifferInOneFieldAreNotEqual() {
+    var slow = new VolumeHealthCondition(DEGRADED, "Slow", "m");
+    assertThat(
+            List.of(
+                new VolumeHealthCondition(DATA_LOSS, "Slow", "m"),
+                slow.with("Full", "m"),
+                slow.with("Slow", ""),
+                BUSY))
+        .noneMatch(slow::equals)
+        .noneMatch(other -> other.hashCode() == slow.hashCode());
+  }
+
+  @Test
+  void storageConditionsThatDifferInOneFieldAreNotEqual() {
+    assertThat(
+            List.of(
+                new StorageHealthCondition(
+                    STORAGE_UNREACHABLE, "Busy", "m", READ_WRITE_MANY, BLOCK, TIME),
+                BUSY.with("Slow", "m"),
+                BUSY.with("Busy", ""),
+                new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "m", null, BLOCK, TIME),
+                new StorageHealthCondition(
+                    STORAGE_DEGRADED, "Busy", "m", READ_WRITE_MANY, null, TIME),
+                BUSY.since(null),
+                VolumeHealthCondition.abnormal("m")))
+        .noneMatch(BUSY::equals)
+        .noneMatch(other -> other.hashCode() == BUSY.hashCode());
+  }
+
+  @Test
+  void unrecognizedStatusesAreEqualButHaveDifferentKeys() {
+    assertThat(volume(UNKNOWN, "Frozen"))
+        .isEqualTo(volume(UNKNOWN, "Molten"))
+        .hasSameHashCodeAs(volume(UNKNOWN, "Molten"))
+        .isLessThan(volume(UNKNOWN, "Molten"));
+    var unknown = StorageHealthStatusType.UNKNOWN;
+    assertThat(storage(unknown, "Frozen"))
+        .isEqualTo(storage(unknown, "Molten"))
+        .hasSameHashCodeAs(storage(unknown, "Molten"))
+        .isLessThan(storage(unknown, "Molten"));
+  }
+
+  @Test
+  void onlyAnUnrecognizedStatusKeepsItsOwnText() {
+    assertThat(volume(DEGRADED, "Frozen").statusText()).isEqualTo("Degraded");
+    assertThat(volume(UNKNOWN, "Frozen").statusText()).isEqualTo("Frozen");
+    assertThat(volume(UNKNOWN, "").statusText()).isEqualTo("Unknown");
+    var unknown = StorageHealthStatusType.UNKNOWN;
+    assertThat(storage(STORAGE_DEGRADED, "Frozen").statusText()).isEqualTo("StorageDegraded");
+    assertThat(storage(unknown, "Frozen").statusText()).isEqualTo("Frozen");
+    assertThat(storage(unknown, "").statusText()).isEqualTo("StorageHealthUnknown");
+  }
+
+  @Test
+  void aStorageConditionHasWholeSeconds() {
+    assertThat(BUSY.since(TIME.plusMillis(1999)).lastTransitionTime())
+        .isEqualTo(TIME.plusSeconds(1));
+  }
+
+  @Test
+  void aStorageConditionPrintsItsModesAndMessage() {
+    assertThat(BUSY)
+        .hasToString("StorageDegraded/Busy accessMode=ReadWriteMany volumeMode=Block: m");
+    assertThat(storage(STORAGE_DEGRADED, "")).hasToString("StorageDegraded/R");
+  }
+
+  @Test
+  void eachStorageStatusHasASeverityForVolumes() {
+    assertThat(Stream.of(STORAGE_UNREACHABLE, STORAGE_DEGRADED, StorageHealthStatusType.UNKNOWN))
+        .map(StorageHealthStatusType::severity)
+        .containsExactly(INACCESSIBLE, DEGRADED, UNKNOWN);
+  }
+
+  private static VolumeHealthCondition volume(VolumeHealthStatusType status, String text) {
+    return new VolumeHealthCondition(status, "R", "", text);
+  }
+
+  private static StorageHealthCondition storage(StorageHealthStatusType status, String text) {
+    return new StorageHealthCondition(status, "R", "", null, null, null, text);
+  }
+}
