@@ -4,26 +4,32 @@ import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.collect.ImmutableMap;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Health is also read from annotations: ours, and those of others. */
 class AnnotatedClaimTest {
 
+  private static final String CSI_ADDONS = "csiaddons.openshift.io/volumehealth.";
   private static final Instant TIME = Instant.parse("2026-04-03T09:32:36Z");
   private static final VolumeHealthStatus SLOW =
       new VolumeHealthStatus(List.of(new VolumeHealthCondition(DEGRADED, "Slow", "m")), TIME);
 
   private static Claim claim(Map<String, String> annotations, String status) {
     return Claim.parse(
-        "{\"metadata\": {\"uid\": \"u1\", \"annotations\": %s}, \"status\": %s}"
-            .formatted(new JsonMapper().valueToTree(annotations), status));
+        """
+        {"metadata": {"uid": "u1", "creationTimestamp": "%s", "annotations": %s}, "status": %s}
+        """
+            .formatted(TIME, new JsonMapper().valueToTree(annotations), status));
   }
 
   private static Map<String, String> ours(String health) {
@@ -87,7 +93,9 @@ class AnnotatedClaimTest {
         .containsExactly(new VolumeHealthCondition(INACCESSIBLE, "VolumeInaccessible", ""));
     assertThat(sick.problems()).isEmpty();
 
-    assertThat(claim(Map.of(key, "accessible"), "{}").health().conditions()).isEmpty();
+    Claim accessible = claim(Map.of(key, "accessible"), "{}");
+    assertThat(accessible.health().conditions()).isEmpty();
+    assertThat(accessible.problems()).isEmpty();
     assertThat(claim(Map.of(key, "odd", key + "-timestamp", "now"), "{}"))
         .matches(claim -> claim.health().conditions().get(0).status() == UNKNOWN)
         .matches(claim -> claim.problems().size() == 2);
@@ -95,15 +103,14 @@ class AnnotatedClaimTest {
 
   @Test
   void whatNodesSayIsKeptApart() {
-    String key = "csiaddons.openshift.io/volumehealth.";
     Claim claim =
         claim(
             Map.of(
-                key + "6aed389b",
+                CSI_ADDONS + "6aed389b",
                 "{\"state\": \"unhealthy\", \"since\": \"2026-04-03T09:32:36Z\", \"node\": \"n1\"}",
-                key + "7c4f36ac",
+                CSI_ADDONS + "7c4f36ac",
                 "{\"state\": \"healthy\", \"node\": \"n2\"}",
-                key + "8d5f",
+                CSI_ADDONS + "8d5f",
                 "{\"state\": \"odd\"}"),
             "{}");
     assertThat(claim.health()).isEqualTo(VolumeHealthStatus.ABSENT);
@@ -113,5 +120,76 @@ class AnnotatedClaimTest {
         .isEqualTo(new VolumeHealthStatus(List.of(VolumeHealthCondition.abnormal("")), TIME));
     assertThat(claim.nodeHealth().get("n2").conditions()).isEmpty();
     assertThat(claim.nodeHealth().get("8d5f").conditions().get(0).status()).isEqualTo(UNKNOWN);
+  }
+
+  @Test
+  void theAnnotationsOfAStatusAreReadBack() {
+    Claim claim = claim(HealthAnnotation.of(SLOW, "u1"), "{}");
+    assertThat(claim.health()).isEqualTo(SLOW);
+    assertThat(claim.annotations()).isEqualTo(ours(SLOW.toJson()));
+  }
+
+  @Test
+  void aRecoveryRemovesBothAnnotations() {
+    assertThat(HealthAnnotation.of(VolumeHealthStatus.reportedHealthy(TIME), "u1"))
+        .containsOnly(
+            entry(HealthAnnotation.HEALTH, null), entry(HealthAnnotation.CLAIM_UID, null));
+  }
+
+  @Test
+  void aCopyOfAPvcDoesNotInheritTheAnnotatedHealth() {
+    Claim copy = claim(HealthAnnotation.of(SLOW, "u0"), "{}");
+    assertThat(copy.health()).isEqualTo(VolumeHealthStatus.ABSENT);
+    assertThat(copy.problems()).singleElement().asString().contains("another PVC");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "velero.io/restore-name, 2026-04-03T09:32:35Z, true",
+    "velero.io/restore-name, 2026-04-03T09:32:36Z, false",
+    "velero.io/restore-name,                     , true",
+    "app,                    2026-04-03T09:32:35Z, false"
+  })
+  void onlyARestoredStatusMustBeNoOlderThanThePvc(
+      String label, Instant since, boolean mayBeCopied) {
+    Claim claim =
+        Claim.parse(
+            """
+            {"metadata": {"creationTimestamp": "%s", "labels": {"%s": "x"}},
+             "status": {"healthStatus": %s}}
+            """
+                .formatted(TIME, label, SLOW.since(since).toJson()));
+    assertThat(claim.mayHaveCopiedHealth()).isEqualTo(mayBeCopied);
+  }
+
+  @Test
+  void thirdPartyAnnotationsMayHaveComeWithACopy() {
+    var vsphere = Map.of("volumehealth.storage.kubernetes.io/health", "inaccessible");
+    var csiAddons = Map.of(CSI_ADDONS + "1", "{\"state\": \"unhealthy\"}");
+    assertThat(claim(vsphere, "{}").healthNotBefore()).isEqualTo(TIME);
+    assertThat(claim(csiAddons, "{}").healthNotBefore()).isEqualTo(TIME);
+    assertThat(claim(ours(SLOW.toJson()), "{}").healthNotBefore()).isNull();
+  }
+
+  @Test
+  void ofTwoReportsOfARecreatedNodeTheLaterCounts() {
+    String report = "{\"node\": \"n1\", \"state\": \"%s\", \"lastChecked\": \"%s\"}";
+    String earlier = report.formatted("unhealthy", TIME.minusSeconds(1));
+    String later = report.formatted("healthy", TIME);
+    for (var annotations :
+        List.of(
+            ImmutableMap.of(CSI_ADDONS + "1", earlier, CSI_ADDONS + "2", later),
+            ImmutableMap.of(CSI_ADDONS + "1", later, CSI_ADDONS + "2", earlier))) {
+      Claim claim = claim(annotations, "{}");
+      assertThat(claim.nodeHealth())
+          .isEqualTo(Map.of("n1", VolumeHealthStatus.reportedHealthy(null)));
+      assertThat(claim.nodeLastChecked()).isEqualTo(Map.of("n1", TIME));
+    }
+  }
+
+  @Test
+  void aNodeThatGivesNoTimeHasNoLastCheck() {
+    Claim claim = claim(Map.of(CSI_ADDONS + "1", "{\"state\": \"healthy\"}"), "{}");
+    assertThat(claim.nodeLastChecked()).isEmpty();
   }
 }

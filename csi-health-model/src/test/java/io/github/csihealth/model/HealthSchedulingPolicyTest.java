@@ -166,6 +166,12 @@ class HealthSchedulingPolicyTest {
   }
 
   @Test
+  void aRuleWithoutAStatusIsUnknown() {
+    assertThat(policy("{}").rules())
+        .containsExactly(new Rule(StorageHealthStatusType.UNKNOWN, Set.of(), null));
+  }
+
+  @Test
   void aMisspelledPolicyIsAProblem() {
     var policy =
         HealthSchedulingPolicy.parse(
@@ -216,6 +222,14 @@ class HealthSchedulingPolicyTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("not YAML: ")
         .hasMessageContaining(" at line ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "{\"kind\":", "[{"})
+  void emptyTextAndBrokenJsonAreNotReadAsYaml(String text) {
+    assertThatThrownBy(() -> HealthSchedulingPolicy.parse(text))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageStartingWith("not JSON: ");
   }
 
   /** The library for YAML is the choice of the application. */

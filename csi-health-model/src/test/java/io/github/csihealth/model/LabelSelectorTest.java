@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +54,7 @@ class LabelSelectorTest {
         "app=web;",
         "-app",
         "a/b/c",
+        "/app",
         "Example.com/app",
         "app in (a b)",
         "app in (a",
@@ -71,5 +73,12 @@ class LabelSelectorTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> LabelSelector.parse(selector))
         .withMessageContaining('"' + selector + "\"; remove the comma");
+  }
+
+  @Test
+  void aKeyPrefixHasAtMost253Characters() {
+    String key = "a".repeat(253) + "/app";
+    assertThat(LabelSelector.parse(key).matches(Map.of(key, "web"))).isTrue();
+    assertThatIllegalArgumentException().isThrownBy(() -> LabelSelector.parse("a" + key));
   }
 }

@@ -146,6 +146,12 @@ class OtherObjectsTest {
   }
 
   @Test
+  void aProblemInABareListHasTheIndexAsItsPath() {
+    assertThat(Claim.parseList("[{}, {\"status\": 5}]").get(1).problems())
+        .containsExactly("[1].status: not an object");
+  }
+
+  @Test
   void anEmptyListHasNoClaims() {
     assertThat(Claim.parseList("{\"kind\": \"List\", \"items\": []}")).isEmpty();
     assertThat(Claim.parseList("{\"kind\": \"PersistentVolumeClaimList\", \"items\": null}"))

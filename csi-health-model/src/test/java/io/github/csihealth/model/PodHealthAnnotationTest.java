@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,37 @@ class PodHealthAnnotationTest {
                 .values())
         .hasSize(100)
         .containsOnly(VolumeHealthStatus.ABSENT.with(VolumeHealthCondition.abnormal("")));
+  }
+
+  @Test
+  void messagesStayUpToExactly64KiB() {
+    int overhead = STORED.length() - "a".length() - "full".length();
+    VolumeHealthStatus stored = pod("a", STORED).annotatedHealth().get("data");
+    VolumeHealthCondition full = stored.conditions().get(0);
+    String message = "x".repeat(64 * 1024 - overhead);
+    var fits = Map.of("data", stored.with(full.with(full.reason(), message)));
+    var tooLarge = Map.of("data", stored.with(full.with(full.reason(), message + "x")));
+    assertThat(PodHealthAnnotation.storable(fits)).isEqualTo(fits);
+    assertThat(PodHealthAnnotation.storable(tooLarge))
+        .isEqualTo(Map.of("data", stored.with(full.with(full.reason(), ""))));
+  }
+
+  @Test
+  void theAnnotationIsRemovedOnceAllVolumesAreHealthy() {
+    var health = Map.of("data", VolumeHealthStatus.reportedHealthy(null));
+    assertThat(PodHealthAnnotation.patch(pod("a", STORED), health).body())
+        .isEqualTo(
+            "{\"metadata\":{\"uid\":\"a\",\"annotations\":{\"csihealth.github.io/volume-health\":null}}}");
+  }
+
+  @Test
+  void aPodWithoutAUidOwnsNoAnnotation() {
+    assertThat(pod("", STORED.replace("\"a\"", "\"\"")).annotatedHealth()).isEmpty();
+  }
+
+  @Test
+  void aNamelessEntryWithoutConditionsMakesNoVolumeUnknown() {
+    assertThat(pod("a", "{\"podUid\": \"a\", \"volumeHealth\": [{}]}").annotatedHealth()).isEmpty();
   }
 
   @ParameterizedTest

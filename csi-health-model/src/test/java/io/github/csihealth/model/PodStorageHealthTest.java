@@ -3,12 +3,19 @@ package io.github.csihealth.model;
 import static io.github.csihealth.model.KubernetesVersion.V1_38;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.tuple;
 
+import io.github.csihealth.model.PodStorageHealth.Finding;
+import io.github.csihealth.model.PodStorageHealth.Source;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +58,16 @@ class PodStorageHealthTest {
             .formatted(namespace, owner, health.toJson()));
   }
 
+  private static List<Claim> claimCreatedAt(
+      Instant time, String metadata, VolumeHealthStatus health) {
+    return Claim.parseList(
+        """
+        {"metadata": {"namespace": "shop", "name": "db-data", "creationTimestamp": "%s", %s},
+         "status": {"phase": "Bound", "healthStatus": %s}}
+        """
+            .formatted(time, metadata.replace('\'', '"'), health.toJson()));
+  }
+
   private static CsiNode node(String list, String field, String value) {
     return CsiNode.parse(
         """
@@ -85,6 +102,7 @@ class PodStorageHealthTest {
     "drivers, accessMode, ReadWriteMany, NOT_REPORTED",
     "drivers, accessMode, Future, UNKNOWN",
     "drivers, volumeMode, Block, NOT_REPORTED",
+    "drivers, volumeMode, Future, UNKNOWN",
     "driverRegistrations, volumeMode, Filesystem, UNHEALTHY",
     "deregistered, volumeMode, Filesystem, NOT_REPORTED"
   })
@@ -165,5 +183,150 @@ class PodStorageHealthTest {
         .satisfies(health -> assertThat(health.findings()).hasSize(3));
     assertThat(node.storageHealth().get("d").conditions())
         .hasToString("[StorageUnreachable/NoRoute volumeMode=Filesystem]");
+  }
+
+  @Test
+  void aPvcThatIsNotBoundIsUnknown() {
+    Claim lost = new Claim("shop", "db-data", "c1", "7", "pv", false, SLOW, List.of());
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), List.of(lost), VOLUMES, null).findings())
+        .singleElement()
+        .hasToString("volume data: Unknown/ClaimNotBound (NONE)");
+  }
+
+  @Test
+  void aFaultThatMayHaveBeenCopiedIsUnknown() {
+    String restored = "'labels': {'velero.io/restore-name': 'r'}";
+    var copiedFault = claimCreatedAt(TIME.plusSeconds(1), restored, SLOW);
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), copiedFault, VOLUMES, null).findings())
+        .extracting(Finding::severity, Finding::source)
+        .containsExactly(tuple(UNKNOWN, Source.NONE));
+    var noHealth = claimCreatedAt(TIME.plusSeconds(1), restored, NONE);
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), noHealth, VOLUMES, null).state())
+        .isEqualTo(HealthState.NOT_REPORTED);
+  }
+
+  /** The PVC was created at 10:00. */
+  @ParameterizedTest
+  @CsvSource({
+    "2026-03-01T10:01:00Z, 2026-03-01T10:05:00Z, PT4M",
+    "2026-03-01T09:00:00Z, 2026-03-01T10:05:00Z, PT5M",
+    "2026-03-01T10:01:00Z, '', PT0S",
+    "'', 2026-03-01T10:05:00Z,"
+  })
+  void aCsiAddonsReportCountsFromThePvcsCreationToItsLastCheck(
+      String since, String lastChecked, Duration age) {
+    String annotations =
+        """
+        'annotations': {'csiaddons.openshift.io/volumehealth.n':
+          '{\\'state\\': \\'unhealthy\\', \\'since\\': \\'%s\\', \\'lastChecked\\': \\'%s\\'}'}
+        """
+            .formatted(since, lastChecked);
+    var claims = claimCreatedAt(TIME, annotations, NONE);
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), claims, VOLUMES, null).findings())
+        .extracting(Finding::source, finding -> finding.age(TIME.plusSeconds(3600)).orElse(null))
+        .containsExactly(tuple(Source.NODE, age));
+  }
+
+  @Test
+  void aCsiAddonsReportKeepsItsTimeIfThePvcHasNoCreationTime() {
+    var claim =
+        new Claim(
+            "shop",
+            "db-data",
+            "c1",
+            "7",
+            "pv",
+            true,
+            NONE,
+            List.of(),
+            Map.of(),
+            Map.of("n", SLOW),
+            Map.of());
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), List.of(claim), VOLUMES, null).since())
+        .contains(TIME);
+  }
+
+  @Test
+  void aPvOfAnotherNameOrPvcIsNotUsedToMatchConditions() {
+    Set<AccessMode> modes = Set.of(AccessMode.READ_WRITE_ONCE);
+    var others =
+        List.of(
+            new PersistentVolume("other", "d", "h", "c1", true, modes, VolumeMode.FILESYSTEM),
+            new PersistentVolume("pv", "d", "h", "other", true, modes, VolumeMode.FILESYSTEM));
+    CsiNode node = node("drivers", "message", "");
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), claim("shop", "", NONE), others, node).state())
+        .isEqualTo(HealthState.UNKNOWN);
+  }
+
+  @Test
+  void aMissingPvDoesNotMatterWhileTheCsiNodeHasNoConditions() {
+    var node =
+        new CsiNode(
+            "n", Set.of("d"), Map.of("d", StorageHealthStatus.reportedHealthy(TIME)), List.of());
+    assertThat(
+            PodStorageHealth.of(pod(PVC, NONE), claim("shop", "", NONE), List.of(), node)
+                .isHealthy())
+        .isTrue();
+  }
+
+  @Test
+  void theCsiNodeOfAnotherNodeIsRejected() {
+    for (CsiNode other :
+        List.of(
+            new CsiNode("m", Set.of(), Map.of(), List.of("status: not an object")),
+            new CsiNode("", Set.of(), Map.of(), List.of()))) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> PodStorageHealth.of(pod(PVC, NONE), List.of(), VOLUMES, other))
+          .withMessageContaining("runs on node \"n\"");
+      assertThat(
+              PodStorageHealth.ofAll(
+                  List.of(pod(PVC, NONE)), claim("shop", "", NONE), VOLUMES, List.of(other)))
+          .extracting(PodStorageHealth::state)
+          .containsExactly(HealthState.NOT_REPORTED);
+    }
+  }
+
+  @Test
+  void noCsiNodeAffectsAPodThatIsNotScheduled() {
+    var volumes = List.of(new Pod.Volume("data", "", false, "d"));
+    Pod pending = new Pod("shop", "db", "p1", Map.of(), List.of(), "", volumes);
+    CsiNode node = node("drivers", "message", "");
+    assertThat(PodStorageHealth.of(pending, List.of(), List.of(), node).findings()).isEmpty();
+  }
+
+  @Test
+  void aPodIsReportedHealthyOnlyIfItHasVolumesAndEachOneIs() {
+    var health = Map.of("data", VolumeHealthStatus.reportedHealthy(TIME));
+    var volumes =
+        List.of(new Pod.Volume("data", "", false, "d"), new Pod.Volume("logs", "", false, "d"));
+    var pods =
+        List.of(
+            new Pod("shop", "db", "p1", health, List.of(), "n", volumes),
+            new Pod("shop", "web", "p2", Map.of(), List.of()));
+    assertThat(PodStorageHealth.ofAll(pods, List.of(), List.of(), List.of()))
+        .extracting(PodStorageHealth::state)
+        .containsExactly(HealthState.NOT_REPORTED, HealthState.NOT_REPORTED);
+  }
+
+  @Test
+  void aPodIsHealthySinceTheLatestRecoveryOfAnySource() {
+    Instant later = TIME.plusSeconds(1);
+    var node =
+        new CsiNode(
+            "n", Set.of("d"), Map.of("d", StorageHealthStatus.reportedHealthy(later)), List.of());
+    Pod pod = pod(PVC, VolumeHealthStatus.reportedHealthy(TIME));
+    assertThat(PodStorageHealth.of(pod, claim("shop", "", NONE), VOLUMES, node).since())
+        .contains(later);
+  }
+
+  @Test
+  void aFindingOutweighsTheHealthyReportOfAnotherSource() {
+    Pod pod = pod(PVC, VolumeHealthStatus.reportedHealthy(TIME.plusSeconds(1)));
+    var storage = PodStorageHealth.of(pod, claim("shop", "", SLOW), VOLUMES, null);
+    assertThat(storage.isReportedHealthy()).isFalse();
+    assertThat(storage.healthySince()).isNull();
+    assertThat(storage.since()).contains(TIME);
+    assertThat(Stream.of(VolumeHealthStatusType.values()).filter(storage::has))
+        .containsExactly(DEGRADED);
   }
 }

@@ -58,6 +58,21 @@ class ReadingTest {
   }
 
   @Test
+  void aPvcBuiltWithoutHealthHasNoPlaceForIt() {
+    assertThat(claim("u1", "pv-1", "Bound").place()).isEqualTo(HealthPlace.NONE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Pod, true, p1", "Pod, false, ''", "StatefulSet, true, ''"})
+  void onlyAPodThatControlsThePvcIsItsOwnerPod(String kind, boolean isController, String uid) {
+    String json =
+        """
+        {"metadata": {"ownerReferences": [{"kind": "%s", "controller": %s, "uid": "p1"}]}}
+        """;
+    assertThat(Claim.parse(json.formatted(kind, isController)).ownerPodUid()).isEqualTo(uid);
+  }
+
+  @Test
   void bothShapesOfAPodAreRead() {
     String health =
         """
@@ -106,6 +121,21 @@ class ReadingTest {
         .containsOnlyKeys("a.example.com")
         .containsValue(new StorageHealthStatus(List.of(condition)));
     assertThat(node.problems()).isEmpty();
+  }
+
+  @Test
+  void healthWithoutADriverNameHidesNoFaultAndMakesHealthyDriversUnknown() {
+    CsiNode node =
+        CsiNode.parse(
+            """
+            {"spec": {"drivers": [{"name": "a"}, {"name": "b"}]},
+             "status": {"storageHealth": [
+               {"name": "a", "healthConditions": [{"status": "StorageDegraded"}]},
+               {"name": "b", "healthConditions": [{"status": "StorageHealthy"}]},
+               {"healthConditions": [{"status": "StorageUnreachable"}]}]}}
+            """);
+    assertThat(node.storageHealth().get("a").state()).isEqualTo(HealthState.UNHEALTHY);
+    assertThat(node.storageHealth().get("b").state()).isEqualTo(HealthState.UNKNOWN);
   }
 
   @Test
@@ -253,6 +283,12 @@ class ReadingTest {
     Claim claim = health(json.replace('\'', '"'));
     assertThat(claim.problems().get(0).replace("healthStatus: ", "healthStatus."))
         .isEqualTo("status.healthStatus." + problem);
+  }
+
+  @Test
+  void aMalformedConditionIsOneProblem() {
+    assertThat(health("{\"healthConditions\": [5]}").problems())
+        .containsExactly("status.healthStatus.healthConditions[0]: not an object");
   }
 
   private static Claim health(String json) {

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,5 +66,63 @@ class WorkloadHealthTest {
     Arrays.fill(pods, with(VolumeHealthStatusType.DEGRADED, reason, "x".repeat(100_000)));
     assertThat(of(null, pods).reason()).isEqualTo("Degraded");
     assertThat(of(null, pods).message()).hasSizeLessThan(2000).endsWith("; and 97 more");
+  }
+
+  @Test
+  void theMessageNamesTheThreeWorstFindings() {
+    var slow = with(VolumeHealthStatusType.DEGRADED, "Slow", "");
+    var lost = with(VolumeHealthStatusType.DATA_LOSS, "Lost", "2 blocks");
+    String three =
+        "pod db-2, volume data: DataLoss/Lost: 2 blocks; pod db-0, volume data: Degraded/Slow;"
+            + " pod db-1, volume data: Degraded/Slow";
+    assertThat(of(null, slow, slow, lost).message()).isEqualTo(three);
+    assertThat(of(null, slow, slow, lost, slow).message()).isEqualTo(three + "; and 1 more");
+  }
+
+  @Test
+  void theMessageNamesAPvcThatNoPodUses() {
+    var pods = Map.of("pvc/data", with(VolumeHealthStatusType.DEGRADED, "Slow", ""));
+    assertThat(new WorkloadHealth(pods, NOW).toCondition("StorageHealthy", 3, null).message())
+        .isEqualTo("PVC data: Degraded/Slow");
+  }
+
+  @Test
+  void withoutFindingsTheMessageExplainsTheStatus() {
+    assertThat(of(null, HEALTHY).message()).contains("are healthy");
+    assertThat(of(null, HEALTHY, SILENT).message()).contains("Nothing reports");
+    assertThat(of(null).message()).contains("No pod");
+  }
+
+  @Test
+  void aWorkloadIsHealthySinceItsLastRecovery() {
+    var pods =
+        Map.of(
+            "db-0", new PodStorageHealth("a", List.of(), true, THEN),
+            "db-1", new PodStorageHealth("b", List.of(), true, THEN.minusSeconds(1)),
+            "db-2", HEALTHY);
+    assertThat(new WorkloadHealth(pods, NOW).since()).contains(THEN);
+  }
+
+  @Test
+  void aWorkloadIsUnhealthySinceItsWorstFindingBegan() {
+    var pods =
+        Map.of(
+            "db-0",
+            new PodStorageHealth("a", List.of(), true, NOW),
+            "db-1",
+            with(VolumeHealthStatusType.DEGRADED, "Slow", ""));
+    assertThat(new WorkloadHealth(pods, NOW).since()).contains(THEN);
+  }
+
+  @Test
+  void aChangedStatusHasTheTimeOfTheObservation() {
+    var slow = with(VolumeHealthStatusType.DEGRADED, "Slow", "");
+    assertThat(of(of(null, HEALTHY), slow).lastTransitionTime()).isEqualTo("2026-03-01T10:01:00Z");
+  }
+
+  @Test
+  void aPreviousConditionWithoutATimeGetsOne() {
+    var previous = new StatusCondition("StorageHealthy", "True", 3, null, "Healthy", "");
+    assertThat(of(previous, HEALTHY).lastTransitionTime()).isEqualTo("2026-03-01T10:01:00Z");
   }
 }
