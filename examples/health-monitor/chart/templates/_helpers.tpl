@@ -38,7 +38,7 @@ readOnlyRootFilesystem: true
 privileged: true
 {{- else }}
 {{- if .Values.hostPID }}
-runAsGroup: 65533
+runAsGroup: {{ dig "runAsGroup" 65533 (.Values.podSecurityContext | default dict) | int64 }}
 {{- end }}
 allowPrivilegeEscalation: false
 seccompProfile:

@@ -171,6 +171,13 @@ class ChartRealTest {
   }
 
   @Test
+  void aGroupForThePodReplacesThatOfTheChart() throws Exception {
+    assertThat(shell.run(TEMPLATE + IMAGE + "--set podSecurityContext.runAsGroup=2000000"))
+        .contains("runAsGroup: 2000000")
+        .doesNotContain("65533");
+  }
+
+  @Test
   void takesAStrategyVariablesContextsAndAPolicy(@TempDir Path folder) throws Exception {
     Path values =
         Files.writeString(
