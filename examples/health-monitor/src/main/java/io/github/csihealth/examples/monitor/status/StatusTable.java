@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -72,10 +73,15 @@ final class StatusTable {
     for (Gap gap : report.gaps()) {
       out.println("gap: " + Errors.oneLine(gap.text()) + " [" + gap.cause().key() + "]");
     }
+    var verdict = new StringJoiner(" ");
     if (conditions.isEmpty() && report.affectedPods().isEmpty()) {
-      out.println(withoutFaults(report));
-    } else if (!report.acceptedGaps().isEmpty()) {
-      out.println("Not counted: " + acceptedCauses(report) + ".");
+      verdict.add(withoutFaults(report));
+    }
+    if (!report.acceptedGaps().isEmpty()) {
+      verdict.add("Not counted: " + acceptedCauses(report) + ".");
+    }
+    if (verdict.length() > 0) {
+      out.println(verdict);
     }
     out.println(
         report.counts().entrySet().stream()
@@ -88,20 +94,15 @@ final class StatusTable {
   }
 
   private static String withoutFaults(StatusReport report) {
-    String accepted = "";
-    if (!report.acceptedGaps().isEmpty()) {
-      accepted = " Not counted: " + acceptedCauses(report) + ".";
-    }
     if (!report.gaps().isEmpty()) {
-      return "No unhealthy volume was found, but not all could be verified." + accepted;
-    }
-    if (accepted.isEmpty()) {
-      return "All volumes are healthy.";
+      return "No unhealthy volume was found, but not all could be verified.";
     }
     boolean hasVerified =
         report.drivers().stream().anyMatch(driver -> driver.fresh() + driver.nodeAgent() > 0);
-    return (hasVerified ? "All verified volumes are healthy." : "No volume could be verified.")
-        + accepted;
+    if (report.acceptedGaps().isEmpty()) {
+      return hasVerified ? "All volumes are healthy." : "No unhealthy volume was found.";
+    }
+    return hasVerified ? "All verified volumes are healthy." : "No volume could be verified.";
   }
 
   /** Reads like "not-mounted (3), not-csi (1)". */

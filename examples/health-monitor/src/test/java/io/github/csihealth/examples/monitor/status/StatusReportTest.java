@@ -200,6 +200,19 @@ class StatusReportTest {
   }
 
   @Test
+  void aPvcWithoutAVolumeIsNotCalledHealthy() throws Exception {
+    server.create(
+        """
+        {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "bank", "name": "new"},
+         "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}, "status": {"phase": "Pending"}}
+        """);
+    monitor();
+    assertThat(table("-n", "bank"))
+        .contains("No unhealthy volume was found.")
+        .doesNotContain("are healthy");
+  }
+
+  @Test
   void aHealthyReportSaysSoAndListsKeptVolumes() throws Exception {
     assertThat(table()).contains("No unhealthy volume was found, but not all could be verified.");
     server.create(
