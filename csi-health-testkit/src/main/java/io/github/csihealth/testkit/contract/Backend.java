@@ -43,6 +43,9 @@ final class Backend {
     /** The next list omits all volumes, and Get fails until the list after it. */
     GAP,
     IN_GAP,
+    /** Like {@link #GAP}, but Get returns NOT_FOUND. */
+    GAP_NOT_FOUND,
+    IN_GAP_NOT_FOUND,
     HEALTHY_LISTED,
     /** Each volume is on two pages. */
     REPEATED,
@@ -163,7 +166,9 @@ final class Backend {
               + " of PVC default/idle");
     }
     failIf(mode == Mode.UNAVAILABLE || mode == Mode.IN_GAP, Status.UNAVAILABLE);
-    failIf(mode == Mode.NOT_FOUND || !volumes.containsKey(handle), Status.NOT_FOUND);
+    failIf(
+        mode == Mode.NOT_FOUND || mode == Mode.IN_GAP_NOT_FOUND || !volumes.containsKey(handle),
+        Status.NOT_FOUND);
     if (mode == Mode.EMPTY_GET) {
       return ControllerGetVolumeHealthResponse.getDefaultInstance();
     }
@@ -182,7 +187,8 @@ final class Backend {
       mode =
           switch (mode) {
             case GAP -> Mode.IN_GAP;
-            case IN_GAP -> Mode.NORMAL;
+            case GAP_NOT_FOUND -> Mode.IN_GAP_NOT_FOUND;
+            case IN_GAP, IN_GAP_NOT_FOUND -> Mode.NORMAL;
             case TOKENS_EXPIRE -> ++listsInMode > EXPIRED_LISTS ? Mode.NORMAL : mode;
             default -> mode;
           };
@@ -196,7 +202,7 @@ final class Backend {
       return FakeDriver.page(EndlessLists.TOKEN);
     }
     failIf(token.equals(EndlessLists.TOKEN), Status.INTERNAL);
-    if (mode == Mode.IN_GAP) {
+    if (mode == Mode.IN_GAP || mode == Mode.IN_GAP_NOT_FOUND) {
       return FakeDriver.page("");
     }
     // A token is the last handle of its page, or one of these, which sort before all handles.

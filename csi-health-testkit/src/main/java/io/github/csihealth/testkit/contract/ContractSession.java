@@ -24,6 +24,13 @@ import org.junit.jupiter.api.Assumptions;
  * violation fails only the test of its own rule. Any other test that runs into it is skipped.
  */
 final class ContractSession {
+  /** The rules that apply only if the controller sends a certain request. */
+  private static final Map<ContractRule, String> REQUESTS =
+      Map.of(
+          WATCHES_ARE_RESUMED, "watch of PVCs or PVs",
+          ALL_API_PAGES_ARE_READ, "list of PVCs or PVs with a limit",
+          FAILED_READS_ARE_RETRIED, "read of PVCs or PVs");
+
   private final ContractOptions options;
   private final ContractEnvironment environment;
   private final ControllerRunner controller;
@@ -77,9 +84,8 @@ final class ContractSession {
 
   private void skipBecauseOf(Failure other) {
     String state = options.rules.contains(other.rule()) ? "" : ", which is disabled";
-    Assumptions.abort(
-        "it depends on the rule %s%s. %s"
-            .formatted(other.rule(), state, other.toError().getMessage()));
+    String summary = other.violation().getMessage().lines().findFirst().orElseThrow();
+    Assumptions.abort("it depends on the rule %s%s. %s".formatted(other.rule(), state, summary));
   }
 
   /**
@@ -145,11 +151,10 @@ final class ContractSession {
     Assumptions.assumeTrue(
         rule != NEW_MESSAGES_ARE_STORED || environment.isTimeSimulated(),
         "it needs a stepped controller on the environment's clock");
-    Assumptions.assumeTrue(
-        environment.met.contains(rule)
-            || !Set.of(WATCHES_ARE_RESUMED, ALL_API_PAGES_ARE_READ, FAILED_READS_ARE_RETRIED)
-                .contains(rule),
-        "the controller makes no such request");
+    if (REQUESTS.containsKey(rule)) {
+      Assumptions.assumeTrue(
+          environment.met.contains(rule), "the controller sends no " + REQUESTS.get(rule));
+    }
   }
 
   private boolean isPlayable(Kind kind) {

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * ContractRule}, and random histories. They observe only RPCs and API requests.
  *
  * <p>A violation fails the test of the rule that it breaks. Other tests that run into it are
- * skipped, and name that rule. If the rule's own test has already passed, a second test of that
- * rule fails at the end.
+ * skipped, and name that rule. If the rule's own test has already passed or been skipped, a second
+ * test of that rule fails at the end.
  *
  * <pre>{@code
  * class MyControllerTest extends ControllerContract {

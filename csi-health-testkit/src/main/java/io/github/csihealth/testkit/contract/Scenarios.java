@@ -49,6 +49,7 @@ final class Scenarios {
                   fails,
                   step(Kind.OUTAGE, one),
                   step(Kind.NOT_FOUND, one),
+                  step(Kind.GAP_NOT_FOUND, one),
                   step(Kind.BROKEN_LIST, one),
                   step(Kind.EXPIRED_TOKEN, one));
           case ALL_PAGES_ARE_READ ->

@@ -55,7 +55,8 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
         ALL_PAGES_ARE_READ,
         "lists have three pages, the second empty; the last reports %2$s for PVC %1$s"),
     OUTAGE(FAILED_RPCS_CLEAR_NOTHING, "all calls fail with UNAVAILABLE for a few polls"),
-    NOT_FOUND(FAILED_RPCS_CLEAR_NOTHING, "lists fail, and Get returns NOT_FOUND, for a few polls"),
+    NOT_FOUND(
+        FAILED_RPCS_CLEAR_NOTHING, "for a few polls, Get returns NOT_FOUND, and any list fails"),
     BROKEN_LIST(FAILED_RPCS_CLEAR_NOTHING, "the last page of a few lists fails"),
     GAP(
         ONE_ABSENCE_IS_NO_RECOVERY,
@@ -146,9 +147,12 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
         "the driver reports %2$s for PVC %1$s, and the write gets no response"),
     EMPTY_GET(
         EMPTY_RESPONSES_CLEAR_NOTHING,
-        "lists fail, and Get responds without volume_health, for a few polls"),
+        "for a few polls, Get responds without volume_health, and any list fails"),
     OUTDATED(
-        STORED_HEALTH_IS_THE_BASELINE, "PVC %s appears with %s stored, but its volume is healthy");
+        STORED_HEALTH_IS_THE_BASELINE, "PVC %s appears with %s stored, but its volume is healthy"),
+    GAP_NOT_FOUND(
+        FAILED_RPCS_CLEAR_NOTHING,
+        "one complete list omits the unhealthy volumes, and Get returns NOT_FOUND; the next lists are normal");
 
     final ContractRule rule;
     private final String text;
@@ -165,6 +169,7 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
     private Kind undisturbed() {
       return switch (this) {
         case BROKEN_LIST, EXPIRED_TOKEN -> PAGED;
+        case GAP_NOT_FOUND -> GAP;
         case WRITE_HANGS -> SERVER_ERROR;
         case RECREATE_IN_WRITE -> OUTDATED;
         case SHORT_PAGES -> WATCH_EXPIRES;
@@ -193,6 +198,7 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
       return Set.of(
               PAGED,
               NOT_FOUND,
+              GAP_NOT_FOUND,
               BROKEN_LIST,
               GET_ONLY,
               INVALID,

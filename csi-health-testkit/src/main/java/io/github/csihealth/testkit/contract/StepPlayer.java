@@ -95,6 +95,7 @@ final class StepPlayer {
       case NOT_FOUND -> failPolls(Mode.NOT_FOUND);
       case BROKEN_LIST -> failPolls(Mode.LAST_PAGE_FAILS);
       case GAP -> omitVolumes();
+      case GAP_NOT_FOUND -> failPolls(Mode.GAP_NOT_FOUND);
       case RESTART, GET_ONLY -> restart();
       case UNKNOWN -> reportUnknown();
       case MIXED -> reportMixed();
@@ -382,7 +383,7 @@ final class StepPlayer {
     rule.require(
         claim().writes() <= GATE_POLLS / 2,
         () ->
-            "%d writes in %d polls, although the API server drops them"
+            "%d writes in %d polls, although the API server drops them. Pause after a 200 response that lacks the healthStatus, and try again within two hours"
                 .formatted(claim().writes(), GATE_POLLS));
     environment.server.setVolumeHealthEnabled(true);
     if (!environment.isTimeSimulated()) {
@@ -446,12 +447,12 @@ final class StepPlayer {
 
   private void blameNeedlessWrite(String detail) {
     ContractRule blamed = rule == ORDER_IS_NO_CHANGE ? rule : UNCHANGED_HEALTH_IS_NOT_WRITTEN;
-    claims.sideViolations.add(new Violation(blamed, detail));
+    claims.sideViolations.add(new Violation(blamed, detail + claims.describeLastWrite()));
   }
 
   private Violation missingWrite(ContractRule blamed, TestClaim claim) {
     return new Violation(
-        blamed, claim.describe(claim.stored()) + pace(), Violation.Symptom.MISSING_WRITE);
+        blamed, claim.describeMissingWrite() + pace(), Violation.Symptom.MISSING_WRITE);
   }
 
   private String pace() {

@@ -12,6 +12,7 @@ import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.internal.VolumeObjects;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -167,7 +168,7 @@ final class TestClaim {
       environment.hasStoredHealth = true;
     }
     if (tolerated != null) {
-      rule.require(tolerated.test(stored), () -> describe(stored));
+      rule.require(tolerated.test(stored), () -> describeWrongState(rule, stored));
       return;
     }
     if (isInherited(stored)) {
@@ -178,11 +179,11 @@ final class TestClaim {
         !baseline.isHealthy()
             && !stored.isHealthy()
             && !Laws.sameKeys(baseline.conditions(), truth);
-    (isMixture ? ContractRule.REPORTS_REPLACE_CONDITIONS : rule)
-        .require(
-            Laws.sameKeys(stored.conditions(), baseline.conditions())
-                || Laws.sameKeys(stored.conditions(), truth),
-            () -> describe(stored));
+    ContractRule blamed = isMixture ? ContractRule.REPORTS_REPLACE_CONDITIONS : rule;
+    blamed.require(
+        Laws.sameKeys(stored.conditions(), baseline.conditions())
+            || Laws.sameKeys(stored.conditions(), truth),
+        () -> describeWrongState(blamed, stored));
     if (!hasInherited) {
       sideViolations.check(() -> Laws.checkTime(baseline, stored, stepStart, environment.now()));
     }
@@ -238,22 +239,44 @@ final class TestClaim {
         .count();
   }
 
-  synchronized String describe(VolumeHealthStatus stored) {
+  synchronized String describeMissingWrite() {
+    boolean mayBeUnlisted = reported.isEmpty() && !environment.backend.isVendorApiUsed();
+    boolean hasNeverWritten = lastWrite().isEmpty() && !environment.hasStoredHealth;
+    return describeDifference(stored())
+        + (mayBeUnlisted ? ". Lists may omit a healthy volume" : "")
+        + describeLastWrite()
+        + (hasNeverWritten
+            ? "\nThe controller has not tried to write it. Does it use env.driverName() and the PV's spec.csi.volumeHandle, and see all namespaces?"
+            : "");
+  }
+
+  private String describeWrongState(ContractRule rule, VolumeHealthStatus stored) {
+    String advice =
+        switch (rule) {
+          case FAILED_RPCS_CLEAR_NOTHING ->
+              ". After a failed call, even NOT_FOUND, leave the stored conditions in place";
+          case ONE_ABSENCE_IS_NO_RECOVERY ->
+              ". Clear conditions only after a second list without the volume, or a healthy Get";
+          case BINDINGS_ARE_MATCHED_BY_UID ->
+              ". Compare the PV's spec.claimRef.uid with the PVC's metadata.uid";
+          default -> "";
+        };
+    return describeDifference(stored) + advice + describeLastWrite();
+  }
+
+  private String describeDifference(VolumeHealthStatus stored) {
     return "PVC %s/%s stores %s, but its volume has %s"
-            .formatted(
-                namespace,
-                name,
-                stored.conditions(),
-                Ascii.truncate(reported.toString(), 200, "..."))
-        + (reported.isEmpty() && !environment.backend.isVendorApiUsed()
-            ? ". Lists may omit a healthy volume"
-            : "")
-        + Streams.findLast(environment.server.requests().stream().filter(this::isWrittenBy))
-            .map(TestClaim::describe)
-            .orElse(
-                environment.hasStoredHealth
-                    ? ""
-                    : "\nThe controller has not tried to write it. Does it use env.driverName() and the PV's spec.csi.volumeHandle, and see all namespaces?");
+        .formatted(
+            namespace, name, stored.conditions(), Ascii.truncate(reported.toString(), 200, "..."));
+  }
+
+  /** Empty if this step has not written it. */
+  String describeLastWrite() {
+    return lastWrite().map(TestClaim::describe).orElse("");
+  }
+
+  private Optional<ApiRequest> lastWrite() {
+    return Streams.findLast(environment.server.requests().stream().filter(this::isWrittenBy));
   }
 
   private static String describe(ApiRequest write) {

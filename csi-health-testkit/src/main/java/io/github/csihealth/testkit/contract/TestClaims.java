@@ -9,6 +9,7 @@ import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -229,6 +230,14 @@ final class TestClaims {
 
   synchronized long writes() {
     return byName.values().stream().mapToLong(TestClaim::writes).sum();
+  }
+
+  /** Describes the last write to a PVC that was written most often in this step. */
+  synchronized String describeLastWrite() {
+    return byName.values().stream()
+        .max(Comparator.comparingLong(TestClaim::writes))
+        .map(TestClaim::describeLastWrite)
+        .orElse("");
   }
 
   synchronized long needlessWrites() {

@@ -178,6 +178,7 @@ class BrokenControllersTest {
     "ALWAYS_WRITES, ORDER_IS_NO_CHANGE",
     "JOINS_BY_NAME, FAILED_READS_ARE_RETRIED",
     "JOINS_BY_NAME, BINDINGS_ARE_MATCHED_BY_UID",
+    "CLEARS_AT_ONCE, FAILED_RPCS_CLEAR_NOTHING",
     "STOPS_AT_EMPTY_PAGE, FAILED_RPCS_CLEAR_NOTHING",
     "NEVER_CLEARS, FAILED_WRITES_ARE_RETRIED"
   })
@@ -228,6 +229,20 @@ class BrokenControllersTest {
     assertThatThrownBy(() -> session.check(Bug.PATCHES_STRATEGICALLY.rule))
         .hasMessageContainingAll("stores [Inaccessible/PathDown", "Use a JSON merge patch")
         .hasMessageNotContaining("rejected");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "JOINS_BOUND_PVS_BY_NAME, Compare the PV's spec.claimRef.uid",
+    "CONFIRMS_AN_ABSENCE_BY_NOT_FOUND, After a failed call",
+    "CLEARS_AT_ONCE, only after a second list",
+    "ALWAYS_WRITES, Last write: PATCH"
+  })
+  void aFailureSaysWhatToFix(Bug bug, String advice) throws Exception {
+    openWith(bug);
+    assertThatThrownBy(() -> session.check(bug.rule))
+        .hasMessageContaining(advice)
+        .hasMessageNotContaining("Lists may omit");
   }
 
   @Test

@@ -86,6 +86,7 @@ final class PlainController implements AutoCloseable {
     STOPS_AT_FAILED_WRITE(FAILURES_BLOCK_NO_OTHER_VOLUME),
     IGNORES_MESSAGES(NEW_MESSAGES_ARE_STORED),
     ERROR_IS_EMPTY(FAILED_RPCS_CLEAR_NOTHING),
+    CONFIRMS_AN_ABSENCE_BY_NOT_FOUND(FAILED_RPCS_CLEAR_NOTHING),
     USES_PARTIAL_LIST(FAILED_RPCS_CLEAR_NOTHING),
     STOPS_AT_EMPTY_PAGE(ALL_PAGES_ARE_READ),
     CLEARS_AT_ONCE(ONE_ABSENCE_IS_NO_RECOVERY),
@@ -339,6 +340,9 @@ final class PlainController implements AutoCloseable {
           ? null
           : listed.get(handle);
     }
+    if (bugs.contains(Bug.CONFIRMS_AN_ABSENCE_BY_NOT_FOUND)) {
+      return get(handle);
+    }
     return absences.merge(handle, counted.add(handle) ? 1 : 0, Integer::sum) >= 2
             || bugs.contains(Bug.CLEARS_AT_ONCE)
             || bugs.contains(Bug.CLEARS_WHAT_A_VENDOR_OMITS)
@@ -359,7 +363,11 @@ final class PlainController implements AutoCloseable {
       if (bugs.contains(Bug.STOPS_AT_FAILED_GET)) {
         throw e;
       }
-      return null;
+      boolean isTakenForHealthy =
+          lists
+              && bugs.contains(Bug.CONFIRMS_AN_ABSENCE_BY_NOT_FOUND)
+              && e.getStatus().getCode() == Status.Code.NOT_FOUND;
+      return isTakenForHealthy ? VolumeHealth.getDefaultInstance() : null;
     }
   }
 
