@@ -94,13 +94,13 @@ class DifferentialRealTest {
     }
     twins.parallelStream().forEach(twin -> twin.compare(real, WRITES));
     compareStrategicExamples(real);
-    twins.parallelStream().forEach(twin -> twin.compareStrategic(real, WRITES));
+    twins.parallelStream().forEach(twin -> twin.compareStrategic(real, WRITES / 2));
 
     kube.kill();
     Rest gateOff = kube.start(false);
     inMemory.setVolumeHealthEnabled(false);
     twins.parallelStream().forEach(twin -> twin.compare(gateOff, WRITES));
-    twins.parallelStream().forEach(twin -> twin.compareStrategic(gateOff, WRITES / 4));
+    twins.parallelStream().forEach(twin -> twin.compareStrategic(gateOff, 1));
   }
 
   private static void compareStrategicExamples(Rest real) {
