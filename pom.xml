@@ -669,8 +669,7 @@
             <skipITs>${skipTests}</skipITs>
           </configuration>
         </plugin>
-        <!-- Mutation testing is no part of the build. Start it by
-             mvn -pl csi-health-model,csi-health-reconcile test-compile pitest:mutationCoverage -->
+        <!-- Mutation testing is no part of the build. .ci/nightly runs the command in CONTRIBUTING.md. -->
         <plugin>
           <groupId>org.pitest</groupId>
           <artifactId>pitest-maven</artifactId>
