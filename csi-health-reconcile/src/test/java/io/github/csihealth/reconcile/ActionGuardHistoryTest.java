@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
@@ -32,6 +33,7 @@ import net.jqwik.api.constraints.Size;
  * A controller deletes whatever the default guard calls safe. Only the test knows which disk is
  * dead.
  */
+@Tag("exhaustive")
 class ActionGuardHistoryTest {
 
   enum Episode {

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An API server whose feature gate is closed answers 200 and stores no health. */
@@ -35,6 +36,7 @@ class FeatureGateTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void whileItIsClosedOneWriteInFiveMinutesStandsForAllClaims() throws Exception {
     List<Cluster> clusters = IntStream.range(0, 100).mapToObj(i -> new Cluster("u" + i)).toList();
     clusters.forEach(cluster -> cluster.gateIsOpen = false);

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -126,6 +127,7 @@ class FreshnessTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void itsCostIsBounded() {
     rig.reportMany(3000, HEALTHY);
     rig.run(10);

@@ -10,6 +10,9 @@ import java.util.function.Supplier;
 
 /** A controller on a {@link SimulatedApi}. It runs only at the times that it asks for. */
 abstract class Rig {
+  /** More in one run mean that the controller never comes to rest. */
+  private static final int MAX_STEPS = 20_000;
+
   record Sent(ControllerRequest request, Instant time) {}
 
   final SimulatedApi api = new SimulatedApi();
@@ -43,7 +46,7 @@ abstract class Rig {
 
   void run(long seconds) {
     Instant end = now.plusSeconds(seconds);
-    while (true) {
+    for (int step = 0; step < MAX_STEPS; step++) {
       deliver();
       Optional<ControllerRequest> request = controller().next(now);
       if (request.isPresent()) {
@@ -60,6 +63,7 @@ abstract class Rig {
         return;
       }
     }
+    throw new AssertionError("no rest until " + now);
   }
 
   private void send(ControllerRequest request) {
