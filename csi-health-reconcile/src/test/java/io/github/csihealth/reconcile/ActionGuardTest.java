@@ -15,7 +15,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.Decision.Reason;
 import java.time.Duration;
 import java.util.List;
@@ -398,5 +400,103 @@ class ActionGuardTest {
     }
     watch(failed("a1", 0), 0);
     expect(watch(failed("a0", 2000), 2000), 2005, Reason.OUTAGE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1439, OUTAGE", "1440, SAFE"})
+  void failuresThatBeganAtLeastADayApartAreUnrelated(int minute, Reason reason) {
+    addHealthy(2);
+    watch(failed("a1", 0), 0);
+    expect(watch(failed("a0", minute), minute), minute + 20, reason);
+  }
+
+  @Test
+  void deletingTheOnlyFailedPvcDelaysNothing() {
+    addHealthy(2);
+    watch(healthy("a0"), 0);
+    guard.forget(watch(failed("a1", 0), 0), at(60));
+    expect(watch(failed("a0", 61), 61), 66, Reason.SAFE);
+  }
+
+  @Test
+  void aReleasedVolumeStillNamesTheDriverOfAKnownPvc() {
+    guard.observe(failed("b0", 0), at(0));
+    guard.observe(new PersistentVolume("pv", "b", "", "b0", false, Set.of(), VolumeMode.BLOCK));
+    expect(watch(failed("a0", 0), 0), 60, Reason.SAFE);
+  }
+
+  @Test
+  void pvcsWithoutANameDoNotReplaceEachOther() {
+    String json = "{\"metadata\": {\"uid\": \"%s\"}}";
+    Claim first = watch(Claim.parse(json.formatted("a0")), 0);
+    watch(Claim.parse(json.formatted("a1")), 0);
+    assertThat(guard.hasObserved(first)).isTrue();
+  }
+
+  @Test
+  void aVolumeIsNotItsOwnPeer() {
+    expect(watch(failed("a0", 0), 60), 60, Reason.SAFE);
+  }
+
+  @Test
+  void theGuardRemembersABoundedNumberOfDeletionsAndNoDriverForThem() {
+    var volume = volumeOf(healthy("b0"));
+    for (int i = 0; i < 1100; i++) {
+      guard.forget(
+          new Claim("", "", "a" + i, "", "", true, VolumeHealthStatus.ABSENT, List.of()), at(0));
+    }
+    guard.forget(healthy("b0"), at(0));
+    guard.observe(volume);
+    assertThat(Reachable.strings(guard)).hasSizeLessThan(1010).doesNotContain("b");
+  }
+
+  @Test
+  void vsphereHealthWithoutATimeKeepsItsAgeWhileItStaysTheSame() {
+    var ages = new ConditionAges();
+    Claim claim = vsphere("a0", 0, "inaccessible", 9999);
+    ages.observe(claim, at(1));
+    ages.observe(claim, at(5));
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(at(1));
+  }
+
+  @Test
+  void theAgesHoldNothingAboutAPvcThatIsHealthyOrDeleted() {
+    var ages = new ConditionAges();
+    List.of("a0", "a1").forEach(uid -> ages.observe(failed(uid, 0), at(0)));
+    ages.observe(healthy("a0"), at(1));
+    ages.forget(failed("a1", 0));
+    assertThat(Reachable.strings(ages)).doesNotContain("a0", "a1");
+  }
+
+  @Test
+  void theFirstNodeReportOnAWatchedPvcCountsFromItsOwnTime() {
+    watch(healthy("a0"), 0);
+    expect(watch(onNodes("a0", 0, node("unhealthy", 55, 60)), 60), 60, Reason.SAFE);
+  }
+
+  @Test
+  void aPvcThatItsNodesReportAsHealthyHasNotFailed() {
+    expect(watch(onNodes("a0", 0, node("healthy", 0, 60)), 60), 60, Reason.NOT_FAILED);
+  }
+
+  @Test
+  void aListedNodeReportThatWentStaleLongAgoDelaysNothing() {
+    Claim claim = watch(failed("a0", 0), 0);
+    guard.observeListed(onNodes("a1", 0, node("unhealthy", 0, 1)), at(60));
+    expect(claim, 60, Reason.SAFE);
+  }
+
+  @Test
+  void aStatusIsTrustedEvenIfItIsOlderThanAnAnnotationOfVsphere() {
+    watch(vsphere("a0", 0, "accessible", 30), 30);
+    expect(watch(failed("a0", 10), 60), 60, Reason.SAFE);
+  }
+
+  @Test
+  void anOutageEndsTheMomentThatTheOtherVolumeRecovers() {
+    Claim claim = watch(failed("a0", 0), 0);
+    watch(failed("a1", 0), 0);
+    watch(healthy("a1"), 20);
+    expect(claim, 20, Reason.SETTLING);
   }
 }

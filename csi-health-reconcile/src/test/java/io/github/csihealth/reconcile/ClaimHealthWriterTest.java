@@ -306,4 +306,84 @@ class ClaimHealthWriterTest {
     cluster.version = 5;
     assertThat(plan(degraded("Slow"), 1).write().orElseThrow().body()).contains("\"uid\":\"u2\"");
   }
+
+  @Test
+  void aPvcThatHasRecoveredIsNoEvidenceAgainstTheFeatureGate() {
+    var other = new Cluster("u2");
+    cluster.gateIsOpen = false;
+    other.gateIsOpen = false;
+    cluster.send(plan(degraded("Slow"), 0));
+    other.send(other.plan(writer, degraded("Slow"), T0));
+    assertThat(plan(HEALTHY, 1).write()).isEmpty();
+    assertThat(new Cluster("u3").plan(writer, degraded("Slow"), T0.plusSeconds(1)).write())
+        .isPresent();
+  }
+
+  @Test
+  void afterAServerErrorOtherContentWaitsToo() {
+    answer(plan(degraded("Slow"), 0), 500, "{}");
+    answer(plan(degraded("Slow"), 1), 500, "{}");
+    assertThat(plan(degraded("Down"), 2)).isEqualTo(wait(1, Reason.UNAVAILABLE));
+  }
+
+  @Test
+  void aRejectionWithRetryAfterHoldsBackOtherContentToo() {
+    answer(plan(degraded("Slow"), 0), 403, Map.of("Retry-After", List.of("30")), "{}");
+    assertThat(plan(degraded("Down"), 10)).isEqualTo(wait(20, Reason.FORBIDDEN));
+  }
+
+  @Test
+  void aMissingNamespaceIsNamedInTheProblem() {
+    String body = "{\"details\": {\"name\": \"data\", \"kind\": \"namespaces\"}}";
+    assertThat(answer(plan(degraded("Slow"), 0), 404, body).problem().orElseThrow())
+        .contains("the namespace does not exist");
+    assertThat(answer(plan(degraded("Slow"), 1), 500, body).problem().orElseThrow())
+        .doesNotContain("does not exist");
+    assertThat(answer(plan(degraded("Slow"), 3), 404, "{}").problem().orElseThrow())
+        .doesNotContain("does not exist");
+  }
+
+  @Test
+  void noAnnotationIsWrittenWhileAnotherPvcTriesTheStatus() {
+    ClaimHealthWriter annotating = writer.withAnnotations();
+    assertThat(cluster.plan(annotating, degraded("Slow"), T0).write()).isPresent();
+    assertThat(new Cluster("u2").plan(annotating, degraded("Slow"), T0))
+        .isEqualTo(wait(1, Reason.BUSY));
+  }
+
+  @Test
+  void aPvcWhoseWriteWasDroppedIsForgottenADayAfterItsLastPlan() {
+    cluster.gateIsOpen = false;
+    cluster.send(plan(degraded("Slow"), 0));
+    var other = new Cluster("u2");
+    other.plan(writer, HEALTHY, T0.plusSeconds(3600));
+    assertThat(Reachable.strings(writer)).contains("u1");
+    other.plan(writer, HEALTHY, T0.plus(Duration.ofDays(1)));
+    assertThat(Reachable.strings(writer)).doesNotContain("u1");
+  }
+
+  @Test
+  void healthThatKeepsBeingRemovedWaitsForTheOtherWriter() {
+    for (int i = 0; i < 3; i++) {
+      cluster.send(plan(degraded("Slow"), 0));
+      cluster.health = VolumeHealthStatus.ABSENT;
+      cluster.version++;
+    }
+    assertThat(plan(degraded("Slow"), 0)).isEqualTo(wait(1, Reason.BUSY));
+  }
+
+  @Test
+  void a404OfAGatewayHoldsBackOtherContentToo() {
+    answer(plan(degraded("Slow"), 0), 404, "");
+    answer(plan(degraded("Slow"), 1), 404, "");
+    assertThat(plan(degraded("Down"), 2)).isEqualTo(wait(1, Reason.UNAVAILABLE));
+  }
+
+  @Test
+  void aPvcWhoseWriteFailedIsForgottenOnceNobodyPlansIt() {
+    cluster.send(plan(degraded("Slow"), 0));
+    answer(plan(HEALTHY, 1), 500, "{}");
+    new Cluster("u2").plan(writer, HEALTHY, T0.plusSeconds(3600));
+    assertThat(Reachable.strings(writer)).doesNotContain("u1");
+  }
 }

@@ -12,14 +12,17 @@ import static io.github.csihealth.reconcile.ControllerRig.T0;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeMode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -237,5 +240,161 @@ class ControllerWritesTest {
     assertThatThrownBy(() -> rig.controller.observeAll(List.of(), volumes))
         .hasMessageContaining("but a Status");
     assertThat(rig.controller.volumes()).containsExactly("data");
+  }
+
+  @Test
+  void aPvcThatIsGoneGetsNoMoreWritesUntilTheWatchShowsAnotherVersion() {
+    String gone = "{\"details\": {\"name\": \"data\", \"kind\": \"persistentvolumeclaims\"}}";
+    rig.fail(PATCHES, new ApiAnswer(404, Map.of(), gone));
+    store(SLOW);
+    rig.heal();
+    rig.controller.observe(rig.api.claim("data"));
+    store(LOST);
+    assertThat(rig.sent(PATCHES)).hasSize(1);
+    rig.api.patch("data", "{'metadata': {'labels': {'team': 'till'}}}");
+    rig.run(1);
+    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
+  }
+
+  @Test
+  void aStalledWatchCostsARequestAfterAMinuteAndHidesNoRemoval() {
+    rig.isWatching = false;
+    store(SLOW);
+    rig.api.stripHealth("data");
+    rig.run(49);
+    assertThat(rig.sent(PATCHES)).hasSize(1);
+    rig.run(1);
+    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(rig.controller.snapshot().writesTotal()).isEqualTo(2);
+  }
+
+  @Test
+  void aPvcThatIsRecreatedGetsNothingOfTheOldOne() {
+    store(SLOW);
+    String oldUid = rig.api.claim("data").uid();
+    rig.api.create("data");
+    rig.run(60);
+    assertThat(rig.controller.volumes()).isEmpty();
+    assertThat(rig.controller.snapshot().unhealthyClaims()).isEmpty();
+    rig.controller.observe(rig.api.volume("data"));
+    rig.run(60);
+    assertThat(rig.stored("data").conditions()).isEmpty();
+    assertThat(Reachable.strings(rig.controller)).doesNotContain(oldUid);
+  }
+
+  @Test
+  void aDeletedPvcLeavesNothingBehind() {
+    rig.options.heartbeat("storage", Duration.ofMinutes(5)).explicitHealth(true);
+    rig.api.gateEnabled = false;
+    rig.restart();
+    List.of(HEALTHY, SLOW).forEach(this::store);
+    String uid = rig.api.claim("data").uid();
+    rig.controller.observeAll(List.of(), List.of());
+    assertThat(Reachable.strings(rig.controller)).doesNotContain(uid, "data", "shop/data", "shop");
+  }
+
+  @Test
+  void aVolumeOfAnotherDriverIsNeitherPolledNorWrittenNorLogged() {
+    store(SLOW);
+    String uid = rig.api.claim("data").uid();
+    rig.controller.observe(
+        new PersistentVolume("data", "tape", "data", uid, true, Set.of(), VolumeMode.FILESYSTEM));
+    store(LOST);
+    assertThat(rig.controller.volumes()).isEmpty();
+    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(rig.warnings).isEmpty();
+  }
+
+  @Test
+  void aReportDoesNotWaitForItsPvcBeyondTenMinutesOrTheNextPoll() {
+    rig.report("omitted", SLOW);
+    rig.controller.report(Map.of("late", SLOW), rig.now);
+    rig.create("omitted");
+    rig.controller.report("data", HEALTHY, T0.plusSeconds(600));
+    rig.create("late");
+    assertThat(rig.controller.snapshot().unhealthyClaims()).isEmpty();
+  }
+
+  @Test
+  void aTimeStaysByTheWallClockAfterThatIsSetBack() {
+    rig.run(60);
+    rig.now = T0.minusSeconds(3600);
+    rig.run(0);
+    store(SLOW);
+    assertThat(rig.api.eventsOf("data").get(0).path("lastTimestamp").asText())
+        .isEqualTo(T0.minusSeconds(3600).toString());
+  }
+
+  @Test
+  void theAnnotationsOfOthersAreNotKeptInMemory() {
+    rig.api.patch("data", "{'metadata': {'annotations': {'last-applied': 'large'}}}");
+    rig.deliver();
+    assertThat(Reachable.strings(rig.controller)).doesNotContain("large");
+  }
+
+  @Test
+  void aTransitionEndsTheBackoffOfAConflict() {
+    store(SLOW);
+    for (int i = 0; i < 40; i++) {
+      rig.api.stripHealth("data");
+      rig.run(1);
+    }
+    rig.report("data", LOST);
+    rig.run(0);
+    rig.api.stripHealth("data");
+    rig.run(0);
+    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
+  }
+
+  @Test
+  void removedHealthIsRestoredAfterAFailedPollToo() {
+    store(SLOW);
+    rig.controller.report(Map.of(), rig.now);
+    rig.api.stripHealth("data");
+    rig.run(1);
+    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+  }
+
+  @Test
+  void aWriteThatOnlyWaitsIsNotFailing() {
+    rig.report("data", SLOW);
+    assertThat(rig.controller.snapshot().failingWrites()).isZero();
+  }
+
+  @Test
+  void aFailedWriteOfHealthyIsNeitherPendingNorFailing() {
+    rig.options.explicitHealth(true);
+    rig.restart();
+    rig.fail(PATCHES, SimulatedApi.status(500));
+    rig.report("data", HEALTHY);
+    rig.run(0);
+    assertThat(rig.sent(PATCHES)).hasSize(1);
+    assertThat(rig.controller.snapshot().failingWrites()).isZero();
+    assertThat(rig.controller.snapshot().pendingWrites()).isZero();
+  }
+
+  @Test
+  void aStoredUnknownCountsAsUnhealthyAndIsPendingOnlyOnceTheDriverKnowsMore() {
+    rig.options.explicitHealth(true);
+    rig.restart();
+    store(UNKNOWN);
+    assertThat(rig.stored("data").state()).isEqualTo(HealthState.UNKNOWN);
+    assertThat(rig.controller.snapshot().pendingWrites()).isZero();
+    rig.restart();
+    assertThat(rig.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/data");
+    assertThat(rig.controller.snapshot().pendingWrites()).isZero();
+    rig.report("data", HEALTHY);
+    assertThat(rig.controller.snapshot().pendingWrites()).isOne();
+  }
+
+  @Test
+  void anOutdatedHealthyIsRemovedBeforeOtherPvcsAreMarked() {
+    rig.options.explicitHealth(true);
+    rig.restart();
+    store(HEALTHY);
+    rig.sent.clear();
+    rig.reportMany(2, HEALTHY);
+    store(UNKNOWN);
+    assertThat(rig.sent(PATCHES).get(0).request().path()).endsWith("/data/status");
   }
 }

@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile;
 
+import static io.github.csihealth.model.HealthState.REPORTED_HEALTHY;
 import static io.github.csihealth.model.KubernetesVersion.V1_38;
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
@@ -7,13 +8,16 @@ import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static io.github.csihealth.reconcile.Pvcs.at;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -143,5 +147,93 @@ class ExplicitHealthTest {
     other.send(first);
     assertThat(settle(HEALTHY, 0)).isEmpty();
     assertThat(settle(HEALTHY, 1)).containsExactly(true);
+  }
+
+  @Test
+  void onlyALowPriorityWriteCanBePostponed() {
+    ClaimWrite write = pvc.plan(writer, SLOW, at(0)).write().orElseThrow();
+    assertThatThrownBy(write::postpone).isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void aPostponedWriteLetsAnotherPvcGoFirst() {
+    pvc.plan(writer, HEALTHY, at(0)).write().orElseThrow().postpone();
+    assertThat(other.plan(writer, HEALTHY, at(0)).write()).isPresent();
+  }
+
+  @Test
+  void onlyAPvcWithoutHealthAwaitsAHealthyReport() {
+    Claim unmarked = Claim.parse(pvc.claim());
+    assertThat(writer.awaitsHealthyReport(unmarked, at(0))).isTrue();
+    assertThat(ClaimHealthWriter.forDriver(Cluster.DRIVER).awaitsHealthyReport(unmarked, at(0)))
+        .isFalse();
+    settle(HEALTHY, 0);
+    assertThat(writer.awaitsHealthyReport(Claim.parse(pvc.claim()), at(0))).isFalse();
+  }
+
+  @Test
+  void anHourAfterARejectionPvcsAwaitAHealthyReportAgain() {
+    Cluster.answer(pvc.plan(writer, HEALTHY, at(0)), 422, UNSUPPORTED);
+    assertThat(writer.awaitsHealthyReport(Claim.parse(other.claim()), at(60))).isTrue();
+  }
+
+  @Test
+  void aRejectionStopsAllPvcsEvenIfHealthyWasStoredBefore() {
+    settle(HEALTHY, 0);
+    Plan rejected = Cluster.answer(other.plan(writer, FUTURE, at(0)), 422, UNSUPPORTED);
+    assertThat(rejected.reason()).isEqualTo(Plan.Reason.UNKNOWN_STATUS);
+    assertThat(new Cluster("u3").plan(writer, HEALTHY, at(1)).write()).isEmpty();
+  }
+
+  @Test
+  void aRecoveryAsksForAnotherPlanToStoreHealthy() {
+    assertThat(pvc.send(pvc.plan(writer, SLOW, at(0)))).isEqualTo(Plan.done(Plan.Reason.STORED));
+    assertThat(pvc.send(pvc.plan(writer, HEALTHY, at(0))).lookAgain()).hasValue(Duration.ZERO);
+    assertThat(pvc.send(pvc.plan(writer, HEALTHY, at(0)))).isEqualTo(Plan.done(Plan.Reason.STORED));
+  }
+
+  @Test
+  void flappingBetweenHealthyAndUnknownIsWrittenWithoutDelay() {
+    for (int i = 0; i < 5; i++) {
+      settle(HEALTHY, 0);
+      assertThat(pvc.health.state()).isEqualTo(REPORTED_HEALTHY);
+      settle(FUTURE, 0);
+      assertThat(pvc.health.state()).isEqualTo(HealthState.UNKNOWN);
+    }
+  }
+
+  @Test
+  void aNewMessageOfUnknownIsNotWorthAWrite() {
+    settle(FUTURE, 0);
+    var again = VolumeHealthReport.of(FUTURE.unknownConditions().get(0).with("New", "again"));
+    assertThat(settle(again, 10)).isEmpty();
+  }
+
+  @Test
+  void aForbiddenHealthyIsNoProblemOfAllPvcs() {
+    Plan next = Cluster.answer(pvc.plan(writer, HEALTHY, at(0)), 403, "{}");
+    assertThat(next.reason()).isEqualTo(Plan.Reason.UP_TO_DATE);
+    assertThat(next.lookAgain()).hasValue(Duration.ofHours(1));
+  }
+
+  @Test
+  void aServerErrorIsNoReasonToGiveUpOnHealthy() {
+    Plan next = Cluster.answer(pvc.plan(writer, HEALTHY, at(0)), 500, "{}");
+    assertThat(next.reason()).isEqualTo(Plan.Reason.UNAVAILABLE);
+    assertThat(settle(HEALTHY, 1)).containsExactly(true);
+  }
+
+  @Test
+  void healthyDoesNotOvertakeARejectedRecovery() {
+    settle(SLOW, 0);
+    Cluster.answer(pvc.plan(writer, HEALTHY, at(1)), 422, "{}");
+    assertThat(settle(HEALTHY, 2)).isEmpty();
+  }
+
+  @Test
+  void aPvcThatOnlyWaitsToBeMarkedHealthyIsUpToDate() {
+    Cluster.answer(pvc.plan(writer, HEALTHY, at(0)), 500, "{}");
+    assertThat(pvc.plan(writer, HEALTHY, at(0)))
+        .isEqualTo(Cluster.lookAgain(Duration.ofSeconds(1), Plan.Reason.UP_TO_DATE));
   }
 }

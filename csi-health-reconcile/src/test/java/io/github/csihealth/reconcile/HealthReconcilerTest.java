@@ -1,5 +1,8 @@
 package io.github.csihealth.reconcile;
 
+import static io.github.csihealth.model.HealthState.NOT_REPORTED;
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static io.github.csihealth.model.KubernetesVersion.V1_38;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
 import static io.github.csihealth.model.VolumeHealthStatus.ABSENT;
@@ -9,12 +12,17 @@ import static io.github.csihealth.reconcile.Conditions.degraded;
 import static io.github.csihealth.reconcile.HealthReconciler.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.model.AccessMode;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.StorageHealthStatusType;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.model.VolumeMode;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +34,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HealthReconcilerTest {
 
@@ -179,5 +189,77 @@ class HealthReconcilerTest {
 
   private static int reason(StorageHealthCondition condition) {
     return Integer.parseInt(condition.reason().substring(1));
+  }
+
+  @Test
+  void aReportWithAFailedCheckAddsConditionsAndRemovesNone() {
+    var partial = VolumeHealthReport.combine(List.of(degraded("B"), UNKNOWN));
+    assertThat(reconcile(stored(degraded("A"), T0), partial, T1))
+        .isEqualTo(stored(degraded("A", "B"), T1));
+  }
+
+  @Test
+  void healthyAndUnknownAreStoredOnlyForVersion138() {
+    assertThat(reconcile(ABSENT, UNKNOWN, T0, V1_37)).isSameAs(ABSENT);
+    assertThat(reconcile(ABSENT, HEALTHY, T0, V1_37)).isSameAs(ABSENT);
+    VolumeHealthStatus healthy = reconcile(ABSENT, HEALTHY, T0, V1_38);
+    assertThat(healthy).isEqualTo(VolumeHealthStatus.reportedHealthy(T0));
+    assertThat(reconcile(healthy, UNKNOWN, T1, V1_38))
+        .isEqualTo(new VolumeHealthStatus(UNKNOWN.unknownConditions(), T1));
+  }
+
+  @Test
+  void aStoredHealthyStaysUntilAReportIsUnknown() {
+    var healthy = VolumeHealthStatus.reportedHealthy(T0);
+    assertThat(reconcile(healthy, HEALTHY, T1)).isSameAs(healthy);
+    assertThat(reconcile(healthy, UNKNOWN, T1).state()).isEqualTo(NOT_REPORTED);
+  }
+
+  @Test
+  void anUnrecognizedStatusIsStoredAsUnknown() {
+    var frozen = new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "New", "m", "Frozen");
+    assertThat(reconcile(ABSENT, VolumeHealthReport.of(frozen), T0, V1_38).conditions())
+        .hasToString("[Unknown/New: m]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "READ_WRITE_ONCE, BLOCK, READ_WRITE_ONCE, BLOCK",
+    "UNKNOWN, BLOCK, , BLOCK",
+    "READ_WRITE_ONCE, UNKNOWN, READ_WRITE_ONCE, "
+  })
+  void anUnknownStorageConditionKeepsOnlyTheModesThatKubernetesKnows(
+      AccessMode access, VolumeMode mode, AccessMode storedAccess, VolumeMode storedMode) {
+    var unknown = StorageHealthStatusType.UNKNOWN;
+    var report =
+        StorageHealthReport.of(new StorageHealthCondition(unknown, "New", "m", access, mode, null));
+    assertThat(reconcile(StorageHealthStatus.ABSENT, report, T0, V1_38).conditions())
+        .containsExactly(
+            new StorageHealthCondition(unknown, "New", "m", storedAccess, storedMode, T0));
+  }
+
+  @Test
+  void aChangeOfStorageHasAKindToo() {
+    var slow = new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "1");
+    var stored = new StorageHealthStatus(List.of(slow.since(T0)));
+    assertThat(HealthChange.between(stored, new StorageHealthStatus(List.of(slow.since(T1)))))
+        .isEqualTo(HealthChange.NONE);
+    assertThat(HealthChange.between(stored, stored.with(slow.with("Slow", "2"))))
+        .isEqualTo(HealthChange.MESSAGES);
+    assertThat(HealthChange.between(stored, StorageHealthStatus.ABSENT))
+        .isEqualTo(HealthChange.RECOVERED);
+  }
+
+  @Property
+  void anUnknownReportNeverClearsAnAdverseConditionOrLeavesHealthy(
+      @ForAll @Size(max = 3) Set<@IntRange(max = 3) Integer> reasons,
+      @ForAll KubernetesVersion version) {
+    var report = degraded(reasons.stream().map(i -> "R" + i).toArray(String[]::new));
+    VolumeHealthStatus stored = reconcile(ABSENT, report, T0, V1_38);
+    VolumeHealthStatus next = reconcile(stored, UNKNOWN, T1, version);
+    assertThat(next.isReportedHealthy()).isFalse();
+    assertThat(next.conditions().stream().filter(VolumeHealthCondition::isKnown).toList())
+        .isEqualTo(report.conditions());
+    assertThat(reconcile(next, UNKNOWN, T1.plusSeconds(1), version)).isSameAs(next);
   }
 }

@@ -14,8 +14,10 @@ import io.github.csihealth.model.VolumeMode;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** State lives as long as its object. */
@@ -99,6 +101,7 @@ class ObjectLifetimeTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("exhaustive")
   void theGuardForgetsDeletedPvcsWhosePvsAreObservedLater(boolean isReleased) {
     var guard = new ActionGuard();
     for (int i = 0; i < 3000; i++) {
@@ -122,5 +125,54 @@ class ObjectLifetimeTest {
     rig.create("data");
     guard.observeListed(rig.api.claim("data"), rig.now);
     assertThat(guard.hasObserved(old)).isFalse();
+  }
+
+  private void observeVolume(String driver, String handle, boolean isBound) {
+    String uid = rig.api.claim("data").uid();
+    rig.controller.observe(
+        new PersistentVolume("data", driver, handle, uid, isBound, Set.of(), VolumeMode.BLOCK));
+  }
+
+  @Test
+  void theDeletionOfAnUnknownObjectChangesNothing() {
+    rig.controller.forgetClaim("unknown");
+    rig.controller.forgetVolume("unknown");
+    assertThat(rig.controller.volumes()).containsExactly("data");
+  }
+
+  @Test
+  void aPvThatIsRecreatedWithAnotherHandleLeavesNothingOfTheOldOne() {
+    observeVolume(Cluster.DRIVER, "old-handle", true);
+    observeVolume(Cluster.DRIVER, "new-handle", true);
+    assertThat(rig.controller.volumes()).containsExactly("new-handle");
+    assertThat(Reachable.strings(rig.controller)).doesNotContain("old-handle");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"disk.example.com, false", "tape.example.com, true"})
+  void onlyABoundPvOfTheDriverMakesAForgottenPvcWorthAWarning(String driver, boolean isBound) {
+    rig.report("data", OFFLINE);
+    rig.run(10);
+    observeVolume(driver, "data", isBound);
+    rig.controller.forgetClaim(rig.api.claim("data").uid());
+    rig.run(10);
+    assertThat(rig.warnings).isEmpty();
+  }
+
+  @Test
+  void aReportWithoutAPvcGoesOnceAPollOmitsItOrItsVolumeIsMissing() {
+    rig.controller.report(Map.of("omitted", SLOW, "missing", SLOW), rig.now);
+    rig.controller.reportMissing(List.of("missing"), rig.now);
+    assertThat(Reachable.strings(rig.controller)).contains("omitted").doesNotContain("missing");
+    rig.controller.report(Map.of(), rig.now);
+    assertThat(Reachable.strings(rig.controller)).doesNotContain("omitted");
+  }
+
+  @Test
+  void aRecentReportWaitsWhileItsPvIsNotBound() {
+    rig.report("data", SLOW);
+    observeVolume(Cluster.DRIVER, "data", false);
+    observeVolume(Cluster.DRIVER, "data", true);
+    assertThat(rig.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/data");
   }
 }

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -205,6 +207,7 @@ class ReplacementEngineTest {
 
   @ParameterizedTest
   @MethodSource("requests")
+  @Tag("exhaustive")
   void aSecondInstanceMayOvertakeAtAnyRequest(int number) {
     for (int steps = 1; steps <= 6; steps++) {
       var test = new ReplacementEngineTest();
@@ -223,6 +226,7 @@ class ReplacementEngineTest {
 
   @ParameterizedTest
   @MethodSource("requests")
+  @Tag("exhaustive")
   void twoReplicasTakeTurnsWhereverTheirRequestsMeet(int number) {
     for (List<String> claims : List.of(List.of(DATA, "data-db-1"), List.of("data-db-1", DATA))) {
       for (int steps = 1; steps <= 3; steps++) {
@@ -573,5 +577,119 @@ class ReplacementEngineTest {
     shop.pod("db-0", "", DATA);
     expect(Kind.RETAINING_VOLUME);
     expect("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, volume);
+  }
+
+  @Test
+  void anUnboundPvcIsLeftAlone() {
+    shop.set(CLAIMS, DATA, "/spec", "{'volumeName': ''}");
+    expect(DATA, Kind.WAITING, Reason.NO_CLAIM, "unbound");
+  }
+
+  @Test
+  void aFaultThatOnlyNodesReportIsNamedToo() {
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/metadata/annotations",
+        "{'csiaddons.openshift.io/volumehealth.n1': '{\\'state\\': \\'unhealthy\\'}'}");
+    expect(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "unhealthy on the nodes [n1]");
+  }
+
+  @Test
+  void nothingIsWrittenOrApprovedWhileTheReclaimPolicyIsChangedBack() {
+    expect(Kind.RETAINING_VOLUME);
+    setPolicy("Delete");
+    engine = engine.beforeEachStep(step -> false);
+    expect(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
+  }
+
+  @Test
+  void aRejectedRetryDoesNotDisownADeletionThatMayStillArrive() {
+    expect(Kind.RETAINING_VOLUME);
+    for (ApiAnswer response : List.of(ShopApi.status(504), ShopApi.status(429))) {
+      reconcile(DATA, request -> request.method().equals("DELETE") ? response : api.send(request));
+    }
+    shop.terminate(CLAIMS, DATA);
+    expect(Kind.EVICTING_POD);
+  }
+
+  @Test
+  void aPodThatGotTheNewPvcDuringAStepIsNotEvicted() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    RequestSender overtaken =
+        request -> {
+          if (request.path().contains("/pods?")) {
+            shop.claim("shop", DATA);
+          }
+          return api.send(request);
+        };
+    assertThat(reconcile(DATA, overtaken).kind()).isEqualTo(Kind.IN_PROGRESS);
+    assertThat(api.writes).doesNotContain("EVICT db-0");
+  }
+
+  @Test
+  void aPvcThatNoPodHoldsWaitsForItsFinalizers() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.remove(PODS, "db-0");
+    assertThat(engine.reconcile("shop", DATA, () -> SAFE, api, shop.now).message())
+        .contains("finalizers");
+  }
+
+  @Test
+  void anEarlierRecordGivesWayToADeletionThatMayHaveBeenSent() {
+    beginBoth();
+    shop.set(
+        VOLUMES,
+        shop.volumeOf("data-db-1"),
+        "/metadata/annotations",
+        "{'csihealth.github.io/deletion': 'requested-1'}");
+    expect(DATA, Kind.ABANDONED, Reason.OTHER_REPLACEMENT, "is being replaced");
+  }
+
+  @Test
+  void oneAtATimeDoesNotWaitForAReadyPodInAnotherNamespace() {
+    shop.tenants(1);
+    shop.set(
+        VOLUMES,
+        shop.volumeOf("t0"),
+        "/metadata/annotations",
+        "{'csihealth.github.io/awaiting-ready': 'true', 'csihealth.github.io/replaced-since': '%s'}",
+        shop.now);
+    engine = engine.oneAtATime();
+    expect(Kind.RETAINING_VOLUME);
+  }
+
+  @Test
+  void anInlineVolumeOfThePodIsNotReadAsAPvc() {
+    shop.set(
+        PODS,
+        "db-0",
+        "/spec",
+        "{'nodeName': 'n', 'volumes': [{'name': 'data', 'persistentVolumeClaim': {'claimName': '%s'}}, {'name': 'keys', 'csi': {'driver': 'vault'}}]}",
+        DATA);
+    RequestSender strict =
+        request -> request.path().endsWith("/") ? ShopApi.status(400) : api.send(request);
+    assertThat(reconcile(DATA, strict).kind()).isEqualTo(Kind.RETAINING_VOLUME);
+  }
+
+  @Test
+  void aPodThatIsAlreadyGoneIsNoRejectedEviction() {
+    api.evictionStatus = 404;
+    expect(Kind.FAILED);
+  }
+
+  @Test
+  void aConflictIsRetriedSoonerThanAnotherFailure() {
+    Duration afterConflict =
+        reconcile(DATA, request -> ShopApi.status(409)).checkAgain().orElseThrow();
+    assertThat(reconcile(DATA, request -> ShopApi.status(500)).checkAgain().orElseThrow())
+        .isGreaterThan(afterConflict);
+  }
+
+  @Test
+  void aReplacementThatTakesTurnsWithAllOthersRecordsNoWorkload() {
+    engine = engine.oneAtATime();
+    expect(Kind.RETAINING_VOLUME);
+    assertThat(metadata().path("annotations").has("csihealth.github.io/workload")).isFalse();
   }
 }

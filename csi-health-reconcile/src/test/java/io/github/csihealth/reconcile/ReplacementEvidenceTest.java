@@ -340,4 +340,32 @@ class ReplacementEvidenceTest extends ReplacementFixture {
     shop.view.checkReplacement("shop", DATA, policy, ClusterSnapshot.EMPTY, shop.now);
     assertDecision(shop.check(DATA, policy), Reason.STALE, "next heartbeat");
   }
+
+  @ParameterizedTest
+  @CsvSource({"CSI_NODES, true", "PODS, false"})
+  void onlyTheListOfCsiNodesCanBeWaived(Resource resource, boolean namesTheOption) {
+    fail();
+    shop.forbidden.add(resource);
+    assertThat(shop.decide(DATA, policy).message().contains("allowingForbiddenCsiNodes"))
+        .isEqualTo(namesTheOption);
+  }
+
+  @Test
+  void aDriverThatIsTrustedWithoutAHeartbeatNeedsNone() {
+    shop.isMonitoring = false;
+    fail();
+    expect(Reason.NO_HEARTBEAT, "trustWithoutHeartbeat");
+    shop.view.setDriversWithoutHeartbeat(Set.of(Shop.DRIVER));
+    expect(Reason.SAFE);
+  }
+
+  @Test
+  void duringAListAHealthyPvcStillNeedsNothing() {
+    shop.view.listStarted(CLAIMS);
+    assertDecision(shop.check(DATA, policy), Reason.NOT_FAILED);
+    shop.terminate(CLAIMS, DATA);
+    assertDecision(shop.check(DATA, policy), Reason.INCOMPLETE_VIEW, "being listed");
+    shop.view.setVolumesForbidden();
+    assertDecision(shop.check(DATA, policy), Reason.INCOMPLETE_VIEW, "RBAC");
+  }
 }

@@ -6,11 +6,13 @@ import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.HEARTBEATS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
+import static io.github.csihealth.reconcile.ControllerRig.OFFLINE;
 import static io.github.csihealth.reconcile.Shop.STATEFUL_SET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Decision.Reason;
 import java.time.Duration;
@@ -422,5 +424,81 @@ class ReplacementOutageTest extends ReplacementFixture {
     shop.unselected.addAll(List.of("t1", "log-db-0"));
     fail();
     expect(Reason.STALE, "all other volumes");
+  }
+
+  /** The view has only the PVCs of the shop, and the driver has a volume in the bank. */
+  private void watchOnlyTheShop() {
+    shop.remove(CLAIMS, "log-db-0");
+    shop.tenants(1);
+    shop.namespaces = Set.of("shop");
+    shop.restart();
+  }
+
+  @Test
+  void theHeartbeatMustShowThatAVolumeInAnotherNamespaceWorks() {
+    watchOnlyTheShop();
+    shop.pass(1);
+    shop.reports.put("t0", null);
+    shop.health(DATA, INACCESSIBLE);
+    shop.pass(10);
+    expect(Reason.OUTAGE, "not watched");
+    shop.reports.clear();
+    expect(Reason.SAFE);
+  }
+
+  @Test
+  void aTimeWithoutAWorkingVolumeInAnotherNamespaceMustSettle() {
+    shop.pollInterval = Duration.ofMinutes(1);
+    watchOnlyTheShop();
+    fail();
+    expect(Reason.SETTLING, "found no working volume");
+  }
+
+  @Test
+  void aReleasedVolumeInAnotherNamespaceNeedNotWork() {
+    watchOnlyTheShop();
+    shop.set(VOLUMES, shop.volumeOf("t0"), "/status", "{'phase': 'Released'}");
+    shop.claim("shop", "log-db-0");
+    shop.health("log-db-0", INACCESSIBLE);
+    fail();
+    expect(Reason.SAFE);
+  }
+
+  @Test
+  void withoutOtherVolumesATimeWithoutAWorkingOneHidesNoOutage() {
+    shop.pollInterval = Duration.ofMinutes(1);
+    shop.remove(CLAIMS, "log-db-0");
+    shop.poll();
+    shop.pass(5);
+    fail();
+    expect(Reason.SAFE);
+  }
+
+  @Test
+  void aTerminatingPvcOfThePodDoesNotMakeAnOutageCostRequests() {
+    shop.tenants(5);
+    List.of("t0", "log-db-0").forEach(name -> shop.health(name, INACCESSIBLE));
+    shop.terminate(CLAIMS, "log-db-0");
+    fail();
+    assertDecision(
+        shop.view.checkReplacement("shop", DATA, policy, ClusterSnapshot.EMPTY, shop.now),
+        Reason.OUTAGE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"64, INCOMPLETE_VIEW", "65, OUTAGE"})
+  void moreFailuresInANamespaceThanAPodHasVolumesCostNoRequest(int failures, Reason reason) {
+    String health = new VolumeHealthStatus(OFFLINE.conditions(), shop.now).toJson();
+    for (int i = 1; i < failures; i++) {
+      shop.put(
+          CLAIMS,
+          Shop.json(
+              "{'metadata': {'namespace': 'shop', 'name': 'v%d'}, 'status': {'phase': 'Bound', 'healthStatus': %s}}",
+              i, health));
+    }
+    shop.isMonitoring = false;
+    fail();
+    assertDecision(
+        shop.view.checkReplacement("shop", DATA, policy, ClusterSnapshot.EMPTY, shop.now), reason);
   }
 }

@@ -12,6 +12,7 @@ import static io.github.csihealth.reconcile.Shop.DATABASE;
 import static io.github.csihealth.reconcile.Shop.STATEFUL_SET;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.reconcile.Decision.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -442,5 +443,44 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     failDatabase("Database", 2);
     shop.set(PODS, "db-1", "/spec", "{'volumes': [{'name': 'data', 'csi': {'driver': 'disk'}}]}");
     expect(Reason.ONLY_COPY);
+  }
+
+  @Test
+  void aCompletedPodIsNoReplicaThatIsDown() {
+    failDatabase("Database", 3);
+    shop.podStatus("db-2", "Succeeded");
+    expect(Reason.SAFE);
+  }
+
+  @Test
+  void aBudgetMayHaveAsManyUnconfirmedEvictionsAsTheApiServerAllows() {
+    failDatabase("StatefulSet", 2);
+    budget("db", "'selector': {}", "'observedGeneration': 2, 'disruptionsAllowed': 1");
+    ObjectNode unconfirmed = shop.get(DISRUPTION_BUDGETS, "db").withObject("/status/disruptedPods");
+    IntStream.range(0, 2000).forEach(i -> unconfirmed.put("p" + i, ""));
+    expect(Reason.SAFE);
+  }
+
+  @Test
+  void aStatefulSetOfAnotherWorkloadDoesNotOwnThePvc() {
+    failDatabase("Database", 2);
+    shop.put(
+        STATEFUL_SETS,
+        Shop.json(
+            "{'metadata': {'name': 'web'}, 'spec': {'volumeClaimTemplates': [{'metadata': {'name': 'data'}}]}}"));
+    expect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'conditions': [{'type': 'Ready', 'status': 'True', 'lastTransitionTime': '%s'}]}",
+        "{'volumeHealth': [{'name': 'data', 'lastTransitionTime': '%s'}]}",
+        "{'volumeHealth': [{'name': 'data', 'healthConditions': [{'status': 'Degraded', 'reason': 'X'}]}]}"
+      })
+  void aRecoveryOrAFaultWithoutATimeIsNoEarlierSignOfTrouble(String status) {
+    failDatabase("Database", 2);
+    shop.set(PODS, "db-0", "/status", status, shop.now.minusSeconds(3600));
+    expect(Reason.SAFE);
   }
 }

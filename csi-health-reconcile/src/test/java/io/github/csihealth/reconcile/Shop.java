@@ -35,6 +35,10 @@ final class Shop {
   Instant now = Instant.parse("2026-03-01T00:00:00Z");
   ClusterView view;
   Set<String> trusted = Set.of("storage");
+
+  /** Those whose PVCs the view has after a restart; empty for all. */
+  Set<String> namespaces = Set.of();
+
   boolean isWatching = true;
   boolean isMonitoring = true;
   Duration pollInterval = Duration.ofDays(10);
@@ -65,19 +69,28 @@ final class Shop {
 
   void restart() {
     view = new ClusterView(trusted, Duration.ofMinutes(10));
+    view.setNamespaces(namespaces);
     relist();
   }
 
   void relist() {
     for (Resource resource : List.of(Resource.CLAIMS, Resource.VOLUMES)) {
       view.listStarted(resource);
-      all(resource).forEach(object -> view.observe(resource, object, now));
+      listed(resource).forEach(object -> view.observe(resource, object, now));
       view.listEnded(resource, now);
     }
   }
 
   List<JsonNode> all(Resource resource) {
     return new ArrayList<>(objects.get(resource).values());
+  }
+
+  private List<JsonNode> listed(Resource resource) {
+    List<JsonNode> listed = all(resource);
+    if (resource == Resource.CLAIMS && !namespaces.isEmpty()) {
+      listed.removeIf(claim -> !namespaces.contains(claim.at("/metadata/namespace").asText()));
+    }
+    return listed;
   }
 
   ObjectNode get(Resource resource, String name) {
@@ -270,7 +283,7 @@ final class Shop {
       snapshot =
           forbidden.contains(resource)
               ? snapshot.withForbidden(resource)
-              : snapshot.with(resource, all(resource));
+              : snapshot.with(resource, listed(resource));
     }
     return snapshot;
   }

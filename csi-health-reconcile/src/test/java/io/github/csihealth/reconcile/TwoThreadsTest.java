@@ -65,4 +65,28 @@ class TwoThreadsTest {
     var reports = Map.of("vol-1", degraded("Late"));
     assertThat(writer.plan(old, cluster.volume(), reports, T0.plusSeconds(31)).write()).isPresent();
   }
+
+  @Test
+  void aLateResponseDoesNotEndTheWriteAfterIt() {
+    Plan early = plan(degraded("Early"), 0);
+    assertThat(plan(degraded("Late"), 30).write()).isPresent();
+    cluster.send(early);
+    assertThat(plan(degraded("Latest"), 31)).isEqualTo(BUSY);
+  }
+
+  @Test
+  void aWriteInFlightIsNotForgottenWithTheIdlePvcs() {
+    plan(HEALTHY, 0);
+    assertThat(plan(degraded("Slow"), 50).write()).isPresent();
+    assertThat(plan(degraded("Slow"), 61)).isEqualTo(BUSY);
+  }
+
+  @Test
+  void aRecentRecoveryIsNotForgottenWithTheIdlePvcs() {
+    cluster.send(plan(degraded("Slow"), 0));
+    String old = cluster.claim();
+    cluster.send(plan(HEALTHY, 50));
+    Plan next = writer.plan(old, cluster.volume(), Map.of("vol-1", HEALTHY), T0.plusSeconds(61));
+    assertThat(next.reason()).isEqualTo(Reason.UP_TO_DATE);
+  }
 }
