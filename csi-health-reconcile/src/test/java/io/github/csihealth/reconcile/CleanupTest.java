@@ -94,4 +94,32 @@ class CleanupTest {
     assertThat(rig.controller.nextWakeUp()).isEmpty();
     assertThat(rig.warnings).isEmpty();
   }
+
+  @Test
+  void anAnnotationStaysUntilThereIsAReportAndTheStatusStoresIt() {
+    leaveAnnotation();
+    rig.run(10);
+    assertThat(rig.api.claim("data").annotations()).isNotEmpty();
+    rig.network =
+        request ->
+            request.path().endsWith("/status") ? SimulatedApi.status(422) : rig.api.handle(request);
+    store(LOST);
+    assertThat(rig.stored("data").conditions()).isEqualTo(OFFLINE.conditions());
+  }
+
+  @Test
+  void anOutdatedAnnotationGoesIfTheStatusCannotReplaceIt() {
+    leaveAnnotation();
+    store(LOST);
+    assertThat(rig.api.claim("data").annotations()).isEmpty();
+  }
+
+  @Test
+  void aLostPvcThatWasNeverMonitoredKeepsItsHealth() {
+    store(OFFLINE);
+    rig.api.patch("data", "{'status': {'phase': 'Lost'}}");
+    rig.restart();
+    rig.run(10);
+    assertThat(rig.stored("data").conditions()).isEqualTo(OFFLINE.conditions());
+  }
 }

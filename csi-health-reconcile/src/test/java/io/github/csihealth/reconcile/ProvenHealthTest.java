@@ -9,6 +9,7 @@ import io.github.csihealth.model.VolumeHealthReport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ProvenHealthTest {
@@ -93,5 +94,21 @@ class ProvenHealthTest {
     var reports = health.completed(list, NOTHING, NOBODY);
     list.clear();
     assertThat(reports).containsKey("v1");
+  }
+
+  @Test
+  void aResponseAfterAFailedListReplacesWhatWasKnown() {
+    health.completed(Map.of("v1", degraded("A")), NOTHING, NOBODY);
+    assertThat(health.failed(NOTHING, Map.of("v1", HEALTHY), Set.of("v1"), NOBODY))
+        .isEqualTo(Map.of("v1", HEALTHY));
+  }
+
+  @Test
+  void whatOnlyFailedListsSaidAboutAVolumeThatIsGoneIsForgotten() {
+    var slow = degraded("A");
+    health.completed(Map.of("completed", slow), NOTHING, NOBODY);
+    health.failed(Map.of("bound", slow, "stored", slow, "gone", slow), NOBODY);
+    assertThat(health.failed(Map.of("listed", slow), NOTHING, Set.of("bound"), List.of("stored")))
+        .containsOnlyKeys("completed", "bound", "stored", "listed");
   }
 }

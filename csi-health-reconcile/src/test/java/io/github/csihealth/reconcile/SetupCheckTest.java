@@ -3,11 +3,15 @@ package io.github.csihealth.reconcile;
 import static io.github.csihealth.reconcile.ControllerRig.SLOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeMode;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -95,5 +99,24 @@ class SetupCheckTest {
         .satisfiesExactly(
             line -> assertThat(line).contains("no pod of node \"node-2\""),
             line -> assertThat(line).contains("observeCsiNode"));
+  }
+
+  @Test
+  void aPendingPvcOrVolumesWithoutCsiAreNoMistake() {
+    rig.controller.observe(Claim.parse("{\"metadata\": {\"uid\": \"pending\"}}"));
+    assertThat(warningsWith(Map.of())).isEmpty();
+    rig.controller.observe(PersistentVolume.parse("{\"metadata\": {\"name\": \"nfs\"}}"));
+    assertThat(warningsWith(Map.of())).isEmpty();
+    assertThat(warningsWith(Map.of("data", SLOW)))
+        .singleElement()
+        .asString()
+        .contains("no PV has the driver");
+  }
+
+  @Test
+  void aReleasedVolumeWithAReportIsNoMistake() {
+    rig.controller.observe(
+        new PersistentVolume("pv", Cluster.DRIVER, "old", "", false, Set.of(), VolumeMode.BLOCK));
+    assertThat(warningsWith(Map.of("old", SLOW))).isEmpty();
   }
 }

@@ -11,6 +11,8 @@ import io.github.csihealth.reconcile.internal.queue.Response;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AnnouncedHealthTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
@@ -108,5 +110,42 @@ class AnnouncedHealthTest {
                 List.of(VolumeHealthCondition.abnormal("Volume data: gone")),
                 NOW,
                 ""));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // The versions and times of a Warning and a recovery, and whether the Warning is current.
+    "9, 10, 2, 1, false",
+    "10, 9, 1, 2, true",
+    "'', 10, 2, 1, true",
+    "10, '', 1, 2, false",
+    "'', '', 1, 1, true",
+    "'', '', , 1, true",
+    "'', '', 1, , true"
+  })
+  void versionsDecideThenTimesAndInDoubtTheWarningStands(
+      String ofWarning, String ofRecovery, Long warnedAt, Long recoveredAt, boolean isCurrent) {
+    var subject = new AnnouncedHealth.Subject("Pod", "shop", "web", "1", "data", "agent");
+    var warning = new AnnouncedHealth(subject, List.of(SLOW), second(warnedAt), ofWarning);
+    var recovery = new AnnouncedHealth(subject, List.of(), second(recoveredAt), ofRecovery);
+    for (var events : List.of(List.of(warning, recovery), List.of(recovery, warning))) {
+      assertThat(AnnouncedHealth.latest(events)).containsExactly(isCurrent ? warning : recovery);
+    }
+  }
+
+  private static Instant second(Long second) {
+    return second == null ? null : Instant.ofEpochSecond(second);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Node, disk", "PersistentVolumeClaim, ''"})
+  void onlyAPodOrANodeHasParts(String kind, String volume) {
+    String json =
+        """
+        {"involvedObject": {"kind": "%s", "fieldPath": "drivers{disk}"}, "reason": "StorageHealthRecovered"}
+        """;
+    assertThat(AnnouncedHealth.fromEvent(Response.parse(json.formatted(kind))))
+        .map(event -> event.subject().volume())
+        .hasValue(volume);
   }
 }
