@@ -1,4 +1,4 @@
-/** What the driver of the README, and a controller, need on the module path. */
+/** What the driver template, and a controller, need on the module path. */
 module example {
   requires com.google.protobuf;
   requires io.github.csihealth.csi;

@@ -15,21 +15,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.tools.DiagnosticCollector;
-import javax.tools.JavaCompiler;
-import javax.tools.JavaFileObject;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles the examples of all published modules, outside of their packages. What an example takes
- * for granted is declared in {@code example-contexts.txt}.
+ * Compiles the examples in the README, some guides and the Javadoc of all published modules,
+ * outside of their packages. What an example takes for granted is declared in {@code
+ * example-contexts.txt}.
  */
 class JavadocExamplesTest {
   private static final Path OVERVIEW = ROOT.resolve("docs/javadoc-overview.html");
   private static final List<Path> GUIDES =
-      List.of(ROOT.resolve("docs/controllers.md"), ROOT.resolve("docs/acting-on-health.md"));
+      List.of(
+          ROOT.resolve("README.md"),
+          ROOT.resolve("docs/controllers.md"),
+          ROOT.resolve("docs/acting-on-health.md"));
   private static final Pattern EXAMPLE =
       Pattern.compile("(?s)(?:<pre>\\{@code|```java)\n(.*?)(?:}</pre>|```)");
 
@@ -55,16 +55,7 @@ class JavadocExamplesTest {
     }
     assertThat(sources).hasSizeGreaterThan(30);
 
-    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-    var problems = new DiagnosticCollector<JavaFileObject>();
-    try (var files = compiler.getStandardFileManager(null, null, UTF_8)) {
-      List<String> options =
-          List.of("-proc:none", "-nowarn", "-Xlint:deprecation", "-d", folder.toString());
-      compiler
-          .getTask(null, files, problems, options, null, files.getJavaFileObjectsFromPaths(sources))
-          .call();
-    }
-    assertThat(problems.getDiagnostics()).isEmpty();
+    Javac.compile(sources, folder);
   }
 
   private static String asMember(String code, int id) {
