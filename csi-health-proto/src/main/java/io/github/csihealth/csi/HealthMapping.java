@@ -43,8 +43,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the health messages of CSI into reports, and reports into messages. No message makes it
- * fail: what it does not know becomes UNKNOWN, which is never healthy.
+ * Converts CSI health messages to reports, and reports to messages. Converting a message never
+ * fails: an unrecognized value becomes {@code UNKNOWN}, which never counts as healthy.
+ *
+ * <p>This is a low-level class that neither validates requests nor redacts secrets. To read health,
+ * prefer {@link HealthPoller} or {@link NodeHealthPoller}. In a driver, prefer {@link
+ * io.github.csihealth.csi.driver.HealthService} or {@link
+ * io.github.csihealth.csi.driver.HealthResponses}.
  */
 @Alpha("the health messages are alpha in CSI v1.14")
 public final class HealthMapping {
@@ -75,9 +80,11 @@ public final class HealthMapping {
   private HealthMapping() {}
 
   /**
-   * The health of a volume. It is unknown for the empty message that protobuf returns if a response
-   * has no {@code volume_health}, and partly unknown with the entry that {@link #toMessage(String,
-   * VolumeHealthReport)} adds for a failed check.
+   * Converts a {@code VolumeHealth} message to a report.
+   *
+   * <p>The report is unknown for the empty message that protobuf returns if a response has no
+   * {@code volume_health}. It is partly unknown if the message has the entry that {@link
+   * #toMessage(String, VolumeHealthReport)} adds for a failed check.
    */
   public static VolumeHealthReport toReport(VolumeHealth health) {
     if (health.getHealthStatusesCount() == 0) {
@@ -145,7 +152,10 @@ public final class HealthMapping {
     };
   }
 
-  /** The health of the storage backends of a driver, as a node sees them. */
+  /**
+   * Converts a {@code NodeGetStorageHealth} response to a report on the driver's storage backends,
+   * as seen from that node.
+   */
   public static StorageHealthReport toReport(NodeGetStorageHealthResponse response) {
     var conditions =
         response.getBackendHealthList().stream().map(HealthMapping::toCondition).toList();
@@ -203,12 +213,13 @@ public final class HealthMapping {
   }
 
   /**
-   * The message that tells the health of a volume. It has shorter texts than a report can have: CSI
-   * allows 128 bytes. If one check failed and another found something, the last entry has status 0
-   * and the reason {@code HealthUnknown}.
+   * Converts a volume's report to a {@code VolumeHealth} message. Reasons and messages are
+   * truncated to CSI's limit of 128 bytes, which is lower than that of a report. If one check
+   * failed and another found a fault, the last entry has status 0 and the reason {@code
+   * HealthUnknown}.
    *
-   * @throws StatusRuntimeException if nothing is known, since a message without conditions would
-   *     mean healthy
+   * @throws StatusRuntimeException {@code INTERNAL} if the health is entirely unknown, because a
+   *     message without conditions would mean healthy
    */
   public static VolumeHealth toMessage(String volumeId, VolumeHealthReport report) {
     requireKnown(report, "volume " + volumeId);
@@ -233,9 +244,11 @@ public final class HealthMapping {
   }
 
   /**
-   * The health of a volume as a {@code VolumeCondition}, which drivers reported before CSI v1.13.
-   * It is for the unknown fields of the {@code VolumeStatus} in answers to ListVolumes and
-   * ControllerGetVolume, and of the response to NodeGetVolumeStats.
+   * Converts a {@code VolumeHealth} message to the legacy {@code VolumeCondition}, which drivers
+   * reported before CSI v1.13.
+   *
+   * @return fields to merge into the unknown fields of a {@code NodeGetVolumeStats} response, or of
+   *     the {@code VolumeStatus} in a {@code ListVolumes} or {@code ControllerGetVolume} response
    */
   public static UnknownFieldSet toVolumeCondition(VolumeHealth health) {
     boolean isAbnormal = health.getHealthStatusesCount() > 0;
@@ -293,11 +306,13 @@ public final class HealthMapping {
   }
 
   /**
-   * The message that tells the health of a driver's storage backends. Of more than 16 conditions it
-   * has the worst: the kubelet would drop them all. A failed check is marked as for a volume.
+   * Converts a report on a driver's storage backends to a {@code NodeGetStorageHealth} response.
+   * The response has at most 16 entries, the worst ones, because the kubelet would drop all of a
+   * longer response. If one check failed and another found a fault, the last entry has status 0 and
+   * the reason {@code HealthUnknown}.
    *
-   * @throws StatusRuntimeException if nothing is known, since a message without conditions would
-   *     mean healthy
+   * @throws StatusRuntimeException {@code INTERNAL} if the health is entirely unknown, because a
+   *     response without conditions would mean healthy
    */
   public static NodeGetStorageHealthResponse toMessage(StorageHealthReport report) {
     requireKnown(report, "the storage");

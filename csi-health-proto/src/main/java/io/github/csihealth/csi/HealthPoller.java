@@ -28,9 +28,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Asks the controller of a CSI driver for the health of its volumes: by lists, or one by one, as
- * its capabilities allow. Drivers from before CSI v1.13 are asked for the {@code VolumeCondition}
- * that they report.
+ * Polls the controller plugin of a CSI driver for the health of its volumes. Depending on the
+ * driver's capabilities, it calls {@code ControllerListVolumeHealth}, {@code
+ * ControllerGetVolumeHealth} for each volume, or both. For drivers from before CSI v1.13, it reads
+ * the {@code VolumeCondition} of {@code ListVolumes} and {@code ControllerGetVolume}.
  *
  * <pre>{@code
  * HealthPoller poller =
@@ -40,8 +41,13 @@ import java.util.stream.Stream;
  * Map<String, VolumeHealthReport> reports = poller.poll(volumeHandles, unhealthyHandles);
  * }</pre>
  *
- * <p>A method that sets an option returns another poller, which knows nothing yet: set all options
- * before the first poll. A poller is not safe for use by several threads at once.
+ * <p>The poller only reads health. To also write it to PersistentVolumeClaims (PVCs), use {@code
+ * HealthMonitor} with a {@code CsiSource}. Both are in {@code csi-health-runtime}, and run a poller
+ * for you.
+ *
+ * <p>Keep one poller per driver, because it remembers earlier polls. A method that sets an option
+ * returns a new poller without that state, so set all options before the first poll. A poller is
+ * not thread-safe.
  */
 @Alpha("the health calls are alpha in CSI v1.14")
 public final class HealthPoller {
@@ -76,30 +82,31 @@ public final class HealthPoller {
     this.listCalls = new ListCalls(ControllerGrpc.newBlockingStub(channel), options, problems);
   }
 
-  /** A poller whose calls may take 15 seconds each. */
+  /** Returns a poller for the driver on this channel, with a timeout of 15 seconds per call. */
   public static HealthPoller on(Channel channel) {
     return on(channel, Options.DEFAULT_TIMEOUT);
   }
 
-  /** A poller whose calls may take this time each. */
+  /** Returns a poller for the driver on this channel, with the given timeout per call. */
   public static HealthPoller on(Channel channel, Duration timeout) {
     return new HealthPoller(channel, new Options(timeout));
   }
 
   /**
-   * Limits the calls that run at the same time. By default, these are 32.
+   * Returns a new poller that makes at most this many concurrent calls. The default is 32.
    *
-   * @throws IllegalArgumentException if there may be none
+   * @throws IllegalArgumentException if {@code maxCalls} is not positive
    */
   public HealthPoller withMaxCalls(int maxCalls) {
     return new HealthPoller(channel, options.withMaxCalls(maxCalls));
   }
 
   /**
-   * Spreads the calls of each poll evenly over this time, if it calls for each volume. The poll
-   * then takes about as long. By default, the calls are made as fast as they are answered.
+   * Returns a new poller that spreads the calls of each poll evenly over the given time, so that a
+   * poll takes about that long. This applies only to polls that make one call per volume; see
+   * {@link #lists}. By default, calls are made as fast as the driver responds.
    *
-   * @throws IllegalArgumentException if the time is negative
+   * @throws IllegalArgumentException if {@code time} is negative
    */
   public HealthPoller spreadOver(Duration time) {
     checkArgument(!time.isNegative(), "the time is negative: %s", time);
@@ -107,78 +114,85 @@ public final class HealthPoller {
   }
 
   /**
-   * Sends secrets when one volume is asked for.
+   * Returns a new poller that sends secrets with each per-volume call. By default, none are sent.
    *
-   * @param secrets gives the secrets for a volume handle; an empty map for none. It is called
-   *     before each call, in the thread that polls. If it throws, {@link #problem()} tells the
-   *     message, and the poll goes on with the other volumes
+   * @param secrets returns the secrets for a volume handle, or an empty map for none. It runs on
+   *     the polling thread before each call. If it throws, the poll skips that volume and
+   *     continues, and {@link #problem()} includes the exception's message
    */
   public HealthPoller withSecrets(Function<String, Map<String, String>> secrets) {
     return new HealthPoller(channel, options.withSecrets(secrets));
   }
 
   /**
-   * Sends secrets when the driver lists its volumes.
+   * Returns a new poller that sends secrets with list calls. By default, none are sent.
    *
-   * @param secrets gives the secrets, before each list. If it throws, the list fails, and {@link
-   *     #problem()} tells the message
+   * @param secrets returns the secrets, and is called before each list. If it throws, the list
+   *     fails, and {@link #problem()} includes the exception's message
    */
   public HealthPoller withListSecrets(Supplier<Map<String, String>> secrets) {
     return new HealthPoller(channel, options.withListSecrets(secrets));
   }
 
   /**
-   * Declares that the controller knows every polled volume. {@link #missingVolumes} then includes
-   * volumes that this poller has never seen, such as those deleted before it started. Because
-   * health lists omit healthy volumes, each poll also checks that up to 32 of those still exist,
-   * and reports any fault that it finds. While these checks only fail, one is tried after every 60
-   * polls. If ListVolumes uses other IDs than the volume handles, a volume must still have been
-   * seen.
+   * Returns a new poller that assumes that the controller plugin knows every polled volume, and so
+   * detects more deleted volumes. {@link #missingVolumes} then includes volumes that this poller
+   * has never seen, such as those deleted before it started. The exception is a driver whose {@code
+   * ListVolumes} uses IDs other than the volume handles: its volumes must still have been seen.
    *
-   * @param isCentral false by default. Leave it so for a controller that runs on each node, or the
-   *     volumes of other nodes are reported missing
+   * <p>A health list omits healthy and deleted volumes alike. Each poll therefore also calls the
+   * driver for up to 32 of the omitted volumes to check that they exist, and reports any fault that
+   * it finds. While all of these calls fail, the poller tries just one after every 60 polls.
+   *
+   * @param isCentral false by default. Leave it false for a controller plugin that runs on each
+   *     node, or the volumes of other nodes are reported missing
    */
   public HealthPoller withCentralController(boolean isCentral) {
     return new HealthPoller(channel, options.withCentral(isCentral));
   }
 
   /**
-   * Passes on each report that {@link #poll} will return, as soon as it is certain.
+   * Returns a new poller that passes each report to a callback as soon as it is certain, without
+   * waiting for the end of the poll. {@link #poll} still returns the same reports.
    *
-   * @param onReport takes a volume handle and its report, in the thread that polls. If it throws an
-   *     exception, {@link #problem()} tells, and the poll goes on
+   * @param onReport receives a volume handle and its report, on the polling thread. If it throws an
+   *     exception, the poll continues, and {@link #problem()} includes the exception
    */
   public HealthPoller onReport(BiConsumer<String, VolumeHealthReport> onReport) {
     return new HealthPoller(channel, options.withOnReport(onReport));
   }
 
   /**
-   * Passes on each volume whose own call fails, without waiting for the end of the poll, for {@code
-   * ClaimHealthController.reportFailure}.
+   * Returns a new poller that notifies a callback as soon as a per-volume call fails, without
+   * waiting for the end of the poll. Use it to call {@code ClaimHealthController.reportFailure}.
    *
-   * @param onFailure takes a volume handle, like {@link #onReport}
+   * @param onFailure receives the volume handle, on the polling thread. If it throws an exception,
+   *     the poll continues, and {@link #problem()} includes the exception
    */
   public HealthPoller onFailure(Consumer<String> onFailure) {
     return new HealthPoller(channel, options.withOnFailure(onFailure));
   }
 
   /**
-   * Asks for the health of all volumes. It does not throw if the driver fails; {@link #problem()}
-   * tells, and names volumes without a report. If the thread is interrupted, it ends at once and
-   * leaves the thread interrupted.
+   * Polls the driver once for the health of all volumes, and blocks until the poll ends.
    *
-   * <p>A poll makes no further per-volume calls after a RESOURCE_EXHAUSTED that is not about the
-   * message size. The same holds once {@link #withMaxCalls maxCalls} calls in a row, or four times
-   * as many in total, have timed out or returned UNAVAILABLE.
+   * <p>It does not throw if the driver fails. Check {@link #problem()}, which gives the cause and
+   * names volumes without a report. If the thread is interrupted, the method returns immediately
+   * and leaves the interrupt flag set.
    *
-   * <p>A volume whose calls fail again and again is left out of some polls: of 7 in a row at most.
+   * <p>To protect an overloaded driver, a poll makes no further per-volume calls after a {@code
+   * RESOURCE_EXHAUSTED} that is not about the message size. It also stops them once {@link
+   * #withMaxCalls maxCalls} calls in a row, or four times as many in total, have timed out or
+   * returned {@code UNAVAILABLE}. A volume whose calls keep failing is retried with exponential
+   * backoff, skipping up to 7 polls in a row.
    *
-   * @param volumes the handles of all bound volumes. Each of them is asked for if the driver cannot
-   *     list, or if its list fails for another reason than throttling
-   * @param unhealthy the handles of volumes with stored conditions. They are asked for if a list
-   *     lacks them, since that alone does not prove a recovery
-   * @return what is certain, by volume handle. Leave the health of other volumes as it is. The same
-   *     map as last time if nothing changed
+   * @param volumes the handles of all bound volumes. Each gets its own call if the driver cannot
+   *     list, or if the list fails for a reason other than throttling
+   * @param unhealthy the handles of the volumes that have stored conditions. Each gets its own call
+   *     if a list omits it, because the omission alone does not prove a recovery
+   * @return the reports that are certain, by volume handle. Keep the last known health of all other
+   *     volumes. After a failure the map may repeat earlier reports; see {@link #isConfirmed}. If
+   *     nothing has changed, it is the same instance as last time
    */
   public Map<String, VolumeHealthReport> poll(
       Collection<String> volumes, Collection<String> unhealthy) {
@@ -196,8 +210,8 @@ public final class HealthPoller {
   }
 
   /**
-   * Like {@link #poll}, but ignores {@link #spreadOver}, for example to get health quickly at
-   * startup.
+   * Polls the driver once like {@link #poll}, but ignores {@link #spreadOver}. Use it to get health
+   * quickly, for example at startup.
    */
   public Map<String, VolumeHealthReport> pollNow(
       Collection<String> volumes, Collection<String> unhealthy) {
@@ -399,35 +413,46 @@ public final class HealthPoller {
   }
 
   /**
-   * Whether the last poll checked this volume successfully. After a failed list, {@link #poll}
-   * repeats earlier reports, which are not confirmed. A healthy volume that a complete list omits
-   * has no report, but is.
+   * Returns whether the last poll checked this volume successfully. Pass this method to {@code
+   * ClaimHealthController.confirm}.
+   *
+   * <p>That is not the same as having a report. After a failed list, {@link #poll} repeats earlier
+   * reports, and those volumes are not confirmed. A healthy volume that a complete list omits has
+   * no report, but is confirmed.
    */
   public boolean isConfirmed(String volumeHandle) {
     return confirmed.test(volumeHandle);
   }
 
   /**
-   * The volumes that were deleted on the backend, for {@code ClaimHealthController.reportMissing}:
-   * this poller has seen them (or see {@link #withCentralController}), a complete list omits them,
-   * and two calls have returned NOT_FOUND. A volume stays missing until the driver reports its
-   * health again.
+   * Returns the handles of the volumes that were deleted on the backend. Pass them to {@code
+   * ClaimHealthController.reportMissing}.
+   *
+   * <p>A volume counts as missing if this poller has seen it before, a complete list omits it, and
+   * two calls for it have returned {@code NOT_FOUND}. With {@link #withCentralController}, it need
+   * not have been seen. It stays missing until the driver reports its health again.
    */
   public Set<String> missingVolumes() {
     return missing.missing();
   }
 
-  /** Why the last poll was not complete, in one line of at most 300 characters; empty if it was. */
+  /**
+   * Returns why the last poll was incomplete, in one line of at most 300 characters, or empty if it
+   * was complete. The secrets that the poll sent are redacted.
+   */
   public Optional<String> problem() {
     return problem;
   }
 
   /**
-   * Whether polling currently relies on lists. It is false if the driver cannot list, lists no
-   * health, or responds only to per-volume calls, so check it after each poll. A poll then makes
-   * one call per volume, and lasts about as long as the {@link #spreadOver} that you set before the
-   * first poll: count that time toward your interval. Do not set the option in response to this
-   * method, because that returns a new poller without the state of this one.
+   * Returns whether polling currently relies on list calls. It is false if the driver cannot list,
+   * lists no health, or responds only to per-volume calls. That can change, so check it after each
+   * poll.
+   *
+   * <p>While it is false, a poll makes one call per volume and lasts about as long as the time set
+   * with {@link #spreadOver}, so count that time toward your poll interval. Set that option before
+   * the first poll, not in response to this method: {@code spreadOver} returns a new poller without
+   * the state of this one.
    */
   public boolean lists() {
     return lists;

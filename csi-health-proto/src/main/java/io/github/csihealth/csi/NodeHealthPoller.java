@@ -35,11 +35,12 @@ import java.util.function.Supplier;
 public final class NodeHealthPoller {
 
   /**
-   * A volume at one of the paths where it is published.
+   * A volume to poll, at one of the paths where it is published.
    *
    * @param id the volume handle
    * @param publishPath the target path of {@code NodePublishVolume}
-   * @param stagingPath may be empty. It is sent only to drivers with {@code STAGE_UNSTAGE_VOLUME}
+   * @param stagingPath the staging path, or an empty string for none. It is sent only to drivers
+   *     with the {@code STAGE_UNSTAGE_VOLUME} capability
    */
   public record Volume(String id, String publishPath, String stagingPath) {
     public Volume {
@@ -50,15 +51,20 @@ public final class NodeHealthPoller {
   }
 
   /**
-   * The outcome of one poll. Keep the last known health of whatever has no report.
+   * The outcome of one poll. Keep the last known health of anything that has no report.
    *
-   * @param volumes omits volumes whose call failed, was skipped or returned no health
-   * @param storage empty if the call failed or is not offered
+   * @param volumes the report of each volume. It omits volumes whose call failed, was skipped or
+   *     returned no health
+   * @param storage the health of the storage backends; empty if the call failed or the driver does
+   *     not support it
    * @param isReachable whether {@code NodeGetCapabilities} succeeded in this poll
-   * @param offersVolumeHealth the last known capability, including the legacy one; true until known
-   * @param offersStorageHealth the last known capability; true until known
-   * @param problem why the poll was incomplete, in one line of at most 300 characters. A missing
-   *     capability is not a problem
+   * @param offersVolumeHealth whether the driver supports volume health, including the legacy
+   *     {@code VolumeCondition}, according to its last known capabilities. It is true until they
+   *     are known
+   * @param offersStorageHealth whether the driver supports storage health, according to its last
+   *     known capabilities. It is true until they are known
+   * @param problem why the poll was incomplete, in one line of at most 300 characters; empty if it
+   *     was complete. A missing capability is not a problem
    */
   public record Result(
       Map<Volume, VolumeHealthReport> volumes,
@@ -87,39 +93,47 @@ public final class NodeHealthPoller {
     this.secrets = secrets;
   }
 
-  /** A poller with a timeout of 15 seconds per call. */
+  /**
+   * Returns a poller for the node plugin on this channel, with a timeout of 15 seconds per call.
+   */
   public static NodeHealthPoller on(Channel channel) {
     return on(channel, Options.DEFAULT_TIMEOUT);
   }
 
-  /** A poller with this timeout per call. */
+  /** Returns a poller for the node plugin on this channel, with the given timeout per call. */
   public static NodeHealthPoller on(Channel channel, Duration timeout) {
     return new NodeHealthPoller(channel, new Options(timeout), Map::of);
   }
 
   /**
-   * Limits concurrent calls. The default is 32. Calls for the same volume id are never concurrent.
+   * Returns a new poller that makes at most this many concurrent calls. The default is 32. Calls
+   * for the same volume ID are never concurrent.
    *
-   * @throws IllegalArgumentException if the limit is not positive
+   * @throws IllegalArgumentException if {@code maxCalls} is not positive
    */
   public NodeHealthPoller withMaxCalls(int maxCalls) {
     return new NodeHealthPoller(channel, options.withMaxCalls(maxCalls), secrets);
   }
 
   /**
-   * Sends secrets with {@code NodeGetStorageHealth}, and redacts them from reports and problems.
+   * Returns a new poller that sends secrets with {@code NodeGetStorageHealth}, and redacts them
+   * from reports and problems. By default, none are sent.
    *
-   * @param secrets is called before each such call. If it throws, the message becomes a problem and
-   *     volumes are still polled
+   * @param secrets returns the secrets, and is called before each such call. If it throws, the
+   *     volumes are still polled, and {@link Result#problem} includes the exception's message
    */
   public NodeHealthPoller withSecrets(Supplier<Map<String, String>> secrets) {
     return new NodeHealthPoller(channel, options, secrets);
   }
 
   /**
-   * Polls the storage backends and these volumes. It does not throw if the driver fails. A volume
-   * whose calls keep failing is retried with exponential backoff, skipping up to 7 polls. If the
-   * thread is interrupted, it returns what it has and leaves the thread interrupted.
+   * Polls the health of the storage backends and of these volumes once, and blocks until the poll
+   * ends.
+   *
+   * <p>It does not throw if the driver fails; check {@link Result#problem}. A volume whose calls
+   * keep failing is retried with exponential backoff, skipping up to 7 polls. If the thread is
+   * interrupted, the method returns the reports that it has so far and leaves the interrupt flag
+   * set.
    */
   public Result poll(Collection<Volume> volumes) {
     NodeCalls calls;

@@ -15,8 +15,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Texts for people, with {@code ***} in place of secrets. The {@code toString} of a generated
- * message prints its secrets: do not log it.
+ * Replaces secrets with {@code ***} in text and CSI messages, so that you can log them. Never log a
+ * generated CSI message directly, because its {@code toString} prints its secrets.
  */
 public final class RedactedText {
 
@@ -31,26 +31,33 @@ public final class RedactedText {
   private RedactedText() {}
 
   /**
-   * A text without these secrets, and without parts of them: eight random letters or digits in a
-   * row, a longer run of words, or the first four at the end of a text that may have been cut. Case
-   * and punctuation make no difference. Words that only resemble a secret stay. Of a secret with
-   * fewer than four characters, only places where it stands alone are removed. A secret that is
-   * encoded, for example as Base64, is not recognized.
+   * Returns the text with these secrets, and parts of them, replaced by {@code ***}.
+   *
+   * <p>A part is eight random letters or digits in a row, a longer run of words, or the first four
+   * characters of a secret at the end of a text that may have been truncated. Matching ignores case
+   * and punctuation. Words that only resemble a secret are kept. A secret of fewer than four
+   * characters is redacted only where it stands alone. An encoded secret, for example in Base64, is
+   * not recognized.
    */
   public static String of(String text, Collection<String> secrets) {
     return without(secrets).apply(text);
   }
 
-  /** The same for many texts, which is faster than to name the secrets for each. */
+  /**
+   * Returns a function that redacts these secrets as {@link #of(String, Collection)} does. For many
+   * texts, it is faster than calling that method for each.
+   */
   public static UnaryOperator<String> without(Collection<String> secrets) {
     var finder = new SecretFinder(secrets, List.of());
     return text -> redacted(text, finder.find(text));
   }
 
   /**
-   * The same for the entries of a Secret. A value that is not a {@linkplain #isCredential
-   * credential} is removed only where it stands alone, unchanged: with {@code pool: replicated},
-   * the reason {@code UnderReplicated} stays.
+   * Returns a function that redacts the values of a Kubernetes Secret from a text.
+   *
+   * <p>A {@linkplain #isCredential credential} is redacted as by {@link #of(String, Collection)}.
+   * Any other value is redacted only where it stands alone and unchanged. For example, with the
+   * entry {@code pool: replicated}, the reason {@code UnderReplicated} is kept.
    */
   public static UnaryOperator<String> withoutValues(Map<String, String> secrets) {
     return withoutEntries(secrets.entrySet());
@@ -68,8 +75,8 @@ public final class RedactedText {
   }
 
   /**
-   * Whether an entry of a Secret may be a credential. It is false only if the key denotes a name,
-   * as {@code pool} and {@code userID} do, and the value is short and made of plain words.
+   * Returns whether an entry of a Secret may be a credential. It is false only if the key denotes a
+   * name, as {@code pool} and {@code userID} do, and the value is short and made of plain words.
    */
   public static boolean isCredential(String key, String value) {
     return !SecretShapes.isName(key, value);
@@ -86,8 +93,8 @@ public final class RedactedText {
   }
 
   /**
-   * A message in one line, without the fields that have the {@code csi_secret} option. The message
-   * can be of a class generated from any csi.proto.
+   * Formats a CSI message on one line, with {@code ***} for each field that has the {@code
+   * csi_secret} option. The message's class can be generated from any {@code csi.proto}.
    */
   public static String of(Message message) {
     var text = new StringBuilder();

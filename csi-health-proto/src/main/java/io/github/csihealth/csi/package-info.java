@@ -1,8 +1,35 @@
 /**
- * Volume health over CSI. {@link io.github.csihealth.csi.HealthPoller} polls a driver's controller,
- * {@link io.github.csihealth.csi.NodeHealthPoller} its node plugin, {@link
- * io.github.csihealth.csi.HealthMapping} turns its messages into reports and back, and {@link
- * io.github.csihealth.csi.RedactedText} prints CSI messages without their secrets.
+ * Polls a Container Storage Interface (CSI) driver for volume health.
+ *
+ * <h2>Entry points</h2>
+ *
+ * <ul>
+ *   <li>To poll a driver's controller plugin, use {@link io.github.csihealth.csi.HealthPoller}. If
+ *       you also want to write the results to PersistentVolumeClaims (PVCs), use {@code
+ *       HealthMonitor} with a {@code CsiSource} instead. Both are in {@code csi-health-runtime},
+ *       and run the poller for you.
+ *   <li>To poll a driver's node plugin, use {@link io.github.csihealth.csi.NodeHealthPoller}.
+ *   <li>To log a CSI message or an error without its secrets, use {@link
+ *       io.github.csihealth.csi.RedactedText}.
+ * </ul>
+ *
+ * <h2>Values</h2>
+ *
+ * <p>{@link io.github.csihealth.csi.NodeHealthPoller.Volume} and {@link
+ * io.github.csihealth.csi.NodeHealthPoller.Result} are the input and the output of a node poll.
+ *
+ * <h2>Advanced</h2>
+ *
+ * <p>{@link io.github.csihealth.csi.HealthMapping} converts between CSI messages and health
+ * reports. You need it only if you call the health RPCs without a poller, or build their messages
+ * by hand.
+ *
+ * <h2>Related packages</h2>
+ *
+ * <p>To add health to a driver, see {@link io.github.csihealth.csi.driver}. To check mounts, see
+ * {@link io.github.csihealth.csi.mount}. To connect to a driver's socket, see {@link
+ * io.github.csihealth.csi.unix}. The classes generated from {@code csi.proto} are in {@code
+ * io.github.csihealth.csi.v1}.
  */
 @NullMarked
 package io.github.csihealth.csi;

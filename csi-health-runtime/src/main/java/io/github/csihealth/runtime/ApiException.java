@@ -18,7 +18,10 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** A request that the API server rejected, or that got no response. Its message is one line. */
+/**
+ * Signals that the API server rejected a request, or did not respond to it. The message is a single
+ * line.
+ */
 public final class ApiException extends IOException {
   private static final long serialVersionUID = 1L;
   private static final int NO_RESPONSE = 0;
@@ -32,7 +35,7 @@ public final class ApiException extends IOException {
     this.retryAfter = retryAfter;
   }
 
-  /** The error that a response reports. */
+  /** Returns an exception with the status code and the message of an error response. */
   public static ApiException of(ApiAnswer response) {
     Duration retryAfter = response.retryDelay();
     String message;
@@ -49,7 +52,10 @@ public final class ApiException extends IOException {
     return new ApiException(response.status(), retryAfter, response.status() + " " + message, null);
   }
 
-  /** The error behind an exception from a {@link KubernetesApi}. */
+  /**
+   * Converts an exception that a {@link KubernetesApi} has thrown. If its causal chain has an
+   * {@code ApiException}, that one is returned. Otherwise the result has the {@link #status} 0.
+   */
   public static ApiException of(Throwable error) {
     List<Throwable> causes = Throwables.getCausalChain(error);
     for (Throwable cause : causes) {
@@ -86,17 +92,23 @@ public final class ApiException extends IOException {
         .anyMatch(cause -> cause instanceof IOException || cause instanceof TimeoutException);
   }
 
-  /** The HTTP status code; 0 if there was no response. */
+  /** Returns the HTTP status code, or 0 if there was no response. */
   public int status() {
     return status;
   }
 
-  /** Whether the API server did not accept the credentials, even if it then went on without any. */
+  /**
+   * Returns whether the API server did not accept the credentials. That is so for a 401, and for a
+   * 403 after the server treated the request as anonymous.
+   */
   public boolean isUnauthenticated() {
     return status == 401 || (status == 403 && toString().contains("\"system:anonymous\""));
   }
 
-  /** Whether waiting can help: the API server is unreachable or overloaded. */
+  /**
+   * Returns whether a retry may succeed, because the API server is unreachable or overloaded. That
+   * is so for a 429, a 5xx, a timeout, and an I/O error other than a TLS or certificate error.
+   */
   public boolean isRetryable() {
     if (status != NO_RESPONSE) {
       return status == 429 || status >= 500;

@@ -10,15 +10,15 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * A CSI driver as the source of a {@link HealthMonitor}. It needs {@code csi-health-proto}, and is
- * immutable.
+ * Makes a CSI driver the source of a {@link HealthMonitor}. It requires {@code csi-health-proto}.
+ * Instances are immutable.
  *
  * <pre>{@code
  * HealthMonitor.builder(api, "csi.vendor.com").source(CsiSource.of(channel)).start();
  * }</pre>
  *
- * <p>The monitor lists or polls each volume, as the driver's capabilities allow; see {@link
- * HealthPoller}. A replica whose driver does not respond for one lease duration gives up its
+ * <p>The monitor lists health or polls each volume, depending on the driver's capabilities; see
+ * {@link HealthPoller}. A replica whose driver does not respond for one lease duration gives up its
  * leadership.
  */
 public final class CsiSource {
@@ -41,7 +41,10 @@ public final class CsiSource {
     this.listSecret = listSecret;
   }
 
-  /** The controller plugin at this channel. You close the channel, after the monitor. */
+  /**
+   * Returns a source that polls the controller plugin on this channel. Close the channel yourself,
+   * after the monitor.
+   */
   public static CsiSource of(Channel channel) {
     return new CsiSource(
         requireNonNull(channel, "channel"),
@@ -52,16 +55,20 @@ public final class CsiSource {
   }
 
   /**
-   * Sets options of the poller, such as {@code poller -> poller.withCentralController(true)}. The
-   * monitor sets {@code onReport}, {@code onFailure} and {@code spreadOver} itself.
+   * Returns a source that customizes its {@link HealthPoller}, as in {@code poller ->
+   * poller.withCentralController(true)}. The function replaces that of an earlier call. The monitor
+   * overrides {@code onReport}, {@code onFailure} and {@code spreadOver}.
    */
   public CsiSource withPoller(UnaryOperator<HealthPoller> options) {
     return new CsiSource(channel, options, perVolumeInterval, usesVolumeSecrets, listSecret);
   }
 
   /**
-   * Sets the poll interval for a driver that cannot list health. The calls are spread over it,
-   * except in the first poll. The default is the monitor's interval.
+   * Returns a source with this poll interval for a driver that cannot list health. The per-volume
+   * calls are spread over the interval, except in the first poll. The default is the monitor's
+   * {@linkplain HealthMonitor.Builder#interval interval}.
+   *
+   * @throws IllegalArgumentException if {@code interval} is not positive
    */
   public CsiSource withPerVolumeInterval(Duration interval) {
     checkArgument(interval.compareTo(Duration.ZERO) > 0, "the interval must be positive");
@@ -70,14 +77,19 @@ public final class CsiSource {
   }
 
   /**
-   * Passes the Secret that a PV references in each call for its volume. This needs the permission
-   * to get those Secrets.
+   * Returns a source that sends the Secret that a PersistentVolume references with each call for
+   * that volume. It uses the {@code controllerExpandSecretRef}, or else the {@code
+   * controllerPublishSecretRef}, or else the provisioner's deletion Secret. This requires the
+   * {@code get} permission on those Secrets. By default, no Secret is sent.
    */
   public CsiSource withVolumeSecrets() {
     return new CsiSource(channel, pollerOptions, perVolumeInterval, true, listSecret);
   }
 
-  /** Passes this Secret in list calls. This needs the permission to get it. */
+  /**
+   * Returns a source that sends this Secret with list calls. This requires the {@code get}
+   * permission on the Secret. By default, no Secret is sent.
+   */
   public CsiSource withListSecret(String namespace, String name) {
     var secret = Optional.of(new SecretName(namespace, name));
     return new CsiSource(channel, pollerOptions, perVolumeInterval, usesVolumeSecrets, secret);

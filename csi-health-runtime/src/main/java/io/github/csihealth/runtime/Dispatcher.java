@@ -23,8 +23,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Sends the requests of a {@link HealthController} when they are due, and passes the responses
- * back. A {@link HealthMonitor} has its own; use this class if you feed a controller yourself.
+ * Sends the requests of a {@link HealthController} when they are due, and passes the responses back
+ * to it. A {@link HealthMonitor} has its own dispatcher, so you need this class only if you feed a
+ * controller yourself, as in a node agent.
  *
  * <pre>{@code
  * var controller = NodeHealthController.builder("node-1").build();
@@ -41,7 +42,7 @@ import java.util.stream.Stream;
  * }
  * }</pre>
  *
- * <p>It works in rounds: handling many responses at once takes far less CPU than waking for each.
+ * <p>It handles responses in batches, which takes far less CPU than waking up for each one.
  */
 public final class Dispatcher implements AutoCloseable {
   private static final Duration MAX_SLEEP = Duration.ofSeconds(1);
@@ -64,7 +65,7 @@ public final class Dispatcher implements AutoCloseable {
 
   private volatile boolean isClosed;
 
-  /** A dispatcher that sends nothing yet. */
+  /** Creates a dispatcher, which sends nothing until you call {@link #start}. */
   public Dispatcher(HealthController controller, KubernetesApi api) {
     this(controller, api, Supervisor.of(Dispatcher.class));
   }
@@ -86,22 +87,30 @@ public final class Dispatcher implements AutoCloseable {
     thread = Threads.foreground("dispatcher", supervisor.guarded(this::run));
   }
 
-  /** Starts sending, on threads of its own. */
+  /** Starts sending requests on background threads, and returns immediately. */
   public void start() {
     thread.start();
   }
 
-  /** Call this after passing input to the controller. */
+  /**
+   * Makes the dispatcher check the controller for due requests. Call it after you pass input to the
+   * controller.
+   */
   public void wake() {
     input.release();
   }
 
-  /** A callback that passes input to the controller, and then calls {@link #wake}. */
+  /**
+   * Wraps a callback that passes input to the controller, so that {@link #wake} is called after it.
+   */
   public <T> Consumer<T> waking(Consumer<T> callback) {
     return callback.andThen(value -> wake());
   }
 
-  /** Fails if its thread has crashed, or if it or a request has been stalled for two minutes. */
+  /**
+   * Returns the result for a liveness probe. It fails if the dispatcher's thread has crashed, or if
+   * that thread or a request has been stalled for two minutes.
+   */
   public ProbeResult liveness() {
     return ProbeResult.of(supervisor.problem());
   }
@@ -191,7 +200,7 @@ public final class Dispatcher implements AutoCloseable {
     thread.interrupt();
   }
 
-  /** Waits for the requests in flight, each of which has a timeout. */
+  /** Stops sending, and waits for the requests in flight, each of which has a timeout. */
   @Override
   public void close() {
     stop();

@@ -25,7 +25,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Connects through a fabric8 client, version 7.4 or later, with any of its HTTP clients.
+ * Adapts a fabric8 client, version 7.4 or later, to {@link KubernetesApi}. It works with any of
+ * fabric8's HTTP clients.
  *
  * <pre>{@code
  * KubernetesApi api = Fabric8.api(new KubernetesClientBuilder().build());
@@ -35,7 +36,10 @@ public final class Fabric8 {
 
   private Fabric8() {}
 
-  /** An API with the client's server, credentials and TLS settings. Close the client last. */
+  /**
+   * Returns an API that uses the client's server, credentials and TLS settings. Close the client
+   * only after the monitor or watcher that uses the API.
+   */
   public static KubernetesApi api(KubernetesClient client) {
     RequestConfig noRetries =
         new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
@@ -49,10 +53,14 @@ public final class Fabric8 {
   }
 
   /**
-   * Replaces the condition of this type in a status that has fabric8's conditions, or adds it. See
-   * {@link WorkloadHealth#toCondition}.
+   * Returns a copy of a list of fabric8 status conditions in which the condition of this type shows
+   * the workload's health. An existing condition of that type is replaced; otherwise one is added.
    *
-   * @return a new list
+   * @param conditions the current conditions of your resource, which are not modified
+   * @param type the type of the condition, such as {@code StorageHealthy}
+   * @param generation the {@code metadata.generation} of your resource, for the condition's {@code
+   *     observedGeneration}
+   * @see WorkloadHealth#toCondition
    */
   public static List<Condition> withCondition(
       List<Condition> conditions, String type, long generation, WorkloadHealth health) {

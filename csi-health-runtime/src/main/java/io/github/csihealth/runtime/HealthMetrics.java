@@ -24,20 +24,21 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Exposes the {@linkplain Metric metrics} of a monitor through Micrometer. In Prometheus they have
- * the names of the sidecar's metrics, so its alerts and dashboard work.
+ * Exposes the {@linkplain Metric metrics} of a {@link HealthMonitor} through Micrometer. In
+ * Prometheus, they have the same names as the sidecar's metrics, so its alerts and dashboard work
+ * unchanged.
  *
  * <pre>{@code
  * new HealthMetrics(monitor).bindTo(registry);
  * }</pre>
  *
- * <p>The series of PVCs come and go at the end of a poll. Binding another monitor of the same
- * driver replaces the meters of the first.
+ * <p>Per-PVC series are added and removed at the end of each poll. Binding another monitor of the
+ * same driver replaces the meters of the first.
  */
 public final class HealthMetrics implements MeterBinder {
   private final HealthMonitor monitor;
 
-  /** Metrics of this monitor. */
+  /** Creates a binder for this monitor's metrics. Call {@link #bindTo} to register them. */
   public HealthMetrics(HealthMonitor monitor) {
     this.monitor = monitor;
   }

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A running volume health controller. It watches PersistentVolumeClaims (PVCs) and
- * PersistentVolumes, polls your source, and writes health, Events and a heartbeat.
+ * PersistentVolumes (PVs), polls your source, writes the health to the PVCs and emits Events. It
+ * can also publish a {@link Heartbeat}, a Lease that shows readers that the stored health is fresh.
  *
  * <pre>{@code
  * try (var monitor =
@@ -36,9 +37,14 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>It waits for an API server or a source that is down. It stops with a {@link MonitorException}
- * if waiting cannot help, such as when a permission is missing at startup. It is thread-safe, and
- * keeps the JVM running until it stops.
+ * <p>This is the recommended way to write health. Use the engine, {@link ClaimHealthController},
+ * directly only if health is pushed to you or you must share your own informers. If a framework
+ * schedules the work for each PVC, and you need no Events or heartbeat, use {@link
+ * io.github.csihealth.reconcile.ClaimHealthWriter}.
+ *
+ * <p>The monitor keeps retrying while the API server or the source is unreachable. It stops with a
+ * {@link MonitorException} if retrying cannot help, such as when a permission is missing at
+ * startup. It is thread-safe, and keeps the JVM running until it stops.
  */
 public final class HealthMonitor implements AutoCloseable {
   final Supervisor supervisor;
@@ -60,10 +66,10 @@ public final class HealthMonitor implements AutoCloseable {
   }
 
   /**
-   * Configures a monitor.
+   * Returns a builder for a monitor of one driver's volumes.
    *
-   * @param api from {@link Fabric8#api} or {@link OfficialClient#api}. Close your client after the
-   *     monitor
+   * @param api your Kubernetes client, from {@link Fabric8#api} or {@link OfficialClient#api}.
+   *     Close the client after the monitor
    * @param driver the {@code spec.csi.driver} of the PersistentVolumes to monitor
    */
   public static Builder builder(KubernetesApi api, String driver) {
@@ -103,9 +109,10 @@ public final class HealthMonitor implements AutoCloseable {
   }
 
   /**
-   * Waits until the monitor stops. Meanwhile, a JVM shutdown closes it, as on SIGTERM.
+   * Blocks until the monitor stops. While a thread waits here, a JVM shutdown, such as on SIGTERM,
+   * closes the monitor.
    *
-   * @throws MonitorException if it stopped by itself
+   * @throws MonitorException if the monitor stopped because of a failure
    */
   public void awaitTermination() throws MonitorException, InterruptedException {
     Thread hook = Threads.foreground("shutdown", this::close);
@@ -130,17 +137,19 @@ public final class HealthMonitor implements AutoCloseable {
   }
 
   /**
-   * Whether the monitor watches and polls, or stands by with access to the Lease. A failing source
-   * leaves it ready; the metrics and the heartbeat show that.
+   * Returns the result for a readiness probe. The monitor is ready if it is watching and polling,
+   * or is on standby and can access the Lease. It is not ready while {@link #liveness} fails. A
+   * failing source does not affect readiness; it shows in the metrics and the heartbeat.
    */
   public ProbeResult readiness() {
     return whenStopped().orElseGet(lifecycle::readiness);
   }
 
   /**
-   * Fails if a restart may help: the monitor has stopped, eight calls of its source hang, or one of
-   * its threads, callbacks or watches has made no progress for two minutes. A leader then also
-   * releases its Lease, and competes again when it can work.
+   * Returns the result for a liveness probe, which fails if a restart may help. That is the case if
+   * the monitor has stopped, if eight calls to its source hang, or if one of its threads, callbacks
+   * or watches has made no progress for two minutes. A leader then also releases its Lease, and
+   * rejoins the election once it has recovered.
    */
   public ProbeResult liveness() {
     return whenStopped().orElseGet(lifecycle::liveness);
@@ -154,12 +163,19 @@ public final class HealthMonitor implements AutoCloseable {
     return stopped.getCount() == 0 ? Optional.of(ProbeResult.failing("stopped")) : Optional.empty();
   }
 
-  /** Whether this replica polls and writes. Without leader election, it does so once started up. */
+  /**
+   * Returns whether this replica is the one that polls and writes. Without leader election, it is
+   * true once the monitor has started up.
+   */
   public boolean isLeader() {
     return lifecycle.term().isPresent();
   }
 
-  /** The unhealthy PVCs, the backlog and the totals of this term as leader. It visits every PVC. */
+  /**
+   * Returns the unhealthy PVCs, the pending writes and Events, and the totals since this replica
+   * became leader. The snapshot is empty if this replica is not the leader. Each call iterates over
+   * all PVCs.
+   */
   public ControllerSnapshot snapshot() {
     return lifecycle
         .term()
@@ -167,12 +183,19 @@ public final class HealthMonitor implements AutoCloseable {
         .orElse(ControllerSnapshot.EMPTY);
   }
 
-  /** The current value of each gauge and counter, for a library other than Micrometer. */
+  /**
+   * Returns the current value of each gauge and counter, for a metrics library other than
+   * Micrometer. For histograms, use {@link #onObservation}. With Micrometer, use {@link
+   * HealthMetrics} instead.
+   */
   public List<Metric.Sample> metrics() {
     return metrics.samples(snapshot(), isLeader());
   }
 
-  /** Passes each later observation of a histogram to the observer, which must not block. */
+  /**
+   * Registers an observer that receives each histogram observation from now on, for a metrics
+   * library other than Micrometer. The observer must not block.
+   */
   public void onObservation(Consumer<Metric.Sample> observer) {
     metrics.onObservation(observer);
   }
@@ -182,9 +205,10 @@ public final class HealthMonitor implements AutoCloseable {
   }
 
   /**
-   * Stops the monitor: waits for the requests in flight, withdraws the heartbeat, and releases the
-   * Lease, so that another replica leads at once. Each request has a timeout. No write begins after
-   * this returns.
+   * Stops the monitor, and blocks until it has stopped. It waits for the requests in flight, each
+   * of which has a timeout, withdraws the heartbeat, and releases the Lease, so that another
+   * replica can take over without waiting for it to expire. No write begins after this method
+   * returns.
    */
   @Override
   public void close() {
@@ -195,8 +219,8 @@ public final class HealthMonitor implements AutoCloseable {
   }
 
   /**
-   * The options of a monitor. Only the source is required. An invalid value causes an {@link
-   * IllegalArgumentException}.
+   * Configures and starts a {@link HealthMonitor}. Only the source is required. Its methods throw
+   * {@link IllegalArgumentException} for an invalid value.
    */
   public static final class Builder {
     private final KubernetesApi api;
@@ -222,38 +246,48 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Gets the health of all volumes from this call, by volume handle. An omitted or null report
-     * keeps the last known health, so return {@link VolumeHealthReport#HEALTHY} for a healthy one.
-     * An exception or a {@linkplain #timeout timeout} is a failed poll, which changes no PVC.
+     * Sets the source to a call that returns the health of all volumes, by volume handle.
+     *
+     * <p>A volume whose report is omitted or null keeps its last known health, so return {@link
+     * VolumeHealthReport#HEALTHY} for a healthy one. If the call throws or exceeds the {@linkplain
+     * #timeout timeout}, the poll fails, and no PVC changes.
      */
     public Builder source(Callable<? extends Map<String, VolumeHealthReport>> health) {
       requireNonNull(health, "health");
       return source(handles -> health.call());
     }
 
-    /** The same for a call that takes the handles of the volumes to check. */
+    /**
+     * Sets the source to a call that receives the handles of the volumes to check, and returns
+     * their health. {@link VolumeSource#health} describes the contract.
+     */
     public Builder source(VolumeSource health) {
       requireNonNull(health, "health");
       source = () -> new CallbackSource(health);
       return this;
     }
 
-    /** Gets health from a CSI driver. */
+    /** Sets the source to the controller plugin of a CSI driver. */
     public Builder source(CsiSource csi) {
       requireNonNull(csi, "csi");
       source = () -> new DriverSource(csi);
       return this;
     }
 
-    /** Sets the pause between two polls. The default is 30 seconds. */
+    /**
+     * Sets the delay between the end of one poll and the start of the next. The default is 30
+     * seconds. For a CSI driver that cannot list health, see {@link
+     * CsiSource#withPerVolumeInterval}.
+     */
     public Builder interval(Duration interval) {
       this.interval = positive("interval", interval);
       return this;
     }
 
     /**
-     * Limits each call to the source, by default to 15 seconds. A call that takes longer is
-     * interrupted; if it ignores that, it may still run when the next one begins.
+     * Sets the timeout of each call to the source. The default is 15 seconds. A call that takes
+     * longer is interrupted. If it ignores the interrupt, it may still be running when the next
+     * call begins.
      */
     public Builder timeout(Duration timeout) {
       this.timeout = positive("timeout", timeout);
@@ -266,8 +300,10 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Monitors only the PVCs with these labels. Monitors with different selectors have their own
-     * Leases. The default is all PVCs.
+     * Restricts the monitor to the PVCs that match a label selector. By default, it monitors all
+     * PVCs of the driver. Monitors with different selectors get separate Leases, so you can split
+     * the PVCs between them. If you {@linkplain LeaderElection#withLeaseName name the Lease}
+     * yourself, give each selector its own name.
      */
     public Builder claimSelector(String labelSelector) {
       claimSelector = requireNonNull(labelSelector, "labelSelector");
@@ -275,8 +311,9 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Whether to store health in PVC annotations while the {@code CSIVolumeHealth} feature gate is
-     * disabled. This needs the permission to patch PVCs, and is disabled by default.
+     * Sets whether to store health in PVC annotations while the {@code CSIVolumeHealth} feature
+     * gate is disabled. The default is false. Enabling it requires the {@code patch} permission on
+     * PVCs.
      */
     public Builder annotations(boolean enabled) {
       annotations = enabled;
@@ -284,24 +321,31 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Elects one replica to poll and write, and publishes the heartbeat. A leader that loses its
-     * Lease stops writing and competes again.
+     * Enables leader election, so that only one replica polls and writes, and publishes the
+     * {@linkplain #heartbeat heartbeat}. A leader that loses its Lease stops writing and rejoins
+     * the election. By default, there is no leader election.
      *
-     * @param namespace of both Leases. Tenants must not have write access to it
+     * @param namespace the namespace of the election's Lease and the heartbeat's Lease. Tenants
+     *     must not have write access to it
      */
     public Builder leaderElection(String namespace) {
       return leaderElection(LeaderElection.in(namespace));
     }
 
-    /** The same with another Lease name or timing. */
+    /**
+     * Enables leader election with a custom Lease name or timing. Like {@link
+     * #leaderElection(String)}, it also publishes the heartbeat in the election's namespace.
+     */
     public Builder leaderElection(LeaderElection election) {
       this.election = requireNonNull(election, "election");
       return this;
     }
 
     /**
-     * Publishes the {@link Heartbeat}, which tells readers that stored health is fresh, in this
-     * namespace. Set it if you run one replica, or have your own leader election.
+     * Publishes the {@link Heartbeat} in this namespace. The heartbeat is a Lease that shows
+     * readers that the stored health is fresh. By default, it is published only with {@link
+     * #leaderElection(String)}, so call this method if you run a single replica or have your own
+     * leader election.
      */
     public Builder heartbeat(String namespace) {
       heartbeatNamespace = LeaderElection.checkNamespace(namespace);
@@ -309,36 +353,47 @@ public final class HealthMonitor implements AutoCloseable {
       return this;
     }
 
-    /** Publishes no heartbeat, even with leader election. */
+    /**
+     * Disables the heartbeat, even with leader election. Readers then cannot verify that the stored
+     * health is fresh.
+     */
     public Builder withoutHeartbeat() {
       hasHeartbeat = false;
       return this;
     }
 
     /**
-     * Sets options of the engine, such as {@code options -> options.rateLimit(20, 40)}. Set the
-     * heartbeat, annotations and logging on this builder instead.
+     * Sets options of the underlying {@link ClaimHealthController}, such as {@code options ->
+     * options.rateLimit(20, 40)}. Repeated calls add up. Configure the heartbeat, annotations and
+     * logging on this builder instead.
      */
     public Builder controller(Consumer<ClaimHealthController.Builder> options) {
       controllerOptions = controllerOptions.andThen(options);
       return this;
     }
 
-    /** Runs when this replica has lost its Lease, and has stopped sending new requests. */
+    /**
+     * Sets a callback that runs when this replica has lost its Lease and has stopped sending new
+     * requests.
+     */
     public Builder onLeadershipLost(Runnable callback) {
       onLeadershipLost = requireNonNull(callback, "callback");
       return this;
     }
 
-    /** Runs when the monitor has stopped by itself, instead of the default, which logs an error. */
+    /**
+     * Sets a callback that runs when the monitor has stopped because of a failure. It replaces the
+     * default, which logs an error.
+     */
     public Builder onFailure(Consumer<MonitorException> callback) {
       onFailure = requireNonNull(callback, "callback");
       return this;
     }
 
     /**
-     * Logs transitions at INFO, problems at WARNING and decisions at DEBUG. The default is the
-     * {@link System#getLogger logger} with the name of {@link HealthMonitor}.
+     * Sets the logger. The default is the {@linkplain System#getLogger system logger} named after
+     * {@link HealthMonitor}. Transitions are logged at INFO, problems at WARNING and decisions at
+     * DEBUG.
      */
     public Builder logger(System.Logger logger) {
       this.logger = requireNonNull(logger, "logger");
@@ -351,9 +406,10 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Starts a monitor, and returns at once. With your own leader election, call it for each term.
+     * Starts a monitor in the background, and returns immediately. With your own leader election,
+     * call this method each time you become leader, and close the monitor when you lose leadership.
      *
-     * @throws IllegalStateException if there is no source
+     * @throws IllegalStateException if no source is set
      */
     public HealthMonitor start() {
       if (source == null) {

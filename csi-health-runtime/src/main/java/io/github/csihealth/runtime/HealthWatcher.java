@@ -36,8 +36,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Watches volume health for an operator: how the storage of its pods is, and whether a failed
- * volume may be replaced. {@link VolumeReplacer} replaces it.
+ * Watches volume health for an operator. It reports the storage health of pods and
+ * PersistentVolumeClaims (PVCs), and decides whether a failed volume may be replaced. To carry out
+ * the replacement, use {@link VolumeReplacer}.
  *
  * <pre>{@code
  * var health = HealthWatcher.builder(Fabric8.api(client)).trustHeartbeatsIn("storage").start();
@@ -47,7 +48,17 @@ import java.util.stream.Stream;
  * Decision decision = health.mayReplace("shop", "data-db-0", Set.of(INACCESSIBLE), Duration.ofMinutes(5));
  * }</pre>
  *
- * <p>It has its own watches, so it knows about gaps in them with every client. It is thread-safe.
+ * <p>This is the recommended way to read health in an operator. Use {@link ClusterView} directly
+ * only if you must do the I/O yourself. {@link ActionGuard} alone is enough only for actions that
+ * touch no data, such as scaling.
+ *
+ * <p>By default, the watcher needs the permissions {@code list} and {@code watch} on PVCs,
+ * PersistentVolumes (PVs), pods and CSINodes, and on Leases in the {@linkplain
+ * Builder#trustHeartbeatsIn trusted namespaces}. A replacement decision also needs {@code list} on
+ * StatefulSets and PodDisruptionBudgets.
+ *
+ * <p>The watcher runs its own watches instead of your client's informers, so it detects gaps in
+ * them with any client. It is thread-safe.
  */
 public final class HealthWatcher implements AutoCloseable {
   private static final Duration WATCH_GRACE = Duration.ofSeconds(30);
@@ -101,9 +112,9 @@ public final class HealthWatcher implements AutoCloseable {
   }
 
   /**
-   * Configures a watcher.
+   * Returns a builder for a watcher.
    *
-   * @param api from {@link Fabric8#api} or {@link OfficialClient#api}
+   * @param api your Kubernetes client, from {@link Fabric8#api} or {@link OfficialClient#api}
    */
   public static Builder builder(KubernetesApi api) {
     return new Builder(requireNonNull(api, "api"));
@@ -243,7 +254,10 @@ public final class HealthWatcher implements AutoCloseable {
     }
   }
 
-  /** Whether the watcher is live and its watches work. It tolerates an outage of 30 seconds. */
+  /**
+   * Returns the result for a readiness probe. The watcher is ready if {@link #liveness} succeeds
+   * and its watches work. It tolerates an outage of 30 seconds.
+   */
   public ProbeResult readiness() {
     ProbeResult liveness = liveness();
     return !liveness.isOk() || isWatched()
@@ -252,8 +266,9 @@ public final class HealthWatcher implements AutoCloseable {
   }
 
   /**
-   * Fails if a restart may help: the watcher is closed, or one of its threads, listeners or watches
-   * has made no progress for two minutes. It tolerates an API server outage of an hour.
+   * Returns the result for a liveness probe, which fails if a restart may help. That is the case if
+   * the watcher is closed, or if one of its threads, listeners or watches has made no progress for
+   * two minutes. It tolerates an API server outage of an hour.
    */
   public ProbeResult liveness() {
     if (isClosed) {
@@ -267,8 +282,11 @@ public final class HealthWatcher implements AutoCloseable {
   }
 
   /**
-   * Calls the listener when a pod with a PVC or a CSI volume comes, goes, or gets another storage
-   * health. It runs on the watcher's thread, and should only schedule work.
+   * Registers a listener that is called when a pod with a PVC or a CSI volume is added or deleted,
+   * or when its storage health changes. The listener runs on the watcher's thread, so it should
+   * only schedule work. Exceptions that it throws are logged.
+   *
+   * @throws IllegalStateException if the watcher was built {@link Builder#withoutPods}
    */
   public void onChange(Consumer<Pod> listener) {
     requirePods();
@@ -276,28 +294,39 @@ public final class HealthWatcher implements AutoCloseable {
   }
 
   /**
-   * Calls the listener with the owner of each pod for which {@link #onChange} is called, so that
-   * you can reconcile it. The pods of a Deployment belong to its ReplicaSet.
+   * Registers a listener that receives the owner of each pod that {@link #onChange} reports, so
+   * that you can reconcile the owner. For the pods of a Deployment, the owner is the ReplicaSet.
+   * The listener runs on the watcher's thread, so it should only schedule work.
+   *
+   * @throws IllegalStateException if the watcher was built {@link Builder#withoutPods}
    */
   public void onOwnerChange(Consumer<PodOwner> listener) {
     requirePods();
     ownerListeners.add(listener);
   }
 
-  /** Calls the listener when any PVC is added or changed, after the watcher has taken that in. */
+  /**
+   * Registers a listener that is called when any watched PVC is added or changed, after the watcher
+   * has updated its cache. The listener runs on the thread of the PVC watch, so it should only
+   * schedule work.
+   */
   public void onClaimChange(Consumer<Claim> listener) {
     claimListeners.add(listener);
   }
 
   /**
-   * The storage health of some pods, from memory. A pod is healthy only if a trusted heartbeat
-   * vouches for each of its PVCs; otherwise it has a finding that is unknown and says why.
+   * Returns the storage health of the pods that match a label selector, from the watcher's cache. A
+   * pod is healthy only if a {@linkplain Builder#trustHeartbeatsIn trusted heartbeat} shows that
+   * the health of each of its PVCs is fresh, or you {@linkplain Builder#trustWithoutHeartbeat trust
+   * the driver without one}. Otherwise the pod has an unknown finding that gives the cause.
    *
-   * <p>The fault of a PVC also counts while its pod is evicted or missing, if the watcher has seen
-   * that pod, or the PVC has matching labels, as those of a StatefulSet do.
+   * <p>The fault of a PVC still counts while its pod is evicted or missing, provided that the
+   * watcher has seen that pod, or that the PVC's own labels match, as those of a StatefulSet's PVCs
+   * do.
    *
-   * @param labelSelector as for kubectl, such as {@code app=db}
+   * @param labelSelector a selector in kubectl's syntax, such as {@code app=db}
    * @throws IllegalArgumentException if the selector is invalid, or the namespace is not watched
+   * @throws IllegalStateException if the watcher was built {@link Builder#withoutPods}
    */
   public WorkloadHealth ofPods(String namespace, String labelSelector) {
     requirePods();
@@ -306,10 +335,13 @@ public final class HealthWatcher implements AutoCloseable {
   }
 
   /**
-   * The health of the PVCs with these labels, whether pods use them or not, by the rules of {@link
-   * #ofPods}. It includes what those pods and their nodes report about these PVCs.
+   * Returns the health of the PVCs that match a label selector, whether or not pods use them. It
+   * follows the rules of {@link #ofPods}, and includes the conditions that pods and their nodes
+   * report for these PVCs.
    *
+   * @param labelSelector a selector in kubectl's syntax, such as {@code app=db}
    * @throws IllegalArgumentException if the selector is invalid, or the namespace is not watched
+   * @throws IllegalStateException if the watcher was built {@link Builder#withoutPods}
    */
   public WorkloadHealth ofClaims(String namespace, String labelSelector) {
     requirePods();
@@ -321,26 +353,44 @@ public final class HealthWatcher implements AutoCloseable {
     checkState(watchesPods, "this watcher was built withoutPods()");
   }
 
-  /** The last observed version of a PVC, from memory. */
+  /**
+   * Returns the last observed version of a PVC from the watcher's cache, or empty if it is not
+   * there.
+   */
   public Optional<Claim> claim(String namespace, String name) {
     return view.claim(namespace, name);
   }
 
-  /** {@link #mayReplace(String, String, ReplacementPolicy)} with all evidence required. */
+  /**
+   * Decides whether the volume of a PVC may be replaced, with the default policy, which waives none
+   * of the checks. It is shorthand for {@link #mayReplace(String, String, ReplacementPolicy)} with
+   * {@code ReplacementPolicy.after(minAge, statuses)}.
+   *
+   * @param statuses the statuses that count as a failure, such as {@code INACCESSIBLE}
+   * @param minAge how long the PVC must have had one of them
+   */
   public Decision mayReplace(
       String namespace, String claimName, Set<VolumeHealthStatusType> statuses, Duration minAge) {
     return mayReplace(namespace, claimName, ReplacementPolicy.after(minAge, statuses));
   }
 
   /**
-   * Whether the volume of a PVC may be given up; see {@link ClusterView#checkReplacement}. Any
-   * decision can be wrong, so prefer {@link VolumeReplacer}, which keeps the old volume. Otherwise
-   * act on a safe decision at once, with its {@link Decision#claimVersion} as a precondition. Call
-   * it again after {@link Decision#checkAgain}: the first call for a failure is never safe if there
-   * is a heartbeat, because that must be renewed once more.
+   * Decides whether the volume of a PVC may be replaced. {@link ClusterView#checkReplacement} lists
+   * the checks.
    *
-   * <p>It blocks while it reads from the API server, which it does only for a lone failure that is
-   * due. A request that fails, or an interrupt, makes the decision unsafe.
+   * <p>Any decision can be wrong, so prefer {@link VolumeReplacer}, which calls this method and
+   * keeps the old volume. If you act on a safe decision yourself, do so immediately, and use its
+   * {@link Decision#claimVersion} as a precondition of your request.
+   *
+   * <p>If the decision is not safe, call again after {@link Decision#checkAgain}. If there is a
+   * heartbeat, the first call for a failure is never safe, because the heartbeat must be renewed
+   * once more to show that the monitor is still running.
+   *
+   * <p>The method blocks while it reads from the API server. It reads only for a failure that has
+   * reached the minimum age and is not part of an outage. If a request fails or the thread is
+   * interrupted, the decision is not safe.
+   *
+   * @throws IllegalArgumentException if the namespace is not watched
    */
   public Decision mayReplace(String namespace, String claimName, ReplacementPolicy policy) {
     ClusterSnapshot snapshot = ClusterSnapshot.EMPTY;
@@ -381,7 +431,7 @@ public final class HealthWatcher implements AutoCloseable {
         incomplete.claimVersion());
   }
 
-  /** Stops the watches. No pod's storage is healthy afterwards. */
+  /** Stops the watches. Afterwards, no pod's storage is reported healthy. */
   @Override
   public void close() {
     isClosed = true;
@@ -389,7 +439,10 @@ public final class HealthWatcher implements AutoCloseable {
     notifier.interrupt();
   }
 
-  /** The options of a watcher. */
+  /**
+   * Configures and starts a {@link HealthWatcher}. Call {@link #trustHeartbeatsIn} or {@link
+   * #trustWithoutHeartbeat}, or no PVC is ever reported healthy.
+   */
   public static final class Builder {
     private final KubernetesApi api;
     private final Set<String> trustedNamespaces = new HashSet<>();
@@ -408,9 +461,10 @@ public final class HealthWatcher implements AutoCloseable {
     }
 
     /**
-     * Trusts the heartbeats in the namespaces where the health monitors run. Tenants must not be
-     * able to write Leases there. Without any, only the drivers in {@link #trustWithoutHeartbeat}
-     * can be healthy.
+     * Trusts the heartbeats in these namespaces, which are those where the health monitors run. A
+     * {@link Heartbeat} is a Lease that shows that stored health is fresh, so tenants must not be
+     * able to write Leases there. By default, no namespace is trusted, and only the volumes of the
+     * drivers in {@link #trustWithoutHeartbeat} can be healthy.
      */
     public Builder trustHeartbeatsIn(String... namespaces) {
       Stream.of(namespaces).map(LeaderElection::checkNamespace).forEach(trustedNamespaces::add);
@@ -418,12 +472,17 @@ public final class HealthWatcher implements AutoCloseable {
     }
 
     /**
-     * Trusts the stored health of these drivers although no heartbeat vouches for it, for
-     * conditions and decisions. Use it if {@code csi-external-health-monitor-controller} writes
-     * that health. Nothing then shows when that sidecar stops, or its calls fail: a PVC without a
-     * condition counts as healthy, and an old failure as current. A stale heartbeat still counts.
+     * Trusts the stored health of these drivers without a heartbeat, both for conditions and for
+     * replacement decisions. Use it if {@code csi-external-health-monitor-controller}, which
+     * publishes no heartbeat, writes that health.
      *
-     * @param drivers each as in the {@code spec.csi.driver} of its PersistentVolumes
+     * <p>The watcher then cannot detect that the sidecar has stopped, or that its calls fail: a PVC
+     * without a condition counts as healthy, and an old failure counts as current. If a driver does
+     * have a heartbeat and that is stale, its health still counts as stale.
+     *
+     * @param drivers the name of each driver, as in the {@code spec.csi.driver} of its
+     *     PersistentVolumes
+     * @throws IllegalArgumentException if there is no driver, or a name is invalid
      */
     public Builder trustWithoutHeartbeat(String... drivers) {
       checkArgument(drivers.length > 0, "name at least one CSI driver");
@@ -432,9 +491,12 @@ public final class HealthWatcher implements AutoCloseable {
     }
 
     /**
-     * Leaves volumes that nothing monitors out of a workload's health, where they would be unknown
-     * for ever: all without a CSI driver, such as NFS volumes, and those of these drivers. A fault
-     * that is reported about one still counts.
+     * Excludes unmonitored volumes from a workload's health: all volumes without a CSI driver, such
+     * as NFS volumes, and those of the given drivers. By default, such volumes stay unknown
+     * forever. A fault that is reported for an excluded volume still counts.
+     *
+     * @param drivers the name of each unmonitored CSI driver, if there are any
+     * @throws IllegalArgumentException if a name is invalid
      */
     public Builder ignoreUnmonitored(String... drivers) {
       unmonitoredDrivers.addAll(checkDrivers(drivers));
@@ -453,13 +515,16 @@ public final class HealthWatcher implements AutoCloseable {
     }
 
     /**
-     * Watches only the PVCs and pods of these namespaces, so that Roles are enough. A query about
-     * another causes an {@link IllegalArgumentException}, and a decision sees only the failures in
-     * these. The default is all namespaces.
+     * Restricts the watcher to the PVCs and pods of these namespaces, so that Roles are enough to
+     * grant access to them. The default is all namespaces. A query for another namespace throws
+     * {@link IllegalArgumentException}, and a replacement decision sees only the failures in these
+     * namespaces.
      *
-     * <p>PersistentVolumes and CSINodes have no namespace. If RBAC does not allow watching them,
-     * the watcher logs a warning. Without the first it replaces no volume, and without the second
-     * it misses what nodes report about storage backends.
+     * <p>PersistentVolumes and CSINodes are cluster-scoped. If RBAC does not allow watching them,
+     * the watcher logs a warning and continues. Without PersistentVolumes, no volume is replaced.
+     * Without CSINodes, the watcher misses the faults that nodes report for storage backends.
+     *
+     * @throws IllegalArgumentException if there is no namespace, or a name is invalid
      */
     public Builder inNamespaces(String... namespaces) {
       checkArgument(namespaces.length > 0, "name at least one namespace");
@@ -474,43 +539,55 @@ public final class HealthWatcher implements AutoCloseable {
 
     /**
      * Sets how long a driver's other volumes must be stable after an outage, or after a gap in the
-     * watches, before one is replaced. The default is 10 minutes.
+     * watches, before one of its volumes may be replaced. The default is 10 minutes. Volumes
+     * recover from an outage one by one, so without this delay the last would look like an isolated
+     * failure.
      */
     public Builder settleTime(Duration settleTime) {
       this.settleTime = settleTime;
       return this;
     }
 
-    /** Watches only the pods with these labels, to save memory. Decisions still consider all. */
+    /**
+     * Restricts the pod watch to the pods that match a label selector, to save memory. By default,
+     * all pods are watched. Replacement decisions still consider all pods.
+     *
+     * @throws IllegalArgumentException if the selector is invalid
+     */
     public Builder podSelector(String labelSelector) {
       var unused = LabelSelector.parse(labelSelector);
       podSelector = labelSelector;
       return this;
     }
 
-    /** Watches only PVCs and PersistentVolumes, which is enough for replacing volumes. */
+    /**
+     * Watches only PVCs and PersistentVolumes, which saves memory and is enough for replacing
+     * volumes. The watcher's {@code ofPods}, {@code ofClaims}, {@code onChange} and {@code
+     * onOwnerChange} then throw {@link IllegalStateException}.
+     */
     public Builder withoutPods() {
       watchesPods = false;
       return this;
     }
 
-    /** Sets the clock, for tests. */
+    /** Sets the clock, for tests. The default is the system clock. */
     public Builder clock(InstantSource clock) {
       this.clock = requireNonNull(clock, "clock");
       return this;
     }
 
-    /** Sets the logger. The default is the one with the name of {@link HealthWatcher}. */
+    /** Sets the logger. The default is the system logger named after {@link HealthWatcher}. */
     public Builder logger(System.Logger logger) {
       this.logger = requireNonNull(logger, "logger");
       return this;
     }
 
     /**
-     * Starts a watcher, and returns when it has listed everything. It waits for an API server that
-     * is down.
+     * Starts a watcher, and blocks until it has listed all watched resources. It keeps retrying
+     * while the API server is unreachable. Close the watcher at shutdown.
      *
-     * @throws ApiException if a list or a watch is rejected, as for a missing permission
+     * @throws ApiException if the API server rejects a list or a watch, for example because a
+     *     permission is missing
      */
     public HealthWatcher start() throws ApiException, InterruptedException {
       var watcher = new HealthWatcher(this);

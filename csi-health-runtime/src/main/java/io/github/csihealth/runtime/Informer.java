@@ -34,16 +34,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists and watches one resource. It parses each object once, and keeps only its identity and
- * version. A {@link HealthMonitor} has its own; see {@link Dispatcher} for another use.
+ * Lists and watches one Kubernetes resource, and passes the objects to callbacks as JSON. It parses
+ * each object once, and caches only its identity and resource version.
  *
- * <p>Callbacks run in order on the informer's thread, and may block it. What they throw is logged.
- * An object that was recreated under the same name is reported as deleted, then as changed. Listed
- * objects may lack {@code kind}.
+ * <p>{@link HealthMonitor} and {@link HealthWatcher} run their own informers. You need this class
+ * only to feed a controller yourself; see {@link Dispatcher} for an example.
  *
- * <p>It honors 429 and {@code Retry-After}. A watch lasts 5 to 10 minutes. Unless the client pings
- * its connection, a watch that gets not even a bookmark for 70 seconds is reopened, because a load
- * balancer may have dropped the connection silently.
+ * <p>Callbacks run in order on the informer's thread, and may block it. Exceptions that they throw
+ * are logged. An object that was recreated under the same name is reported as deleted, then as
+ * changed. Listed objects may lack the {@code kind} field.
+ *
+ * <p>The informer honors 429 responses and {@code Retry-After}. It reopens its watch every 5 to 10
+ * minutes. Unless the client pings its connection, it also reopens a watch that has received
+ * nothing, not even a bookmark, for 70 seconds, because a load balancer may have dropped the
+ * connection silently.
  */
 public final class Informer implements AutoCloseable {
 
@@ -58,7 +62,11 @@ public final class Informer implements AutoCloseable {
   /** A watch lasts up to twice as long, so that the watches of many nodes do not end together. */
   private static final int MIN_WATCH_SECONDS = 300;
 
-  /** The identity of an object. A PV has an empty namespace. */
+  /**
+   * The identity of a Kubernetes object.
+   *
+   * @param namespace empty for a cluster-scoped object, such as a PersistentVolume
+   */
   public record ObjectId(String namespace, String name, String uid) {}
 
   private record Key(String namespace, String name) {}
@@ -116,16 +124,23 @@ public final class Informer implements AutoCloseable {
     thread = Threads.daemons("informer-" + resource).newThread(supervisor.guarded(this::run));
   }
 
-  /** Configures an informer of a collection, such as {@code /api/v1/pods}. */
+  /**
+   * Returns a builder for an informer.
+   *
+   * @param collectionPath the API path of the resource, without a query, such as {@code
+   *     /api/v1/pods}
+   * @throws IllegalArgumentException if {@code collectionPath} is not such a path
+   */
   public static Builder builder(KubernetesApi api, String collectionPath) {
     return new Builder(api, collectionPath);
   }
 
   /**
-   * Returns when every object was passed to the callback. From then on, all errors are retried.
+   * Starts the informer, and blocks until every object of the first list has been passed to the
+   * callback. From then on, it watches in the background and retries all errors.
    *
    * @throws ApiException if the first list fails and retrying cannot help
-   * @throws CancellationException if the informer is closed before that
+   * @throws CancellationException if the informer is closed before the first list is complete
    */
   public void start() throws ApiException, InterruptedException {
     thread.start();
@@ -211,7 +226,10 @@ public final class Informer implements AutoCloseable {
   }
 
   /**
-   * After {@link #list}, fails if a watch is rejected, which {@link #start} would retry forever.
+   * Checks that the API server accepts a watch. Call it after {@link #list} to fail fast, because
+   * {@link #start} would retry a rejected watch forever.
+   *
+   * @throws ApiException if the watch is rejected or gets no response
    */
   public void checkWatch() throws ApiException, InterruptedException {
     try {
@@ -230,8 +248,11 @@ public final class Informer implements AutoCloseable {
   }
 
   /**
-   * Lists once, on the caller's thread. It retries only a request that the API server throttles, up
-   * to nine times and for up to a minute each. Do not call it after {@link #start}.
+   * Lists the resource once, and runs the callbacks on the calling thread. Do not call it after
+   * {@link #start}. A request is retried only if the API server throttles it: up to nine times,
+   * with a delay of up to a minute each.
+   *
+   * @throws ApiException if the list fails
    */
   public void list() throws ApiException, InterruptedException {
     listStarted.run();
@@ -433,9 +454,9 @@ public final class Informer implements AutoCloseable {
   }
 
   /**
-   * Whether changes in the cluster are seen.
+   * Returns whether the informer is currently receiving changes from the cluster.
    *
-   * @param grace how long it may take to reopen the watch
+   * @param grace how long reopening the watch may take before the result becomes false
    */
   public boolean isWatched(Duration grace) {
     Supervisor.Task running = task;
@@ -444,8 +465,9 @@ public final class Informer implements AutoCloseable {
   }
 
   /**
-   * Fails if a restart may help: a callback or the client has been stalled for two minutes, or
-   * watches have opened only to fail for that long. It tolerates an API server outage of an hour.
+   * Returns the result for a liveness probe, which fails if a restart may help. That is the case if
+   * a callback or the client has been stalled for two minutes, or if every watch has failed after
+   * opening for that long. It tolerates an API server outage of an hour.
    */
   public ProbeResult liveness() {
     return ProbeResult.of(supervisor.problem().or(() -> blindness(false)));
@@ -471,7 +493,7 @@ public final class Informer implements AutoCloseable {
     listed.cancel(false);
   }
 
-  /** The options of an informer. */
+  /** Configures an {@link Informer}. */
   public static final class Builder {
     private final KubernetesApi api;
     private final String path;
@@ -497,25 +519,34 @@ public final class Informer implements AutoCloseable {
       this.path = path;
     }
 
-    /** Selects objects by their labels. One that stops matching is reported as deleted. */
+    /**
+     * Restricts the informer to the objects that match a label selector. An object that stops
+     * matching is reported as deleted.
+     */
     public Builder labelSelector(String selector) {
       labelSelector = selector;
       return this;
     }
 
-    /** Selects objects by their fields, such as {@code spec.nodeName=node-1}. */
+    /**
+     * Restricts the informer to the objects that match a field selector, such as {@code
+     * spec.nodeName=node-1}.
+     */
     public Builder fieldSelector(String selector) {
       fieldSelector = selector;
       return this;
     }
 
-    /** Receives each object that was added or changed. */
+    /** Sets the callback that receives each added or changed object. */
     public Builder onChange(Consumer<JsonNode> callback) {
       changed = callback;
       return this;
     }
 
-    /** Receives each object that was deleted, also if only a later list shows that. */
+    /**
+     * Sets the callback that receives the identity of each deleted object, including deletions that
+     * only a relist reveals.
+     */
     public Builder onDelete(Consumer<ObjectId> callback) {
       deleted = callback;
       return this;
@@ -545,7 +576,7 @@ public final class Informer implements AutoCloseable {
       return this;
     }
 
-    /** An informer that sends nothing yet. */
+    /** Returns an informer, which sends no requests until you start it or list with it. */
     public Informer build() {
       return new Informer(this);
     }

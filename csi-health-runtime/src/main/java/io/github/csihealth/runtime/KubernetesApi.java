@@ -7,37 +7,42 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Sends raw requests to the API server, with the credentials and TLS settings of your client. Get
- * one from {@link Fabric8#api} or {@link OfficialClient#api}.
+ * Sends raw requests to the API server, with the credentials and TLS settings of your Kubernetes
+ * client. Get an instance from {@link Fabric8#api} or {@link OfficialClient#api}, or implement this
+ * interface for another client.
  *
- * <p>An implementation is thread-safe, ends its waits when the thread is interrupted, and does not
- * retry. Paths are URL-encoded, start with a slash, and may have a query.
+ * <p>An implementation must be thread-safe, must stop waiting when the thread is interrupted, and
+ * must not retry requests. The paths that it receives are URL-encoded, start with a slash, and may
+ * include a query.
  */
 public interface KubernetesApi {
 
-  /** The URL of the API server, for messages. */
+  /** Returns the URL of the API server, for use in log and error messages. */
   String server();
 
   /**
-   * Sends a request, and returns the response, whatever its status.
+   * Sends a request, and returns the response, even if it has an error status.
    *
-   * @param body empty for none; the content type is then ignored
-   * @throws IOException if there is no complete response within a timeout below 30 seconds
+   * @param body the request body, or an empty string for none, in which case {@code contentType} is
+   *     ignored
+   * @throws IOException if no complete response arrives within the timeout, which must be shorter
+   *     than 30 seconds
    */
   ApiAnswer send(String method, String path, String contentType, String body)
       throws IOException, InterruptedException;
 
   /**
-   * Sends a GET request, and returns when the response begins, whatever its status. Reading the
-   * body has no timeout.
+   * Sends a GET request for a list or a watch, and returns as soon as the response begins, even if
+   * it has an error status. Reading the body has no timeout.
    *
-   * @throws IOException if no response begins within a timeout
+   * @throws IOException if the response does not begin within a timeout
    */
   StreamingResponse stream(String path) throws IOException, InterruptedException;
 
   /**
-   * The same API on other connections, if the client can do that. Leader election uses it, so that
-   * a dead HTTP/2 connection does not cost the Lease.
+   * Returns an equivalent API that uses separate connections, if the client supports that. Leader
+   * election uses it, so that a dead HTTP/2 connection does not cause the loss of the Lease. The
+   * default implementation returns this instance.
    */
   default KubernetesApi withOwnConnections() {
     return this;
@@ -46,8 +51,12 @@ public interface KubernetesApi {
   /**
    * A response whose body is still arriving.
    *
-   * @param abort makes a read of the body fail, from any thread
-   * @param isPinged whether the client notices a dead connection by itself, as with HTTP/2 pings
+   * @param status the HTTP status code
+   * @param headers the response headers
+   * @param body the response body
+   * @param abort makes a read of the body fail. It can be called from any thread
+   * @param isPinged whether the client detects a dead connection by itself, for example with HTTP/2
+   *     pings
    */
   record StreamingResponse(
       int status,

@@ -8,12 +8,14 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * The Lease by which the replicas of a {@link HealthMonitor} elect their leader, and its timing.
- * The defaults are those of the CSI sidecars.
+ * The leader election settings of a {@link HealthMonitor}: the namespace and name of the Lease, and
+ * its timing. The defaults are those of the CSI sidecars. Instances are immutable.
  *
  * <pre>{@code
  * var election = LeaderElection.in("storage").withLeaseName("vendor-health");
  * }</pre>
+ *
+ * @see HealthMonitor.Builder#leaderElection(LeaderElection)
  */
 public final class LeaderElection {
   final String namespace;
@@ -37,7 +39,11 @@ public final class LeaderElection {
     this.retryPeriod = retryPeriod;
   }
 
-  /** An election with default settings and its Lease in this namespace. */
+  /**
+   * Returns the default settings, with the Lease in this namespace.
+   *
+   * @throws IllegalArgumentException if {@code namespace} is not a valid namespace name
+   */
   public static LeaderElection in(String namespace) {
     return new LeaderElection(
         checkNamespace(namespace),
@@ -56,8 +62,11 @@ public final class LeaderElection {
   }
 
   /**
-   * Sets the name of the Lease. The default is {@link #defaultLeaseName}; with a {@linkplain
-   * HealthMonitor.Builder#claimSelector selector}, a hash of it is appended.
+   * Returns settings with this Lease name, which is used exactly as given. The default is {@link
+   * #defaultLeaseName}, followed by a hash of the monitor's {@linkplain
+   * HealthMonitor.Builder#claimSelector selector} if it has one.
+   *
+   * @throws IllegalArgumentException if {@code name} is not a valid Lease name
    */
   public LeaderElection withLeaseName(String name) {
     checkArgument(
@@ -68,11 +77,17 @@ public final class LeaderElection {
   }
 
   /**
-   * Sets the timing, by default 15, 10 and 5 seconds.
+   * Returns settings with this timing.
    *
-   * @param leaseDuration after which a Lease that is not renewed is free again, in whole seconds
-   * @param renewDeadline after which a leader that cannot renew its Lease stops writing
-   * @param retryPeriod between two attempts to acquire or renew the Lease
+   * @param leaseDuration how long after its last renewal another replica may take the Lease, in
+   *     whole seconds. The default is 15 seconds
+   * @param renewDeadline how long a leader that cannot renew its Lease keeps writing. The default
+   *     is 10 seconds
+   * @param retryPeriod the delay between attempts to acquire or renew the Lease. The default is 5
+   *     seconds
+   * @throws IllegalArgumentException unless {@code leaseDuration} is whole seconds and longer than
+   *     {@code renewDeadline}, {@code renewDeadline} is longer than 1.2 times {@code retryPeriod},
+   *     and {@code retryPeriod} is positive
    */
   public LeaderElection withTiming(
       Duration leaseDuration, Duration renewDeadline, Duration retryPeriod) {
@@ -87,9 +102,13 @@ public final class LeaderElection {
   }
 
   /**
-   * The Lease of a driver's monitors. It is that of the upstream sidecar, so that both exclude each
-   * other, unless the driver's name has other characters than lower-case letters, digits and dots:
-   * then the upstream name may be illegal, or that of another driver, too.
+   * Returns the default name of the Lease for a driver's monitors. It is the name that the upstream
+   * sidecar, {@code csi-external-health-monitor-controller}, uses, so a monitor and that sidecar
+   * never lead concurrently.
+   *
+   * <p>The names differ if the driver's name has characters other than lowercase letters, digits
+   * and dots. The upstream name could then be invalid or collide with that of another driver, so
+   * this method appends a hash.
    */
   public static String defaultLeaseName(String driver) {
     String name =

@@ -2,19 +2,24 @@ package io.github.csihealth.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/** Why a {@link HealthMonitor} has stopped: something is wrong that waiting cannot fix. */
+/**
+ * Signals that a {@link HealthMonitor} has stopped because of a failure that retrying cannot fix.
+ */
 public final class MonitorException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** The kinds of failure. More may be added. */
+  /** The kind of failure that stopped a monitor. Later versions may add constants. */
   public enum Reason {
-    /** RBAC lacks a permission. */
+    /** The monitor lacks an RBAC permission. */
     MISSING_PERMISSION,
     /** A request to the API server failed. The cause is an {@link ApiException}. */
     REQUEST_FAILED,
-    /** The CSI channel leads to a driver of another name. */
+    /**
+     * The CSI driver on the channel has a different name than the one that the monitor was built
+     * for.
+     */
     OTHER_DRIVER,
-    /** An unexpected exception or error, which is the cause. */
+    /** An unexpected exception or error occurred. It is available as the cause. */
     UNEXPECTED
   }
 
@@ -51,12 +56,15 @@ public final class MonitorException extends Exception {
     };
   }
 
-  /** The kind of failure. */
+  /** Returns the kind of failure. */
   public Reason reason() {
     return reason;
   }
 
-  /** What is wrong. The message is this, followed by what to do. */
+  /**
+   * Returns what went wrong, in one line. {@link #getMessage} returns the same text, followed by
+   * advice on how to fix it.
+   */
   public String problem() {
     return problem;
   }

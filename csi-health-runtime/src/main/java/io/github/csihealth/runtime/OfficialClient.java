@@ -7,7 +7,7 @@ import java.util.Map;
 import okhttp3.Request;
 
 /**
- * Connects through the official Kubernetes client, version 22 or later.
+ * Adapts the official Kubernetes Java client, version 22 or later, to {@link KubernetesApi}.
  *
  * <pre>{@code
  * KubernetesApi api = OfficialClient.api(io.kubernetes.client.util.Config.defaultClient());
@@ -18,8 +18,8 @@ public final class OfficialClient {
   private OfficialClient() {}
 
   /**
-   * An API with the client's server, credentials, default headers and TLS settings. It has its own
-   * connections, which close after a minute without use.
+   * Returns an API that uses the client's server, credentials, default headers and TLS settings. It
+   * has its own connections, which close after a minute of inactivity.
    */
   public static KubernetesApi api(ApiClient client) {
     return OkHttp.separateApi(

@@ -28,8 +28,11 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 
 /**
- * Connects through an OkHttp client, version 4 or 5, that adds the credentials itself. A request
- * blocks its thread, which takes far less CPU than asynchronous calls.
+ * Adapts an OkHttp client, version 4 or 5, to {@link KubernetesApi}. The client must add the
+ * credentials itself. Each request blocks its thread, which takes far less CPU than asynchronous
+ * calls.
+ *
+ * <p>If you have a Kubernetes client, use {@link Fabric8} or {@link OfficialClient} instead.
  */
 public final class OkHttp {
 
@@ -41,12 +44,12 @@ public final class OkHttp {
   private OkHttp() {}
 
   /**
-   * An API that shares the client's connections. Interrupting a request may close its connection,
-   * so do not use the client for other requests.
+   * Returns an API that shares the client's connections. Interrupting a request may close its
+   * connection, so do not use the client for other requests.
    *
    * @param server the URL of the API server
-   * @param requestTimeout for the whole of a request, except a list or a watch
-   * @param streamTimeout until the response to a list or a watch begins
+   * @param requestTimeout the timeout for a whole request, other than a list or a watch
+   * @param streamTimeout how long to wait for the response to a list or a watch to begin
    */
   public static KubernetesApi api(
       OkHttpClient client, String server, Duration requestTimeout, Duration streamTimeout) {

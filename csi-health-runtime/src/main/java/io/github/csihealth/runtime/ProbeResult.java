@@ -3,9 +3,10 @@ package io.github.csihealth.runtime;
 import java.util.Optional;
 
 /**
- * The response to a readiness or liveness probe.
+ * The result of a readiness or liveness check, to serve from a Kubernetes probe.
  *
- * @param message "ok", "ok: standing by", or one line that says what is wrong
+ * @param isOk whether the probe should succeed
+ * @param message {@code ok}, {@code ok: standing by}, or one line that says what is wrong
  */
 public record ProbeResult(boolean isOk, String message) {
   static final ProbeResult OK = new ProbeResult(true, "ok");

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Gives a PersistentVolumeClaim (PVC) a new volume when its old one has failed, and keeps the old
- * one. So a wrong decision costs a restart and a resync, but not the data.
+ * Replaces the failed volume of a PersistentVolumeClaim (PVC) with a new one, and keeps the old
+ * volume. A wrong decision therefore costs a restart and a resync, but not the data.
  *
  * <pre>{@code
  * var replacer = VolumeReplacer.on(health);
@@ -23,17 +23,29 @@ import java.util.function.Supplier;
  * requeueAfter(step.checkAgain().orElse(resync));
  * }</pre>
  *
- * <p>It sets the PersistentVolume (PV) to {@code Retain}, tries the eviction of the pods as a dry
- * run, deletes the PVC, and evicts the pods. The old PV gets the label {@code
- * csihealth.github.io/replaced=true}, and is never deleted. It does not force-delete pods, or
- * finish a deletion that someone else began.
+ * <p>This is the recommended way to replace a volume. Use {@link ReplacementEngine} directly only
+ * if you must do the I/O yourself.
  *
- * <p>Progress is stored on the old PV, so any instance continues it. The replacements of a workload
- * take turns, also between processes: the next waits until a pod is Ready on the new volume.
+ * <p>A replacement has these steps:
  *
- * <p>Besides the watcher's permissions, it needs {@code get} and {@code update} on PVs, {@code get}
- * and {@code delete} on PVCs, and {@code create} on {@code pods/eviction}. It is immutable and
- * thread-safe.
+ * <ol>
+ *   <li>Check with a dry run that the PVC's pods can be evicted.
+ *   <li>Set the reclaim policy of the PersistentVolume (PV) to {@code Retain}.
+ *   <li>Delete the PVC.
+ *   <li>Evict the pods.
+ *   <li>Wait for the new PVC, or {@linkplain #recreatingClaims create it}.
+ * </ol>
+ *
+ * <p>The old PV gets the label {@code csihealth.github.io/replaced=true}, and is never deleted. The
+ * replacer never force-deletes a pod, and never finishes a PVC deletion that it did not begin.
+ *
+ * <p>Progress is stored on the old PV, so any instance can resume a replacement. The replacements
+ * of one workload run one at a time, even across processes: the next waits until a pod is Ready on
+ * the new volume.
+ *
+ * <p>In addition to the permissions of the {@link HealthWatcher}, the replacer needs {@code get}
+ * and {@code update} on PVs, {@code get} and {@code delete} on PVCs, and {@code create} on {@code
+ * pods/eviction}. It is immutable and thread-safe.
  */
 public final class VolumeReplacer {
   private final HealthWatcher health;
@@ -44,47 +56,56 @@ public final class VolumeReplacer {
     this.engine = engine;
   }
 
-  /** A replacer that uses the client, the clock and the decisions of this watcher. */
+  /** Returns a replacer that uses the client, the clock and the decisions of this watcher. */
   public static VolumeReplacer on(HealthWatcher health) {
     return new VolumeReplacer(health, ReplacementEngine.on(health.view));
   }
 
   /**
-   * Also creates the new PVC, as a copy of the old one. That needs {@code create} on PVCs. By
-   * default, the replacer waits until its owner has done that, such as a StatefulSet or your
-   * operator.
+   * Returns a replacer that also creates the new PVC, as a copy of the old one. That requires the
+   * {@code create} permission on PVCs. By default, the replacer waits for the PVC's owner, such as
+   * a StatefulSet or your operator, to create it.
    */
   public VolumeReplacer recreatingClaims() {
     return new VolumeReplacer(health, engine.recreatingClaims());
   }
 
   /**
-   * Takes turns with all replacements in the namespace, and for up to 10 minutes with one in
-   * another. Use it if the replicas of a database have different owners.
+   * Returns a replacer that runs one replacement at a time across all workloads. It waits for every
+   * other replacement in the namespace, and for up to 10 minutes for one in another namespace. By
+   * default, it waits only for those of the same workload. Use this option if the replicas of a
+   * database have different owners.
    */
   public VolumeReplacer oneAtATime() {
     return new VolumeReplacer(health, engine.oneAtATime());
   }
 
   /**
-   * Calls you before each step that changes the cluster, for example to emit an Event. A step that
-   * is retried is announced again.
+   * Returns a replacer that calls {@code approval} before each step that changes the cluster, for
+   * example to emit an Event. If a step is retried, the callback runs again.
    *
-   * @param approval returns whether to take the step; always false for a dry run. An exception
-   *     prevents the step, and reaches the caller of {@code reconcile}
+   * @param approval returns true to take the step, or false to decline it. For a dry run, always
+   *     return false. If it throws, the step is not taken, and {@code reconcile} throws the
+   *     exception
    */
   public VolumeReplacer beforeEachStep(Predicate<ReplacementStep> approval) {
     return new VolumeReplacer(health, engine.beforeEachStep(approval));
   }
 
   /**
-   * Takes at most one step, and finds out which from the cluster. The replacement begins, and the
-   * PVC is deleted, only if {@link HealthWatcher#mayReplace} is safe each time.
+   * Takes the next step in replacing the volume of a PVC, if one is due. Call it in each
+   * reconciliation, even while the PVC is Terminating or missing. It takes at most one step per
+   * call, and determines that step from the state of the cluster.
    *
-   * <p>It blocks while it sends requests, which it does not do for a healthy PVC. A request that
-   * fails does not throw: the result says so, and when to call again.
+   * <p>{@link HealthWatcher#mayReplace(String, String, ReplacementPolicy)} must return a safe
+   * decision before the replacement begins, and again before the PVC is deleted.
    *
-   * @throws IllegalArgumentException if the namespace or the name is empty
+   * <p>The method blocks while it sends requests; for a healthy PVC it sends none. It does not
+   * throw if a request fails, but reports the failure in its result.
+   *
+   * @return what was done or why nothing was, and when to call again
+   * @throws IllegalArgumentException if the namespace or the name is empty, or the namespace is not
+   *     watched
    */
   public ReplacementStep reconcile(String namespace, String claimName, ReplacementPolicy policy) {
     requireNonNull(policy, "policy");
@@ -92,9 +113,16 @@ public final class VolumeReplacer {
   }
 
   /**
-   * Like {@link #reconcile(String, String, ReplacementPolicy)}, with a decision of your own, such
-   * as one that adds a maintenance window to {@code mayReplace}. The old volume is kept whatever it
-   * says.
+   * Takes the next step like {@link #reconcile(String, String, ReplacementPolicy)}, but lets you
+   * decide whether the replacement is safe, for example to add a maintenance window. The old volume
+   * is kept whatever you decide.
+   *
+   * @param decider is called before the replacement begins, and again before the PVC is deleted. It
+   *     takes the place of {@link HealthWatcher#mayReplace(String, String, ReplacementPolicy)}, so
+   *     call that method from it to keep its checks
+   * @return what was done or why nothing was, and when to call again
+   * @throws IllegalArgumentException if the namespace or the name is empty, or the namespace is not
+   *     watched
    */
   public ReplacementStep reconcile(String namespace, String claimName, Supplier<Decision> decider) {
     return engine.reconcile(namespace, claimName, decider, this::send, health.clock.instant());

@@ -4,16 +4,21 @@ import io.github.csihealth.model.VolumeHealthReport;
 import java.util.List;
 import java.util.Map;
 
-/** Gets the health of the given volumes from your storage system. */
+/**
+ * Supplies a {@link HealthMonitor} with the health of specific volumes from your storage system.
+ */
 @FunctionalInterface
 public interface VolumeSource {
 
   /**
-   * Polls once. An exception or a timeout is a failed poll: all PVCs keep their last known health.
+   * Returns the current health of these volumes. The monitor calls it once per poll.
    *
-   * @param volumeHandles the {@code spec.csi.volumeHandle} of each bound PV of the driver
-   * @return reports by volume handle. An omitted volume keeps its last known health, so return
+   * @param volumeHandles the {@code spec.csi.volumeHandle} of each bound PersistentVolume of the
+   *     driver
+   * @return the reports by volume handle. An omitted volume keeps its last known health, so return
    *     {@link VolumeHealthReport#HEALTHY} for a healthy one
+   * @throws Exception if the health cannot be determined. The poll then fails, as it does after a
+   *     timeout, and all PersistentVolumeClaims keep their last known health
    */
   Map<String, VolumeHealthReport> health(List<String> volumeHandles) throws Exception;
 }

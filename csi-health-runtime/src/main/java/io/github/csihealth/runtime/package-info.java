@@ -1,11 +1,79 @@
 /**
- * Writes and reads volume health through your Kubernetes client. Start with {@link
- * io.github.csihealth.runtime.HealthMonitor} to write it, or {@link
- * io.github.csihealth.runtime.HealthWatcher} to act on it.
+ * Writes volume health to Kubernetes, and reads and acts on it, through your Kubernetes client.
+ * <b>Start here if you write a controller or an operator.</b>
+ *
+ * <h2>Entry points</h2>
+ *
+ * <ul>
+ *   <li>To poll a storage system or a CSI driver, and write its health to PersistentVolumeClaims
+ *       (PVCs), use {@link io.github.csihealth.runtime.HealthMonitor}.
+ *   <li>To show the storage health of pods in an operator, use {@link
+ *       io.github.csihealth.runtime.HealthWatcher}.
+ *   <li>To replace a failed volume, use {@link io.github.csihealth.runtime.VolumeReplacer}.
+ *   <li>To pass in your Kubernetes client, use {@link io.github.csihealth.runtime.Fabric8} or
+ *       {@link io.github.csihealth.runtime.OfficialClient}.
+ *   <li>To expose a monitor's metrics through Micrometer, use {@link
+ *       io.github.csihealth.runtime.HealthMetrics}.
+ * </ul>
+ *
+ * <p>fabric8, the official Kubernetes client, {@code csi-health-proto} and Micrometer are optional
+ * dependencies. Add those that you use to your build.
+ *
+ * <h2>Options and values</h2>
+ *
+ * <ul>
+ *   <li>{@link io.github.csihealth.runtime.VolumeSource}, {@link
+ *       io.github.csihealth.runtime.CsiSource} and {@link
+ *       io.github.csihealth.runtime.LeaderElection} configure a monitor.
+ *   <li>{@link io.github.csihealth.runtime.ProbeResult} is the result of a readiness or liveness
+ *       check, and {@link io.github.csihealth.runtime.Metric} describes a metric.
+ *   <li>{@link io.github.csihealth.runtime.MonitorException} says why a monitor has stopped, and
+ *       {@link io.github.csihealth.runtime.ApiException} why a request has failed.
+ * </ul>
+ *
+ * <h2>Advanced</h2>
+ *
+ * <ul>
+ *   <li>To use another Kubernetes client, implement {@link
+ *       io.github.csihealth.runtime.KubernetesApi}, or adapt an OkHttp client with {@link
+ *       io.github.csihealth.runtime.OkHttp}.
+ *   <li>To run a controller from the engine yourself, feed it with an {@link
+ *       io.github.csihealth.runtime.Informer}, and send its requests with a {@link
+ *       io.github.csihealth.runtime.Dispatcher}.
+ * </ul>
+ *
+ * <h2>When to use the engine directly</h2>
  *
  * <p>This package does the I/O: watches, requests, leader election and lifecycle. All rules about
- * health are in {@link io.github.csihealth.reconcile}. fabric8, the official Kubernetes client,
- * {@code csi-health-proto} and Micrometer are optional: add those that you use to your build.
+ * health are in the engine, {@link io.github.csihealth.reconcile}, which does no I/O. Use the
+ * engine directly only if the entry points above do not fit.
+ *
+ * <p>To write health without a {@code HealthMonitor}:
+ *
+ * <ul>
+ *   <li>If health is pushed to you, or you must share your own informers, use {@link
+ *       io.github.csihealth.reconcile.ClaimHealthController}.
+ *   <li>If a framework schedules the work for each PVC, and you need no Events or heartbeat, use
+ *       {@link io.github.csihealth.reconcile.ClaimHealthWriter}.
+ *   <li>If you write a node agent, which reports on pods and CSINodes, use {@link
+ *       io.github.csihealth.reconcile.NodeHealthController}.
+ *   <li>If you store health entirely by yourself, for example in a custom resource, use {@link
+ *       io.github.csihealth.reconcile.HealthReconciler}.
+ * </ul>
+ *
+ * <p>To act on health without a {@code HealthWatcher}:
+ *
+ * <ul>
+ *   <li>If you must replace volumes with your own I/O, feed a {@link
+ *       io.github.csihealth.reconcile.ClusterView} and run a {@link
+ *       io.github.csihealth.reconcile.ReplacementEngine}.
+ *   <li>If your action touches no data, such as scaling, the age of the failure is enough: use
+ *       {@link io.github.csihealth.reconcile.ActionGuard}. Neither it nor {@link
+ *       io.github.csihealth.reconcile.Disruption} knows whether its input is complete or fresh, so
+ *       do not delete anything based on them.
+ *   <li>If you only need to know how long a condition has lasted, use {@link
+ *       io.github.csihealth.reconcile.ConditionAges}.
+ * </ul>
  */
 @NullMarked
 package io.github.csihealth.runtime;

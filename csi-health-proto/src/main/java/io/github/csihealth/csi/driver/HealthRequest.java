@@ -11,13 +11,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a caller of the driver asks for.
+ * A request for health that the driver has received, as it is passed to a {@link HealthSource}.
  *
- * @param volumeId the volume; empty if the request is about all volumes or about the storage
- * @param volumePublishPath where the volume is published on the node, or was to be; empty if the
- *     caller does not tell, and in requests to the controller
- * @param stagingTargetPath the same for staging
- * @param secrets the credentials in the request, by name; often none
+ * @param volumeId the ID of the volume; empty in a request for all volumes or for the storage
+ *     backends
+ * @param volumePublishPath the path where the volume is published on the node, or was to be
+ *     published; empty if the caller sent none, and in requests to the controller plugin
+ * @param stagingTargetPath the path where the volume is staged on the node, or was to be staged;
+ *     empty if the caller sent none, and in requests to the controller plugin
+ * @param secrets the credentials in the request, by key; often empty
  */
 public record HealthRequest(
     String volumeId,
@@ -29,7 +31,7 @@ public record HealthRequest(
     secrets = ImmutableMap.copyOf(secrets);
   }
 
-  /** Does not contain the secrets. */
+  /** Returns a description that is safe to log: it has only the number of secrets. */
   @Override
   public String toString() {
     return "HealthRequest[volumeId=%s, volumePublishPath=%s, stagingTargetPath=%s, %d secrets]"

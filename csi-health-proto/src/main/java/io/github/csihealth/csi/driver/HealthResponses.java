@@ -22,16 +22,17 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Builds health responses for a driver that implements the RPCs in its own service classes.
+ * Builds health responses for a driver that implements the health RPCs in its own service classes.
+ * Most drivers should use {@link HealthService} instead, which implements the RPCs for them.
  *
  * <pre>{@code
  * send(observer, () -> HealthResponses.volume(request, disks.health(request.getVolumeId())));
  * }</pre>
  *
- * <p>As with {@link HealthService}, requests are validated, texts are truncated to CSI's limits,
- * and the request's secrets are redacted from reports. Capabilities, threads and timeouts are up to
- * the driver. So is repeating earlier findings while a check fails: see {@link
- * VolumeHealthReport#after}. All methods are thread-safe.
+ * <p>As with {@code HealthService}, requests are validated, reasons and messages are truncated to
+ * CSI's limits, and the request's secrets are redacted from reports. The driver is responsible for
+ * capabilities, threads and timeouts. It must also repeat a volume's earlier conditions while one
+ * of its checks fails; see {@link VolumeHealthReport#after}. All methods are thread-safe.
  */
 @Alpha("the health calls are alpha in CSI v1.14")
 public final class HealthResponses {
@@ -44,11 +45,12 @@ public final class HealthResponses {
   private HealthResponses() {}
 
   /**
-   * Builds the response to ControllerGetVolumeHealth.
+   * Builds the response to {@code ControllerGetVolumeHealth}.
    *
-   * @param report empty if the volume does not exist
-   * @throws StatusRuntimeException INVALID_ARGUMENT without a volume ID, NOT_FOUND without a
-   *     report, INTERNAL if nothing is known
+   * @param report the health of the volume, or empty if the volume does not exist
+   * @throws StatusRuntimeException {@code INVALID_ARGUMENT} if the request has no volume ID, {@code
+   *     NOT_FOUND} if {@code report} is empty, or {@code INTERNAL} if the health is entirely
+   *     unknown
    */
   public static ControllerGetVolumeHealthResponse volume(
       ControllerGetVolumeHealthRequest request, Optional<VolumeHealthReport> report) {
@@ -56,14 +58,14 @@ public final class HealthResponses {
   }
 
   /**
-   * Builds the requested page of ControllerListVolumeHealth. Tokens need no state, so they survive
-   * a restart. A volume that stays unhealthy is listed exactly once, even if others come and go
-   * between pages.
+   * Builds the requested page of the response to {@code ControllerListVolumeHealth}. Page tokens
+   * are stateless, so they survive a restart of the driver. A volume that stays unhealthy is listed
+   * exactly once, even if others are added or removed between pages.
    *
-   * @param reports by volume ID, for all pages, in any order. Healthy volumes may be omitted; use
-   *     {@link VolumeHealthReport#UNKNOWN} for one that could not be checked
-   * @throws StatusRuntimeException INVALID_ARGUMENT for negative {@code max_entries}, ABORTED for
-   *     an invalid {@code starting_token}
+   * @param reports the reports for all pages, by volume ID, in any order. You may omit healthy
+   *     volumes. Use {@link VolumeHealthReport#UNKNOWN} for a volume that could not be checked
+   * @throws StatusRuntimeException {@code INVALID_ARGUMENT} if {@code max_entries} is negative, or
+   *     {@code ABORTED} if {@code starting_token} is invalid
    */
   public static ControllerListVolumeHealthResponse list(
       ControllerListVolumeHealthRequest request, Map<String, VolumeHealthReport> reports) {
@@ -78,11 +80,12 @@ public final class HealthResponses {
   }
 
   /**
-   * Builds the response to NodeGetVolumeHealth.
+   * Builds the response to {@code NodeGetVolumeHealth}.
    *
-   * @param report empty if the node does not know the volume
-   * @throws StatusRuntimeException as {@link #volume} does, and INVALID_ARGUMENT for a relative
-   *     path
+   * @param report the health of the volume, or empty if the node does not know the volume
+   * @throws StatusRuntimeException {@code INVALID_ARGUMENT} if the request has no volume ID or has
+   *     a relative path, {@code NOT_FOUND} if {@code report} is empty, or {@code INTERNAL} if the
+   *     health is entirely unknown
    */
   public static NodeGetVolumeHealthResponse nodeVolume(
       NodeGetVolumeHealthRequest request, Optional<VolumeHealthReport> report) {
@@ -90,9 +93,9 @@ public final class HealthResponses {
   }
 
   /**
-   * Builds the response to NodeGetStorageHealth, with at most the 16 worst conditions.
+   * Builds the response to {@code NodeGetStorageHealth}, with at most the 16 worst conditions.
    *
-   * @throws StatusRuntimeException INTERNAL if nothing is known
+   * @throws StatusRuntimeException {@code INTERNAL} if the health is entirely unknown
    */
   public static NodeGetStorageHealthResponse storage(
       NodeGetStorageHealthRequest request, StorageHealthReport report) {
@@ -101,9 +104,10 @@ public final class HealthResponses {
   }
 
   /**
-   * Completes an RPC with the response, or with the {@link StatusRuntimeException} that building it
-   * throws. If that escaped from a service method, gRPC would replace its code with UNKNOWN.
-   * Exceptions from your own code are not redacted.
+   * Completes an RPC with the supplied response, or fails it with the {@link
+   * StatusRuntimeException} that the supplier throws. Call the other methods of this class inside
+   * the supplier: if their exception escaped from your service method, gRPC would replace its code
+   * with {@code UNKNOWN}. Secrets are not redacted from exceptions that your own code throws.
    */
   public static <T> void send(StreamObserver<T> observer, Supplier<? extends T> response) {
     T built;

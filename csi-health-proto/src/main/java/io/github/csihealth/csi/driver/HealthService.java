@@ -30,8 +30,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds volume health to the services of a CSI driver, which can be generated from any csi.proto
- * since v1.0, into classes of any name.
+ * Adds the volume health RPCs to the gRPC services of a CSI driver. The driver's classes can be
+ * generated from any {@code csi.proto} since v1.0, and can have any names.
  *
  * <pre>{@code
  * HealthService health =
@@ -41,15 +41,18 @@ import org.jspecify.annotations.Nullable;
  * server.addService(health.addTo(controller.bindService()));
  * }</pre>
  *
- * <p>The driver offers the capabilities of those sources that it has. A source that fails is never
- * taken for health: the caller gets the status that the source {@linkplain HealthSource#get
- * throws}, or DEADLINE_EXCEEDED if the source takes too long.
+ * <p>Set a {@link HealthSource} for each RPC that you support, and the driver advertises the
+ * matching capabilities. If a source {@linkplain HealthSource#get throws}, the RPC fails; the
+ * volume is never reported healthy. If a source exceeds its timeout, it is interrupted, and the RPC
+ * fails with {@code DEADLINE_EXCEEDED}.
  *
- * <p>Secrets of the request are removed from all that the caller gets, and from the log. The logger
- * with the name of this class tells what a source throws and what was changed to make a report
- * valid, once for each problem.
+ * <p>The secrets of a request are redacted from its response or error, and from the log. The logger
+ * named after this class logs the exceptions that sources throw, and the changes that were needed
+ * to make a report valid, once for each problem.
  *
- * <p>Instances are immutable and safe for use by several threads.
+ * <p>Instances are immutable and thread-safe, so each method that sets an option returns a new one.
+ *
+ * @see HealthResponses
  */
 @Alpha("the health calls are alpha in CSI v1.14")
 public final class HealthService {
@@ -74,20 +77,32 @@ public final class HealthService {
   }
 
   /**
-   * A service that calls its sources on these threads, for up to 10 seconds each. There should be
-   * enough of them for the calls that may hang at the same time.
+   * Returns a service without any sources yet, with a timeout of 10 seconds per call of a source.
+   *
+   * @param threads runs the sources. It needs a thread for each call that may hang concurrently, so
+   *     prefer a cached thread pool
    */
   public static HealthService on(Executor threads) {
     return on(threads, DEFAULT_TIMEOUT);
   }
 
-  /** A service that calls its sources on these threads, for up to this time each. */
+  /**
+   * Returns a service without any sources yet, with the given timeout per call of a source.
+   *
+   * @param threads runs the sources. It needs a thread for each call that may hang concurrently, so
+   *     prefer a cached thread pool
+   */
   public static HealthService on(Executor threads, Duration timeout) {
     return new HealthService(
         threads, timeout, ImmutableList.of(), new VolumeConditions(false, null, null, null));
   }
 
-  /** The health of one volume for the controller; empty if there is no such volume. */
+  /**
+   * Returns a service that also implements {@code ControllerGetVolumeHealth} with this source.
+   *
+   * @param source returns the health of the requested volume, or empty if the volume does not
+   *     exist, which fails the RPC with {@code NOT_FOUND}
+   */
   public HealthService volumes(HealthSource<Optional<VolumeHealthReport>> source) {
     var calls = volumeCalls("volumes", source);
     return with(conditions.withVolumes(calls))
@@ -98,12 +113,15 @@ public final class HealthService {
   }
 
   /**
-   * The health of all unhealthy volumes for the controller, by volume id. Callers then need not ask
-   * for each volume. It works only together with {@link #volumes}.
+   * Returns a service that also implements {@code ControllerListVolumeHealth} with this source, so
+   * that callers need not poll each volume. You must also set {@link #volumes}.
    *
-   * <p>A volume that is left out counts as healthy. If the health of some volumes cannot be told
-   * now, report {@link VolumeHealthReport#UNKNOWN} for them. If that of none can be told, throw an
-   * exception.
+   * <p>A volume that the source omits counts as healthy. If you cannot determine the health of some
+   * volumes, return {@link VolumeHealthReport#UNKNOWN} for them. If you cannot determine it for
+   * any, throw an exception.
+   *
+   * @param source returns the reports of all unhealthy volumes, by volume ID. The service splits
+   *     them into pages
    */
   public HealthService list(HealthSource<Map<String, VolumeHealthReport>> source) {
     var log = new ProblemLog("list");
@@ -117,16 +135,22 @@ public final class HealthService {
   }
 
   /**
-   * Also tells health as drivers did before CSI v1.13, for clusters with a
-   * csi-external-health-monitor-controller of v0.18 or older, which makes Events of it. The
-   * driver's own answers to ListVolumes and ControllerGetVolume then say for each volume whether it
-   * is abnormal, and why. The driver must offer at least one of these calls.
+   * Returns a service that also reports health in the legacy {@code VolumeCondition} from before
+   * CSI v1.13. Use it for clusters that run {@code csi-external-health-monitor-controller} v0.18 or
+   * older, which turns that condition into Events.
    *
-   * <p>The answers wait for {@link #list}, or without it for {@link #volumes}, which get no secrets
-   * here. ListVolumes uses at most 128 threads for {@link #volumes}, and waits for one timeout in
-   * total. If a source fails, the volume is abnormal with the message {@code HealthUnknown},
-   * because the sidecar reads a missing condition as a recovery. The RPC still succeeds for its
-   * other callers.
+   * <p>The driver's own responses to {@code ListVolumes} and {@code ControllerGetVolume} then say
+   * for each volume whether it is abnormal, and why. The driver must support at least one of these
+   * RPCs.
+   *
+   * <p>{@code ControllerGetVolume} waits for the {@link #volumes} source. {@code ListVolumes} waits
+   * for the {@link #list} source. Without one, it calls the {@code volumes} source for each volume,
+   * on at most 128 threads, and waits for one timeout in total. The sources receive no secrets from
+   * these RPCs.
+   *
+   * <p>If a source fails, the volume is abnormal with the message {@code HealthUnknown}, because
+   * the sidecar reads a missing condition as a recovery. The RPC still succeeds for its other
+   * callers.
    */
   public HealthService volumeConditions() {
     return with(conditions.offered());
@@ -136,7 +160,13 @@ public final class HealthService {
     return new HealthService(threads, timeout, methods, changed);
   }
 
-  /** The health of one volume as a node sees it; empty if the node does not know the volume. */
+  /**
+   * Returns a service that also implements {@code NodeGetVolumeHealth} with this source. {@link
+   * io.github.csihealth.csi.mount.MountHealth} is a ready-made one.
+   *
+   * @param source returns the health of the requested volume as seen from this node, or empty if
+   *     the node does not know the volume, which fails the RPC with {@code NOT_FOUND}
+   */
   public HealthService nodeVolumes(HealthSource<Optional<VolumeHealthReport>> source) {
     var calls = volumeCalls("nodeVolumes", source);
     return with(
@@ -146,8 +176,10 @@ public final class HealthService {
   }
 
   /**
-   * The health of the driver's storage backends as a node sees them. At most 16 conditions are
-   * sent, since the kubelet takes no more: the worst ones.
+   * Returns a service that also implements {@code NodeGetStorageHealth} with this source. At most
+   * the 16 worst conditions are sent, because the kubelet accepts no more.
+   *
+   * @param source returns the health of the driver's storage backends as seen from this node
    */
   public HealthService storage(HealthSource<StorageHealthReport> source) {
     var log = new ProblemLog("storage");
@@ -220,9 +252,17 @@ public final class HealthService {
   }
 
   /**
-   * The Controller or Node service of a driver with the health methods that belong to it. They
-   * replace those of the driver, which it has if it was generated from a newer csi.proto. Its other
-   * methods stay as they are, but its capabilities now include health.
+   * Returns the driver's Controller or Node service with the health RPCs that belong to it.
+   * Register the result with your gRPC server in place of the original.
+   *
+   * <p>The added RPCs replace any of the same name, which a service has if it was generated from a
+   * newer {@code csi.proto}. The driver's other RPCs are unchanged, except that its capabilities
+   * now include health.
+   *
+   * @param driver the Controller or Node service, as returned by {@code bindService()}
+   * @throws IllegalArgumentException if no source is set for this service, if {@link #list} is set
+   *     without {@link #volumes}, or if {@link #volumeConditions} is set and the Controller service
+   *     has neither {@code ListVolumes} nor {@code ControllerGetVolume}
    */
   public ServerServiceDefinition addTo(ServerServiceDefinition driver) {
     String service = driver.getServiceDescriptor().getName();

@@ -1,21 +1,26 @@
 package io.github.csihealth.csi.driver;
 
 /**
- * What a driver knows of the health of its volumes or its storage. It may block.
+ * Supplies the health of a driver's volumes or storage backends to a {@link HealthService}. A
+ * source may block, and must be thread-safe, because it is called concurrently for different
+ * requests.
  *
- * @param <T> what it reports
+ * @param <T> the type of the result, such as {@code Optional<VolumeHealthReport>} for one volume
  */
 @FunctionalInterface
 public interface HealthSource<T> {
 
   /**
-   * The health as it is now.
+   * Returns the current health of the volume, volumes or storage backends that the request is for.
    *
-   * @throws Exception if the health cannot be told. A {@code StatusException} or {@code
-   *     StatusRuntimeException} of gRPC, also as the cause of another exception, chooses the code
-   *     and the description that the caller gets, but no trailers. UNIMPLEMENTED, UNKNOWN and OK
-   *     become INTERNAL: they would say that the driver has no health or is well. Of any other
-   *     exception, the caller gets INTERNAL and the name of its class
+   * <p>If you cannot determine the health, throw an exception, which fails the RPC. To choose the
+   * code and the description that the caller receives, throw gRPC's {@code StatusException} or
+   * {@code StatusRuntimeException}, directly or as the cause of another exception. Trailers are not
+   * sent. {@code UNIMPLEMENTED}, {@code UNKNOWN} and {@code OK} become {@code INTERNAL}, because
+   * they could be read as a driver without health support, or as success. For any other exception,
+   * the caller receives {@code INTERNAL} and the name of the exception's class.
+   *
+   * @throws Exception if the health cannot be determined
    */
   T get(HealthRequest request) throws Exception;
 }

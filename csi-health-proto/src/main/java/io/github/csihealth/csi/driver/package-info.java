@@ -1,7 +1,25 @@
 /**
- * The driver's side of volume health: {@link io.github.csihealth.csi.driver.HealthService} adds
- * health to a CSI driver, and asks a {@link io.github.csihealth.csi.driver.HealthSource} for it.
- * {@link io.github.csihealth.csi.driver.HealthResponses} builds single responses instead.
+ * Adds volume health to a CSI driver.
+ *
+ * <h2>Entry points</h2>
+ *
+ * <ul>
+ *   <li>To add the health RPCs to your driver's gRPC services, use {@link
+ *       io.github.csihealth.csi.driver.HealthService}. It takes care of capabilities, timeouts,
+ *       pagination and redaction.
+ *   <li>To supply the health, implement {@link io.github.csihealth.csi.driver.HealthSource},
+ *       usually as a lambda. For a node plugin, {@link io.github.csihealth.csi.mount.MountHealth}
+ *       is a ready-made source.
+ * </ul>
+ *
+ * <h2>Values</h2>
+ *
+ * <p>{@link io.github.csihealth.csi.driver.HealthRequest} is the request that a source receives.
+ *
+ * <h2>Advanced</h2>
+ *
+ * <p>If your own service classes implement the health RPCs, build their responses with {@link
+ * io.github.csihealth.csi.driver.HealthResponses}.
  */
 @NullMarked
 package io.github.csihealth.csi.driver;

@@ -5,23 +5,26 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A mount of some process. Compare two to see whether a container still has what the host shows.
+ * An entry in the mount table of a process. Compare two entries with {@link #showsSameAs} to check
+ * whether a container still has the same mount as the host.
  *
- * @param point the mount point, as the process names it
- * @param fileSystem the device number, which no other file system gets while this one is mounted
- *     anywhere
- * @param type such as {@code ext4} or {@code fuse.juicefs}
- * @param directory the part of the file system that is mounted. It ends with {@code //deleted} once
- *     it has been deleted
- * @param isReadOnly whether this mount or the whole file system is
+ * @param point the mount point, as that process sees it
+ * @param fileSystem the device number of the file system. No other file system gets that number
+ *     while this one is mounted anywhere
+ * @param type the file system type, such as {@code ext4} or {@code fuse.juicefs}
+ * @param directory the directory of the file system that is mounted, or the share for NFS. It ends
+ *     with {@code //deleted} once the directory has been deleted
+ * @param isReadOnly whether this mount, or the whole file system, is read-only
  */
 public record MountEntry(
     String point, String fileSystem, String type, String directory, boolean isReadOnly) {
 
   /**
-   * Reads a mount table, without accessing any mount. Of those on one point, the top one is last.
+   * Reads the mount table of a process, without accessing any of its mounts. If several mounts
+   * share a mount point, the topmost comes last.
    *
-   * @param process such as {@code /proc/self}
+   * @param process the directory of the process, such as {@code /proc/self}
+   * @throws IOException if the {@code mountinfo} file in that directory cannot be read
    */
   public static List<MountEntry> readAll(Path process) throws IOException {
     return MountTable.parse(process.resolve("mountinfo")).values().stream()
@@ -36,7 +39,10 @@ public record MountEntry(
         .toList();
   }
 
-  /** Whether both show the same directory, wherever they are mounted. */
+  /**
+   * Returns whether both entries mount the same directory of the same file system, regardless of
+   * their mount points.
+   */
   public boolean showsSameAs(MountEntry other) {
     return fileSystem.equals(other.fileSystem) && directory.equals(other.directory);
   }

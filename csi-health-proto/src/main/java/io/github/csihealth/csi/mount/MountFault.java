@@ -9,8 +9,10 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
 
 /**
- * The conditions that {@link MountHealth} reports. Their reasons are stable; later versions may add
- * constants. None is DataLoss, because a node cannot know what the backend still has.
+ * The conditions that {@link MountHealth} reports. Their reasons are stable, and later versions may
+ * add constants. The reason {@code MountSourceReplaced}, for a bind-mounted file that was replaced
+ * or deleted, has no constant. No condition has the status {@code DataLoss}, because a node cannot
+ * know which data the backend still has.
  */
 public enum MountFault {
   /** The directory exists, but nothing is mounted on it, or only the node's staging directory. */
@@ -21,7 +23,7 @@ public enum MountFault {
   DISCONNECTED(INACCESSIBLE, "MountDisconnected"),
   /** A system call has not returned within the timeout, or the device's I/O is stuck. */
   UNRESPONSIVE(DEGRADED, "MountUnresponsive"),
-  /** Reads are still unresponsive a minute later. */
+  /** Reads still hang a minute after the volume became {@link #UNRESPONSIVE}. */
   HUNG(INACCESSIBLE, "MountHung"),
   /** The directory of a bind mount, the target of a symbolic link, or a share was deleted. */
   SOURCE_DELETED(INACCESSIBLE, "MountSourceDeleted"),
@@ -29,9 +31,9 @@ public enum MountFault {
   SHUT_DOWN(INACCESSIBLE, "FilesystemShutDown"),
   /** The root directory fails with an I/O error. */
   UNREADABLE(INACCESSIBLE, "FilesystemUnreadable"),
-  /** The volume is meant to be writable, but the kernel or the server has made it read-only. */
+  /** The volume should be writable, but the kernel or the server has made it read-only. */
   READ_ONLY(DEGRADED, "FilesystemReadOnly"),
-  /** The file system has recorded errors, or fails in a way that has no other reason. */
+  /** The file system has recorded errors, or fails in a way that no other constant covers. */
   ERRORS(DEGRADED, "FilesystemErrors"),
   /** There is no usable space left. */
   FULL(DEGRADED, "VolumeFull"),
@@ -41,11 +43,11 @@ public enum MountFault {
   DEVICE_MISSING(INACCESSIBLE, "BlockDeviceMissing"),
   /** The device is offline, or reading it fails. */
   DEVICE_UNREADABLE(INACCESSIBLE, "BlockDeviceUnreadable"),
-  /** The path does not exist. */
+  /** The path does not exist, so the health is unknown. */
   PATH_NOT_FOUND(UNKNOWN, "PathNotFound"),
-  /** A check could not run, for example without permission. */
+  /** A check could not run, for example for lack of permission, so the health is unknown. */
   CHECK_FAILED(UNKNOWN, "MountCheckFailed"),
-  /** The server or FUSE daemon rejects what it allowed before, as for an evicted client. */
+  /** The server or FUSE daemon denies access that it allowed before, as after a client eviction. */
   ACCESS_LOST(INACCESSIBLE, "MountAccessLost"),
   /** A path of a multipath device is down, and another one works. */
   PATH_DOWN(DEGRADED, "StoragePathDown"),
@@ -62,18 +64,18 @@ public enum MountFault {
     this.reason = reason;
   }
 
-  /** The reason of the condition, such as {@code MountMissing}. */
+  /** Returns the reason of the condition, such as {@code MountMissing}. */
   public String reason() {
     return reason;
   }
 
-  /** Whether a report has this condition. */
+  /** Returns whether the report has a condition with this fault's reason. */
   public boolean isIn(VolumeHealthReport report) {
     return (status == UNKNOWN ? report.unknownConditions() : report.conditions())
         .stream().anyMatch(condition -> condition.reason().equals(reason));
   }
 
-  /** A report with only this condition. */
+  /** Returns a report whose only condition is this fault, with the given message. */
   public VolumeHealthReport report(String message) {
     return VolumeHealthReport.of(new VolumeHealthCondition(status, reason, message));
   }

@@ -36,16 +36,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects {@linkplain MountFault faults} of mounted file systems and raw block devices on Linux,
- * down to the paths of their devices.
+ * down to the disks and storage paths under them. Use it as the {@link HealthSource} of a node
+ * plugin, or call {@link #check} for any path.
  *
  * <pre>{@code
  * var mounts = MountHealth.defaults();
  * HealthService.on(threads).nodeVolumes(mounts).storage(mounts.storageOf("csi.vendor.com")).addTo(node);
  * }</pre>
  *
- * <p>By default nothing is written, no file stays open, and no device is read that could make the
- * read wait without end. Instances are thread-safe. Keep one for all volumes: it knows what each
- * has allowed so far, and starts no second thread for one that hangs.
+ * <p>By default, the checks write nothing, keep no file open, and read no device that could block
+ * the read indefinitely.
+ *
+ * <p>Instances are thread-safe. Share one between all volumes: it remembers which calls each volume
+ * has allowed, so that it can detect lost access, and it starts no second thread for a volume that
+ * hangs. A method that sets an option returns a new instance without that state, so set all options
+ * before the first check.
  */
 public final class MountHealth implements HealthSource<Optional<VolumeHealthReport>> {
 
@@ -83,16 +88,21 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
     this.checks = new PathCheck(options);
   }
 
-  /** All checks that write nothing and cannot block a detach, with a timeout of 5 seconds. */
+  /**
+   * Returns an instance that runs all checks that write nothing and cannot block a detach, with a
+   * timeout of 5 seconds.
+   */
   public static MountHealth defaults() {
     return new MountHealth(new Options(Path.of("/"), new Time(), DEFAULT_TIMEOUT, Set.of()));
   }
 
   /**
-   * Sets the time after which a system call, or pending I/O without progress, makes a volume
-   * unresponsive. Keep it below the timeout of the RPC.
+   * Returns a new instance with this timeout. A volume is {@linkplain MountFault#UNRESPONSIVE
+   * unresponsive} if a system call takes longer, or if its pending I/O makes no progress for that
+   * long. The default is 5 seconds. Keep it below the timeout of the RPC, so that a hang is
+   * reported as a condition instead of failing the RPC.
    *
-   * @throws IllegalArgumentException if it is not positive
+   * @throws IllegalArgumentException if {@code timeout} is not positive
    */
   public MountHealth withTimeout(Duration timeout) {
     checkArgument(
@@ -102,50 +112,59 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   }
 
   /**
-   * Also writes, syncs and deletes a file of 64 KiB in each read-write file system that shows no
-   * other fault. Only this finds what fails writes alone, such as an exhausted thin pool or an
-   * export that turned read-only. It skips the FUSE clients of object stores, and stops in a volume
-   * that refuses to delete the file.
+   * Returns a new instance that also writes, syncs and deletes a 64 KiB file in each read-write
+   * file system that shows no other fault. Only this probe detects faults that affect just writes,
+   * such as an exhausted thin pool or an export that has become read-only.
+   *
+   * <p>The probe skips the FUSE clients of object stores. It stops writing to a volume from which
+   * it cannot delete its file.
    */
   public MountHealth withWriteProbe() {
     return new MountHealth(options.with(Mode.WRITE_PROBE), access);
   }
 
   /**
-   * Also reads devices that may queue a request instead of failing it, such as multipath, Ceph RBD,
-   * NBD, NVMe over Fabrics and virtio disks. This finds a lost backend while the volume is idle,
-   * and one that fails each request, such as that of a blocklisted RBD client.
+   * Returns a new instance that also reads devices that may queue a request instead of failing it,
+   * such as multipath, Ceph RBD, NBD, NVMe over Fabrics and virtio disks. This detects a lost
+   * backend while the volume is idle, and a backend that fails every request, as it does for a
+   * blocklisted RBD client.
    *
-   * <p><b>A read that is queued cannot be cancelled.</b> Until the backend returns, the device
-   * cannot be detached, and this process survives even SIGKILL.
+   * <p><b>A queued read cannot be canceled.</b> Until the backend recovers, the device cannot be
+   * detached, and this process survives even SIGKILL.
    */
   public MountHealth withReadsOfAllDevices() {
     return new MountHealth(options.with(Mode.READ_ALL_DEVICES), access);
   }
 
   /**
-   * Says which volumes are meant to be writable. Without this, a read-only mount counts as
-   * intended, and a read-write mount as writable even if its pod only reads.
+   * Returns a new instance that uses this function to find out which volumes should be writable. By
+   * default, a read-only mount counts as intentional, and a read-write mount counts as writable
+   * even if its pod only reads.
    *
-   * @param access is given each path that is checked, as the caller or the request names it. That
-   *     is the staging path if a request has no publish path
+   * @param access receives each checked path, exactly as the caller or the request names it. For a
+   *     request without a publish path, that is the staging path. It must not return null
    */
   public MountHealth withAccess(Function<Path, VolumeAccess> access) {
     return new MountHealth(options, requireNonNull(access, "access"));
   }
 
   /**
-   * Skips opening a device or a volume's root directory where that is denied, instead of reporting
-   * unknown. The other checks still run, and need no capability.
+   * Returns a new instance for a process without privileges. If opening a device or a volume's root
+   * directory is denied, it skips that check instead of reporting unknown health. The other checks
+   * still run, and need no Linux capabilities.
    */
   public MountHealth unprivileged() {
     return new MountHealth(options.with(Mode.UNPRIVILEGED), access);
   }
 
   /**
-   * Adds a driver's own check, which also decides whether the volume exists. The results are
-   * {@linkplain VolumeHealthReport#combine combined}: what one check finds is reported, and one
-   * that fails clears nothing. If {@code own} throws and the mounts have no fault, the RPC fails.
+   * Returns a source that runs the driver's own check, and then the mount checks. The results are
+   * {@linkplain VolumeHealthReport#combine combined}: a fault that either finds is reported, and a
+   * check that fails clears no conditions.
+   *
+   * @param own the driver's check, which returns empty if the volume does not exist. If it throws,
+   *     the RPC fails unless the mount checks find a fault. {@code NOT_FOUND} and an {@link
+   *     InterruptedException} always fail the RPC
    */
   public HealthSource<Optional<VolumeHealthReport>> and(
       HealthSource<Optional<VolumeHealthReport>> own) {
@@ -172,12 +191,16 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   }
 
   /**
-   * A source for {@code NodeGetStorageHealth}, from the iSCSI sessions, Fibre Channel and NVMe
-   * paths and file servers of a driver's volumes on this node. The storage is degraded while some
-   * are down, and unreachable once all are down and no volume on them is accessible. Without
-   * volumes it has no conditions.
+   * Returns a source for {@code NodeGetStorageHealth}. It checks the iSCSI sessions, Fibre Channel
+   * and NVMe paths, and file servers that a driver's volumes use on this node.
    *
-   * @param driverName as in {@code GetPluginInfo}, by which the kubelet files the volumes
+   * <p>The storage is degraded while some of them are down. It is unreachable once all are down and
+   * no volume on them is accessible. If the node has no volumes of the driver, the report has no
+   * conditions.
+   *
+   * @param driverName the name that {@code GetPluginInfo} returns, by which the source finds the
+   *     volumes in the kubelet's directories
+   * @throws IllegalArgumentException if {@code driverName} is blank
    */
   public HealthSource<StorageHealthReport> storageOf(String driverName) {
     checkArgument(!driverName.isBlank(), "the driver name is empty");
@@ -194,8 +217,8 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   }
 
   /**
-   * Whether mounts that other namespaces make in a directory propagate to this process. If they do
-   * not, those volumes look missing here.
+   * Returns whether mounts that other mount namespaces create in this directory propagate to this
+   * process. If they do not, the checks report those volumes as missing.
    *
    * @throws IOException if the directory or the mount table cannot be read
    */
@@ -206,14 +229,17 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
         .isPresent();
   }
 
-  /** Checks a path at which a volume must be published. For many paths use {@link #checkAll}. */
+  /**
+   * Checks a path at which a volume is expected to be published, and returns its health. For many
+   * paths, use {@link #checkAll}.
+   */
   public VolumeHealthReport check(Path path) {
     return requireNonNull(checkAll(List.of(path)).get(path));
   }
 
   /**
-   * Checks paths at which volumes must be published. They share the mount table, and hung mounts
-   * time out concurrently.
+   * Checks several paths at which volumes are expected to be published. The checks share the mount
+   * table, and hung mounts time out concurrently.
    *
    * @return a report for each path, in the given order
    */
@@ -222,7 +248,10 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
         Maps.transformValues(remembered(paths, Duration.ZERO), Finding::report));
   }
 
-  /** Like {@link #checkAll}, and also tells what each path sits on and which layer has failed. */
+  /**
+   * Checks paths like {@link #checkAll}, and also returns the storage layers under each path and
+   * which of them has failed.
+   */
   public Map<Path, MountInspection> inspectAll(Collection<Path> paths) {
     return ImmutableMap.copyOf(
         Maps.transformEntries(
@@ -230,11 +259,15 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   }
 
   /**
-   * Checks the publish path of a request, or else the mounts at its staging path and the raw block
-   * devices that the kubelet has published from there. A volume that is not published yet has no
-   * conditions, or is unknown while the driver may be mounting it.
+   * Checks the volume of a {@code NodeGetVolumeHealth} request at its publish path. If the request
+   * has none, or that path does not exist, it checks the mounts at the staging path and the raw
+   * block devices that the kubelet has published from there.
    *
-   * @return never empty, since only the driver knows its volumes; see {@link #and}
+   * <p>A volume that is not published yet has no conditions, or is unknown while the driver may be
+   * mounting it.
+   *
+   * @return the report. It is never empty, because only the driver knows which volumes exist; add
+   *     that check with {@link #and}
    */
   @Override
   public Optional<VolumeHealthReport> get(HealthRequest request) {

@@ -4,11 +4,13 @@ import io.github.csihealth.model.VolumeHealthReport;
 import java.util.List;
 
 /**
- * The health of a path, and what it sits on.
+ * The health of a path, with the file system and the devices under it.
  *
- * @param layers the top of the stack; empty if it is neither on a device nor on a server
- * @param isStuck whether a system call of the check has not returned. It keeps the volume busy
- *     until it does, or this process exits
+ * @param report the health of the path
+ * @param layers the top layer of the storage stack, which leads to those below it; empty if the
+ *     path is neither on a device nor on a server
+ * @param isStuck whether a system call of the check has not returned. That call keeps the volume
+ *     busy until it returns or this process exits
  * @see MountHealth#inspectAll
  */
 public record MountInspection(

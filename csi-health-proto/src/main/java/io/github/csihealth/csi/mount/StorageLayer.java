@@ -3,12 +3,14 @@ package io.github.csihealth.csi.mount;
 import java.util.List;
 
 /**
- * A file system or a device that a volume sits on. The texts are for users, and may change.
+ * A file system or a device in the storage stack under a volume. The strings are meant for display,
+ * and may change in later versions.
  *
- * @param name such as {@code sdb} or {@code vg-data}
- * @param type such as {@code ext4}, {@code LVM}, {@code multipath} or {@code iSCSI}
- * @param fault empty unless this layer itself has failed or lost redundancy
- * @param layers what it sits on
+ * @param name the name of the layer, such as {@code sdb} or {@code vg-data}
+ * @param type the kind of layer, such as {@code ext4}, {@code LVM}, {@code multipath} or {@code
+ *     iSCSI}
+ * @param fault what is wrong; empty unless this layer itself has failed or lost redundancy
+ * @param layers the layers directly below this one
  */
 public record StorageLayer(String name, String type, String fault, List<StorageLayer> layers) {
 

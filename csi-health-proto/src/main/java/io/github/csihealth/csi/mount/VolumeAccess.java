@@ -1,15 +1,19 @@
 package io.github.csihealth.csi.mount;
 
 /**
- * What a volume is meant for, as its pod or its {@code NodePublishVolume} request says.
+ * Whether a volume should be writable, according to its pod or its {@code NodePublishVolume}
+ * request.
  *
  * @see MountHealth#withAccess
  */
 public enum VolumeAccess {
-  /** It must accept writes, so a read-only mount is a fault. */
+  /** The volume must accept writes, so a read-only mount is a fault. */
   READ_WRITE,
-  /** It is only read, so it is never full and never probed, however it is mounted. */
+  /**
+   * The volume is only read. It is never reported full and the write probe skips it, however it is
+   * mounted.
+   */
   READ_ONLY,
-  /** The mount's options decide. */
+  /** The mount options decide whether the volume should be writable. This is the default. */
   AS_MOUNTED
 }

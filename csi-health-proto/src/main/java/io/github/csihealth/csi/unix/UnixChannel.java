@@ -29,14 +29,15 @@ import java.net.UnixDomainSocketAddress;
  * }
  * }</pre>
  *
- * <p>It connects when the first call is made. While no driver listens, calls fail with UNAVAILABLE
- * and the reason, or wait if they are {@linkplain CallOptions#withWaitForReady() made so}. Each
- * call tries to connect again, so the channel works as soon as the driver is back.
+ * <p>The channel connects on the first call. While no driver is listening, calls fail with {@code
+ * UNAVAILABLE} and a description of the cause, or wait if they use {@link
+ * CallOptions#withWaitForReady()}. Each call tries to reconnect without backoff, so the channel
+ * works as soon as the driver is back.
  *
- * <p>An answer may have up to 64 MiB, which is enough for about 100,000 volumes on one page. A
- * larger one fails with RESOURCE_EXHAUSTED.
+ * <p>A response can be up to 64 MiB, which is enough for about 100,000 volumes on one page. A
+ * larger one fails with {@code RESOURCE_EXHAUSTED}.
  *
- * <p>It is safe for use by many threads.
+ * <p>Instances are thread-safe.
  */
 public final class UnixChannel implements AutoCloseable {
 
@@ -65,25 +66,28 @@ public final class UnixChannel implements AutoCloseable {
   }
 
   /**
-   * A channel to this socket, which need not exist yet.
+   * Opens a channel to this socket, which does not have to exist yet.
    *
-   * @throws IllegalArgumentException if the path has more than 106 bytes
+   * @throws IllegalArgumentException if the path is longer than 106 bytes
    */
   public static UnixChannel dial(UnixEndpoint endpoint) {
     return new UnixChannel(endpoint, endpoint.address());
   }
 
-  /** The channel for stubs. To end it, close this object: the channel alone leaves a thread. */
+  /**
+   * Returns the gRPC channel, for creating stubs. To shut it down, {@link #close} this object:
+   * shutting down only the gRPC channel leaks a thread.
+   */
   public ManagedChannel channel() {
     return channel;
   }
 
-  /** The socket that it connects to. */
+  /** Returns the socket that this channel connects to. */
   public UnixEndpoint endpoint() {
     return endpoint;
   }
 
-  /** Cancels all calls and ends the connection. Do not call it from a callback of gRPC. */
+  /** Cancels all calls and closes the connection. Do not call it from a gRPC callback. */
   @Override
   public void close() {
     channel.shutdownNow();

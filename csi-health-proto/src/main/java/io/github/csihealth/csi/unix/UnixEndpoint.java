@@ -10,17 +10,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The path of a Unix socket, as flags of CSI programs name it: {@code unix:///absolute/path},
- * {@code unix:path} or only the path. Nothing in the path is decoded or normalized. {@code
- * unix://csi.sock} is rejected, because {@code csi.sock} would be a host, and so are abstract
- * sockets, which Java does not support.
+ * The address of a Unix socket, in the forms that the flags of CSI drivers and sidecars use: {@code
+ * unix:///absolute/path}, {@code unix:path} or a plain path. The path is neither decoded nor
+ * normalized. {@code unix://csi.sock} is rejected, because {@code csi.sock} would be a host name.
+ * Abstract sockets are rejected too, because Java does not support them.
  *
- * <p>A path has at most {@value #MAX_PATH_BYTES} bytes of UTF-8. Java can use one byte less, so
- * {@link UnixChannel} and {@link UnixServer} refuse a path of exactly this length.
+ * <p>A path can have at most {@value #MAX_PATH_BYTES} bytes in UTF-8. Java supports one byte less,
+ * so {@link UnixChannel} and {@link UnixServer} reject a path of exactly that length.
  */
 public final class UnixEndpoint {
 
-  /** The limit of Linux. */
+  /** The maximum length of a socket path on Linux, in bytes. */
   public static final int MAX_PATH_BYTES = 107;
 
   private static final int MAX_BYTES_IN_JAVA = 106;
@@ -35,10 +35,10 @@ public final class UnixEndpoint {
   }
 
   /**
-   * Reads an endpoint.
+   * Parses an endpoint such as {@code unix:///csi/csi.sock}.
    *
-   * @throws IllegalArgumentException if it has no path, a path that is not valid, another scheme or
-   *     a host
+   * @throws IllegalArgumentException if the path is missing, invalid or too long, or if the
+   *     endpoint has a host or a scheme other than {@code unix:}
    */
   public static UnixEndpoint parse(String text) {
     requireNonNull(text, "text");
@@ -96,7 +96,7 @@ public final class UnixEndpoint {
     return path;
   }
 
-  /** The path, absolute or relative. */
+  /** Returns the path of the socket, which may be absolute or relative. */
   public String path() {
     return path;
   }
@@ -126,7 +126,7 @@ public final class UnixEndpoint {
     return path.hashCode();
   }
 
-  /** In the form {@code unix:path}. */
+  /** Returns the endpoint in the form {@code unix:path}. */
   @Override
   public String toString() {
     return SCHEME + path;

@@ -32,16 +32,16 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 
 /**
- * A gRPC server on a Unix socket, such as a CSI driver.
+ * A gRPC server on a Unix socket, for example for a CSI driver.
  *
  * <pre>{@code
  * UnixServer server = UnixServer.builder(endpoint).service(new MyController()).start();
  * }</pre>
  *
- * <p>The directory of the socket must exist. Who may connect depends on the permissions there and
- * on the umask.
+ * <p>The socket's directory must exist. Its permissions and the umask determine which users can
+ * connect.
  *
- * <p>It is safe for use by many threads.
+ * <p>Instances are thread-safe.
  */
 public final class UnixServer implements AutoCloseable {
 
@@ -56,22 +56,22 @@ public final class UnixServer implements AutoCloseable {
   }
 
   /**
-   * Begins to set a server up.
+   * Returns a builder for a server that listens on this socket.
    *
-   * @throws IllegalArgumentException if the path has more than 106 bytes
+   * @throws IllegalArgumentException if the path is longer than 106 bytes
    */
   public static Builder builder(UnixEndpoint endpoint) {
     return new Builder(endpoint);
   }
 
-  /** The socket that it listens on. */
+  /** Returns the socket that this server listens on. */
   public UnixEndpoint endpoint() {
     return endpoint;
   }
 
   /**
-   * Breaks the connection of a call, as a crash of the driver does. All calls on this connection
-   * fail with UNAVAILABLE. Other connections are not affected.
+   * Abruptly closes the connection that a call arrived on, to simulate a crash of the driver. All
+   * calls on that connection fail with {@code UNAVAILABLE}. Other connections are not affected.
    */
   @SuppressWarnings("ReferenceEquality") // Clients of a Unix socket have equal addresses.
   public void disconnect(ServerCall<?, ?> call) {
@@ -86,22 +86,24 @@ public final class UnixServer implements AutoCloseable {
   }
 
   /**
-   * Waits until the server has ended. It has only daemon threads, so the process of a driver ends
-   * unless a thread waits here.
+   * Blocks until the server has terminated. The server has only daemon threads, so a driver's
+   * process exits unless a thread waits here.
    */
   public void awaitTermination() throws InterruptedException {
     server.awaitTermination();
   }
 
   /**
-   * Ends the server after the calls that run now. The socket is deleted at once, so that nobody
-   * else connects. Calls that have not ended after this time are canceled. Call it when the process
-   * is asked to end, so that no mount is left half done:
+   * Shuts the server down gracefully, and blocks until it has stopped. The socket is deleted
+   * immediately, so that no new client connects, and running calls may finish. Call it on SIGTERM,
+   * so that no mount is left half done:
    *
    * <pre>{@code
    * Runtime.getRuntime().addShutdownHook(new Thread(() -> server.stop(Duration.ofSeconds(20))));
    * server.awaitTermination();
    * }</pre>
+   *
+   * @param patience how long to wait for running calls before they are canceled
    */
   public void stop(Duration patience) {
     server.shutdown();
@@ -113,7 +115,10 @@ public final class UnixServer implements AutoCloseable {
     close();
   }
 
-  /** Cancels all calls, closes all connections and deletes the socket. */
+  /**
+   * Shuts the server down immediately: cancels all calls, closes all connections and deletes the
+   * socket. To let running calls finish, use {@link #stop}.
+   */
   @Override
   public void close() {
     server.shutdownNow();
@@ -125,7 +130,7 @@ public final class UnixServer implements AutoCloseable {
     eventLoops.stop();
   }
 
-  /** Sets a server up. It is not safe for use by several threads at once. */
+  /** Configures and starts a {@link UnixServer}. A builder is not thread-safe. */
   public static final class Builder {
 
     private final UnixEndpoint endpoint;
@@ -140,31 +145,31 @@ public final class UnixServer implements AutoCloseable {
               .withChildOption(ChannelOption.SO_KEEPALIVE, null);
     }
 
-    /** Adds a service. It replaces one of the same name. */
+    /** Adds a service, replacing any earlier one of the same name. */
     public Builder service(ServerServiceDefinition service) {
       netty.addService(service);
       return this;
     }
 
-    /** Adds a service. It replaces one of the same name. */
+    /** Adds a service, replacing any earlier one of the same name. */
     public Builder service(BindableService service) {
       return service(service.bindService());
     }
 
-    /** Adds an interceptor for all services. The last one is called first. */
+    /** Adds an interceptor for all services. The interceptor that is added last runs first. */
     public Builder interceptor(ServerInterceptor interceptor) {
       netty.intercept(interceptor);
       return this;
     }
 
     /**
-     * Starts the server. It replaces a socket that a killed server has left.
+     * Starts the server. A stale socket that a killed server has left behind is replaced.
      *
-     * @throws FileAlreadyExistsException if there is a file of this name that is not a socket
-     * @throws BindException if another server listens there
-     * @throws NoSuchFileException if its directory does not exist
-     * @throws AccessDeniedException if this user may not create it
-     * @throws IOException if it cannot be created for another reason
+     * @throws FileAlreadyExistsException if the path exists and is not a socket
+     * @throws BindException if another server is listening on the socket
+     * @throws NoSuchFileException if the socket's directory does not exist
+     * @throws AccessDeniedException if the current user has no permission to create the socket
+     * @throws IOException if the socket cannot be created for another reason
      */
     public UnixServer start() throws IOException {
       try {

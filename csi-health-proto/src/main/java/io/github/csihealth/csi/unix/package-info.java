@@ -1,12 +1,23 @@
 /**
- * gRPC over Unix sockets, which CSI drivers listen on. It needs no native libraries.
+ * Runs gRPC over the Unix sockets that CSI drivers listen on, without native libraries.
  *
- * <p>{@link io.github.csihealth.csi.unix.UnixChannel} connects to a driver, and {@link
- * io.github.csihealth.csi.unix.UnixServer} serves one. To use them, add {@code io.grpc:grpc-netty}:
- * this module declares it as optional, since nothing else here needs it.
+ * <h2>Entry points</h2>
  *
- * <p>Netty 4.2 works, and so does Netty 4.1 from 4.1.112 on. Older versions delete the socket of a
- * server when the first connection ends.
+ * <ul>
+ *   <li>To connect to a driver, use {@link io.github.csihealth.csi.unix.UnixChannel}.
+ *   <li>To serve a driver, use {@link io.github.csihealth.csi.unix.UnixServer}.
+ * </ul>
+ *
+ * <h2>Values</h2>
+ *
+ * <p>{@link io.github.csihealth.csi.unix.UnixEndpoint} is the address of a socket, such as {@code
+ * unix:///csi/csi.sock}.
+ *
+ * <h2>Dependencies and logging</h2>
+ *
+ * <p>Add {@code io.grpc:grpc-netty} to your build. This module declares it as optional, because no
+ * other package needs it. Use Netty 4.2, or Netty 4.1 from 4.1.112 on. Older versions delete a
+ * server's socket when the first connection closes.
  *
  * <p>At level DEBUG, the logger {@code io.grpc.netty} prints all messages with their secrets. Keep
  * it at INFO or above.
