@@ -41,7 +41,7 @@ record Options(
   static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
 
   Options {
-    checkArgument(maxCalls > 0, "a poller needs at least one call, not %s", maxCalls);
+    checkArgument(maxCalls > 0, "maxCalls must be positive, not %s", maxCalls);
     timeout = clamp(timeout);
     spread = clamp(spread);
   }

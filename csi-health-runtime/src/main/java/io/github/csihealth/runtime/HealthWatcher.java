@@ -206,7 +206,7 @@ public final class HealthWatcher implements AutoCloseable {
 
   private void notifyListeners() {
     var sinceRefresh = Stopwatch.createStarted();
-    try (var task = supervisor.begin("the thread of the listeners")) {
+    try (var task = supervisor.begin("the listener thread")) {
       while (!isClosed) {
         task.mayWait(MAX_SLEEP);
         awaitInput();

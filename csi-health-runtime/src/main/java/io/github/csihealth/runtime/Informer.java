@@ -98,7 +98,7 @@ public final class Informer implements AutoCloseable {
   /** That of the informer's thread; null until it runs. */
   private volatile Supervisor.@Nullable Task task;
 
-  private volatile String lastError = "each watch ends at once";
+  private volatile String lastError = "each watch closes immediately";
 
   private volatile boolean isClosed;
 

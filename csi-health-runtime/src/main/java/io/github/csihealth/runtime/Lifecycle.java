@@ -279,7 +279,7 @@ final class Lifecycle {
 
   /** Whether the driver responds within one lease duration, which lets it restart. */
   private boolean driverResponds(LeaderElection election) {
-    try (var task = settings.supervisor().begin("a call of the driver")) {
+    try (var task = settings.supervisor().begin("a call to the driver")) {
       task.mayWait(election.leaseDuration);
       return settings.source().respondsWithin(election.leaseDuration);
     }

@@ -43,13 +43,13 @@ public final class MonitorException extends Exception {
   /** What to do about a failed request. */
   static String advice(ApiException error) {
     if (error.isRetryable()) {
-      return "check that it runs, and the client's server URL";
+      return "check that it is running, and the client's server URL";
     }
     if (error.isUnauthenticated()) {
       return "check the client's credentials";
     }
     return switch (error.status()) {
-      case 400 -> "check the claim selector";
+      case 400 -> "check the PVC label selector";
       case 403 -> "grant that permission";
       case 404 -> "check the namespace, and the client's server URL";
       default -> "check the client's server URL, certificates and credentials";

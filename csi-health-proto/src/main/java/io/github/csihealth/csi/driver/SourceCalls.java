@@ -115,8 +115,7 @@ final class SourceCalls<T> {
   /** The status for the caller. It has no description if the exception is none of gRPC. */
   private static Status told(Throwable error) {
     if (error instanceof TimeoutException) {
-      return Status.DEADLINE_EXCEEDED.withDescription(
-          "the driver did not find out the health in time");
+      return Status.DEADLINE_EXCEEDED.withDescription("the driver's health check timed out");
     }
     Status thrown = Status.fromThrowable(error);
     return switch (thrown.getCode()) {

@@ -374,7 +374,7 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
     var places = new Semaphore(CONCURRENT_CHECKS);
     for (Path path : paths) {
       VolumeAccess meant =
-          requireNonNull(access.apply(path), "the function of withAccess returned null");
+          requireNonNull(access.apply(path), "the function passed to withAccess returned null");
       places.acquireUninterruptibly();
       var unused =
           started

@@ -24,7 +24,10 @@ final class SocketAccess {
           new AccessDeniedException(
               endpoint.path(),
               null,
-              user() + " may not create a socket in " + directory + ": change who may write there");
+              user()
+                  + " may not create a socket in "
+                  + directory
+                  + ": grant write permission on it");
     } else if (Files.exists(socket) && !Files.isWritable(socket)) {
       explained = new AccessDeniedException(endpoint.path(), null, notAllowed());
     } else {
@@ -47,7 +50,7 @@ final class SocketAccess {
 
   private static String notAllowed() {
     return user()
-        + " may not use it: run as the user that it belongs to, or change its permissions and those"
+        + " may not use it: run as its owner, or change its permissions and those"
         + " of its directory";
   }
 

@@ -213,7 +213,7 @@ public final class UnixServer implements AutoCloseable {
         Files.deleteIfExists(path);
         return;
       }
-      throw new BindException("another server listens at " + endpoint);
+      throw new BindException("another server is listening on " + endpoint);
     }
   }
 }
