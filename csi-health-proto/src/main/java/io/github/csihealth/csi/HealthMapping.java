@@ -307,9 +307,9 @@ public final class HealthMapping {
 
   /**
    * Converts a report on a driver's storage backends to a {@code NodeGetStorageHealth} response.
-   * The response has at most 16 entries, the worst ones, because the kubelet would drop all of a
-   * longer response. If one check failed and another found a fault, the last entry has status 0 and
-   * the reason {@code HealthUnknown}.
+   * The response has at most 16 entries, the worst ones, because kubelet v1.37 would drop a longer
+   * response entirely. If one check failed and another found a fault, the last entry has status 0
+   * and the reason {@code HealthUnknown}.
    *
    * @throws StatusRuntimeException {@code INTERNAL} if the health is entirely unknown, because a
    *     response without conditions would mean healthy

@@ -387,8 +387,8 @@ public final class HealthWatcher implements AutoCloseable {
    * once more to show that the monitor is still running.
    *
    * <p>The method blocks while it reads from the API server. It reads only for a failure that has
-   * reached the minimum age and is not part of an outage. If a request fails or the thread is
-   * interrupted, the decision is not safe.
+   * reached the minimum age, and only if its cache does not already show an outage. If a request
+   * fails or the thread is interrupted, the decision is not safe.
    *
    * @throws IllegalArgumentException if the namespace is not watched
    */

@@ -148,9 +148,9 @@ public final class HealthService {
    * on at most 128 threads, and waits for one timeout in total. The sources receive no secrets from
    * these RPCs.
    *
-   * <p>If a source fails, the volume is abnormal with the message {@code HealthUnknown}, because
-   * the sidecar reads a missing condition as a recovery. The RPC still succeeds for its other
-   * callers.
+   * <p>If a source fails, the volume is abnormal with a message that starts with {@code
+   * HealthUnknown}, because the sidecar reads a missing condition as a recovery. The RPC still
+   * succeeds for its other callers.
    */
   public HealthService volumeConditions() {
     return with(conditions.offered());
