@@ -1,4 +1,13 @@
-/** The health that Kubernetes stores for volumes and storage backends, as immutable values. */
+/**
+ * Immutable values for the health that Kubernetes stores for volumes and storage backends, with
+ * their JSON. This module does no I/O and needs no Kubernetes client.
+ *
+ * <p>To read the health of a PersistentVolumeClaim (PVC), use {@link
+ * io.github.csihealth.model.Claim}. To read that of all volumes of a pod, use {@link
+ * io.github.csihealth.model.PodStorageHealth}. To report health from a driver or a controller,
+ * create a {@link io.github.csihealth.model.VolumeHealthReport}. The package {@link
+ * io.github.csihealth.model} lists the other types by task.
+ */
 module io.github.csihealth.model {
   requires static transitive org.jspecify;
   requires transitive com.fasterxml.jackson.databind;

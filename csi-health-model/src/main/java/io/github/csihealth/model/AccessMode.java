@@ -1,13 +1,20 @@
 package io.github.csihealth.model;
 
-/** How a persistent volume may be mounted. */
+/** An access mode of a PersistentVolume, which says how it may be mounted. */
 public enum AccessMode {
+  /** Read-write by a single node. */
   READ_WRITE_ONCE("ReadWriteOnce"),
+
+  /** Read-only by many nodes. */
   READ_ONLY_MANY("ReadOnlyMany"),
+
+  /** Read-write by many nodes. */
   READ_WRITE_MANY("ReadWriteMany"),
+
+  /** Read-write by a single pod. */
   READ_WRITE_ONCE_POD("ReadWriteOncePod"),
 
-  /** A mode that this version does not know. */
+  /** An access mode that this version of the library does not recognize. */
   UNKNOWN("Unknown");
 
   private final String value;
@@ -16,7 +23,7 @@ public enum AccessMode {
     this.value = value;
   }
 
-  /** The name in the Kubernetes API, such as {@code ReadWriteOnce}. */
+  /** Returns the name in the Kubernetes API, such as {@code ReadWriteOnce}. */
   public String value() {
     return value;
   }

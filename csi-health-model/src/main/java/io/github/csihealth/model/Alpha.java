@@ -7,15 +7,15 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Stands for something that is alpha in Kubernetes or CSI: they may still change or drop it, and
- * this library follows them. As far as they allow it, nothing is removed here without having been
- * deprecated before, as everywhere else.
+ * Marks a type that follows an alpha API of Kubernetes or the Container Storage Interface (CSI).
+ * Upstream may still change or drop that API, and this library will follow. As far as upstream
+ * allows, the usual rule still applies: nothing is removed without being deprecated first.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface Alpha {
 
-  /** What is alpha, and where. */
+  /** Returns which upstream API is alpha, and in which versions. */
   String value();
 }

@@ -12,21 +12,27 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a PersistentVolumeClaim says about health.
+ * The health of a PersistentVolumeClaim (PVC), with the fields that identify the PVC and its
+ * volume. Create one with {@link #parse}, and read {@link #health}.
  *
- * @param volumeName the persistent volume that the claim names; empty if none
- * @param isBound whether the claim's phase is Bound
- * @param health the stored health; {@link VolumeHealthStatus#ABSENT} if there is none
- * @param problems what could not be read, with its path
- * @param healthByPlace the health in each place that has some. The first is that in {@code health}
- * @param nodeHealth what the nodes say that use the volume, by the name of the node. Only
- *     csi-addons stores this in claims; Kubernetes has it in pods
- * @param annotations the annotations of the claim
+ * <p>Parsing throws only for text that is not JSON. Health that cannot be read is {@linkplain
+ * HealthState#UNKNOWN unknown}, never healthy, and {@link #problems} names the field.
+ *
+ * @param volumeName the PersistentVolume in {@code spec.volumeName}; empty if there is none
+ * @param isBound whether the PVC's phase is Bound
+ * @param health the stored health, from the first {@link HealthPlace} that has any; {@link
+ *     VolumeHealthStatus#ABSENT} if none has
+ * @param problems the fields that could not be parsed, each with its JSON path
+ * @param healthByPlace the health in each place that has any, in order of precedence. The first
+ *     entry is {@code health}
+ * @param nodeHealth the health that each node that uses the volume reports, by node name. Only
+ *     csi-addons stores this on PVCs; Kubernetes stores it on pods, see {@link Pod#volumeHealth}
+ * @param annotations all annotations of the PVC
  * @param healthNotBefore the PVC's creation time if its health may have come with a copy or a
  *     restore, otherwise null. Health from before that time describes another object. This applies
  *     to third-party annotations, which name no UID, and to PVCs that Velero restored
- * @param ownerPodUid the pod that controls the PVC, as for a generic ephemeral volume; empty if
- *     none
+ * @param ownerPodUid the UID of the pod that controls the PVC, as for a generic ephemeral volume;
+ *     empty if no pod does
  */
 public record Claim(
     String namespace,
@@ -55,7 +61,7 @@ public record Claim(
     annotations = ImmutableMap.copyOf(annotations);
   }
 
-  /** A PVC whose health is known to be its own. */
+  /** Creates a PVC whose health was not copied from another object, and that no pod owns. */
   public Claim(
       String namespace,
       String name,
@@ -84,7 +90,7 @@ public record Claim(
         "");
   }
 
-  /** A claim without annotations. */
+  /** Creates a PVC without annotations, whose health, if it has any, is in its status. */
   public Claim(
       String namespace,
       String name,
@@ -109,11 +115,15 @@ public record Claim(
   }
 
   /**
-   * Reads a claim as the API server sends it.
+   * Parses a PVC from the JSON that the API server returns.
    *
-   * <p>Health in the status counts first. Without it, that in {@link HealthAnnotation} counts, and
-   * then what the vSphere driver says.
+   * <p>{@link #health} comes from {@code status.healthStatus} if the PVC has it, otherwise from
+   * {@link HealthAnnotation}, and otherwise from the annotation of the vSphere driver. JSON that is
+   * not a PVC, such as a list or an error response, gives unknown health and a {@linkplain
+   * #problems problem}.
    *
+   * @param json the raw JSON. A typed Kubernetes client that does not know {@code healthStatus} may
+   *     drop that field, which makes the PVC look healthy
    * @throws IllegalArgumentException if the text is not JSON
    */
   public static Claim parse(String json) {
@@ -121,15 +131,16 @@ public record Claim(
   }
 
   /**
-   * Reads a PVC as {@link #parse} does, from a Jackson 2 tree, which is neither changed nor kept.
+   * Reads a PVC from a Jackson 2 tree, by the rules of {@link #parse}. The tree is neither modified
+   * nor retained.
    */
   public static Claim fromTree(JsonNode json) {
     return read(OBJECTS.only(json));
   }
 
   /**
-   * Reads the claims in a list, as the API server or {@code kubectl get -o json} gives it. Objects
-   * of other kinds in it are left out. What is no list is read as by {@link #parse}.
+   * Parses the PVCs in a list from the API server or from {@code kubectl get -o json}. Objects of
+   * other kinds are skipped. JSON that is not a list gives one element, as from {@link #parse}.
    *
    * @throws IllegalArgumentException if the text is not JSON
    */
@@ -186,28 +197,34 @@ public record Claim(
             .orElse(""));
   }
 
-  /** Where {@link #health} is stored. */
+  /**
+   * Returns where {@link #health} is stored, or {@link HealthPlace#NONE} if the PVC has no health.
+   */
   public HealthPlace place() {
     return Iterables.getFirst(healthByPlace.keySet(), HealthPlace.NONE);
   }
 
-  /** The health that is stored in one place; {@link VolumeHealthStatus#ABSENT} if there is none. */
+  /**
+   * Returns the health that is stored in one place, or {@link VolumeHealthStatus#ABSENT} if that
+   * place has none.
+   */
   public VolumeHealthStatus healthIn(HealthPlace place) {
     return healthByPlace.getOrDefault(place, VolumeHealthStatus.ABSENT);
   }
 
   /**
-   * When each node in {@link #nodeHealth} last checked the volume. A report stays on the PVC after
-   * its node stops checking, and proves nothing past this time. Nodes that give no time are
-   * omitted.
+   * Returns when each node in {@link #nodeHealth} last checked the volume, by node name. A report
+   * stays on the PVC after its node stops checking, and proves nothing past this time. Nodes that
+   * give no time are omitted.
    */
   public Map<String, Instant> nodeLastChecked() {
     return ForeignAnnotations.csiAddonsLastChecked(annotations);
   }
 
   /**
-   * Whether {@link #health} may be from before {@link #healthNotBefore}, and so about another
-   * object.
+   * Returns whether {@link #health} may have come with a copy or a restore, and so describe another
+   * object. That is the case if {@link #healthNotBefore} is set, and the transition time is earlier
+   * or missing.
    */
   public boolean mayHaveCopiedHealth() {
     Instant since = health.lastTransitionTime();

@@ -10,12 +10,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a CSINode says about the CSI drivers of a node and their storage backends.
+ * The CSI drivers of a node and the health of their storage backends, as its CSINode object stores
+ * them. Create one with {@link #parse}.
  *
+ * @param name the name of the node
  * @param drivers the names of the drivers that are registered on the node
- * @param storageHealth the stored health of the storage backends by driver name. Health whose
- *     driver cannot be read makes that of each registered driver unknown
- * @param problems what could not be read, with its path
+ * @param storageHealth the stored health of the storage backends, by driver name. If the driver
+ *     name of an entry cannot be parsed, each registered driver that would be healthy is unknown
+ * @param problems the fields that could not be parsed, each with its JSON path
  */
 public record CsiNode(
     String name,
@@ -32,7 +34,8 @@ public record CsiNode(
   }
 
   /**
-   * Reads a CSINode as the API server sends it.
+   * Parses a CSINode from the JSON that the API server returns. Health that cannot be read is
+   * unknown, and {@link #problems} names the field.
    *
    * @throws IllegalArgumentException if the text is not JSON
    */
@@ -41,8 +44,8 @@ public record CsiNode(
   }
 
   /**
-   * Reads the CSINodes in a list, as the API server or {@code kubectl get -o json} gives it.
-   * Objects of other kinds in it are left out. What is no list is read as by {@link #parse}.
+   * Parses the CSINodes in a list from the API server or from {@code kubectl get -o json}. Objects
+   * of other kinds are skipped. JSON that is not a list gives one element, as from {@link #parse}.
    *
    * @throws IllegalArgumentException if the text is not JSON
    */

@@ -4,7 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The queries that statuses and reports share.
+ * The health of a volume or a storage backend: either a {@linkplain HealthReport report}, which is
+ * what a driver says now, or a status, which is what Kubernetes stores.
+ *
+ * <p>Health can be unknown, so {@code !isHealthy()} does not mean that something has failed. Use
+ * {@link #state} to distinguish the two.
  *
  * @param <C> the type of the conditions
  */
@@ -12,28 +16,38 @@ public sealed interface Health<C extends HealthCondition<C>>
     permits VolumeHealthStatus, StorageHealthStatus, HealthReport {
 
   /**
-   * The conditions, the worst first, each key once. Being healthy is a {@link #state}, not an
-   * entry.
+   * Returns the conditions, most severe first, with one per {@linkplain HealthCondition key}.
+   * {@code Healthy} is a {@link #state}, and never appears here.
+   *
+   * <p>An empty list does not imply health, because an unknown report has no conditions either. Use
+   * {@link #isHealthy}.
    */
   List<C> conditions();
 
-  /** Distinguishes unhealthy, unknown, not reported and reported healthy. */
+  /** Returns whether the health is unhealthy, unknown, not reported or explicitly healthy. */
   HealthState state();
 
   /**
-   * Whether nothing adverse or unknown is reported. This includes {@link HealthState#NOT_REPORTED};
-   * use {@link #state} to require an explicit report.
+   * Returns whether nothing adverse or unknown is reported. This includes {@link
+   * HealthState#NOT_REPORTED}; use {@link #state} to require an explicit report.
    */
   default boolean isHealthy() {
     return conditions().isEmpty() && state() != HealthState.UNKNOWN;
   }
 
-  /** The most severe condition, if there is one. */
+  /** Returns the most severe of the {@link #conditions}, or empty if there are none. */
   default Optional<C> worst() {
     return conditions().stream().findFirst();
   }
 
-  /** How the conditions of {@code next} differ from these. Times are not compared. */
+  /**
+   * Returns the conditions that {@code next} adds, removes and changes, compared with this health.
+   * Transition times are ignored.
+   *
+   * <p>Only {@link #conditions} are compared, and an unknown report has none, so a diff with it
+   * lists all conditions as removed. To detect a recovery, compare with the status that {@code
+   * HealthReconciler.reconcile} returns for the report.
+   */
   default HealthDiff<C> diff(Health<C> next) {
     return HealthDiff.between(conditions(), next.conditions());
   }

@@ -6,27 +6,32 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The health of a claim in its annotations, for clusters whose API server does not store it in the
- * status. {@link Claim#parse} reads both.
+ * The annotations that store the health of a PersistentVolumeClaim (PVC) on clusters whose API
+ * server drops {@code status.healthStatus}, as it does while the {@code CSIVolumeHealth} feature
+ * gate is disabled. {@link Claim#parse} reads both places, so readers do not need this class.
  */
 public final class HealthAnnotation {
 
-  /** Holds the JSON that {@code status.healthStatus} would hold. */
+  /**
+   * The key of the annotation that holds the health, in the JSON of {@code status.healthStatus}.
+   */
   public static final String HEALTH = "csihealth.github.io/health";
 
   /**
-   * Holds the uid of the claim that the health is about. A claim that is copied or restored from a
-   * backup keeps its annotations, but has another uid.
+   * The key of the annotation that holds the UID of the PVC that the health describes. A PVC that
+   * is copied, or restored from a backup, keeps its annotations but gets a new UID, so that its
+   * health is ignored.
    */
   public static final String CLAIM_UID = "csihealth.github.io/health-claim-uid";
 
   private HealthAnnotation() {}
 
   /**
-   * The annotations that store this health.
+   * Returns the annotations that store this health on a PVC, for use in a JSON merge patch.
    *
-   * @return both of them, with null in place of a value if nothing is wrong: a JSON merge patch
-   *     then removes them
+   * @param claimUid the {@code metadata.uid} of the PVC
+   * @return the values of {@link #HEALTH} and {@link #CLAIM_UID}. If the health has no conditions,
+   *     both are null, which makes a merge patch remove them
    */
   public static Map<String, @Nullable String> of(VolumeHealthStatus health, String claimUid) {
     boolean isHealthy = health.conditions().isEmpty();

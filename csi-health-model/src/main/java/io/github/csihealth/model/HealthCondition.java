@@ -1,24 +1,32 @@
 package io.github.csihealth.model;
 
 /**
- * One thing that is wrong with a volume or a storage backend.
+ * One problem of a volume or a storage backend.
  *
- * <p>The natural order is by severity, then by reason. Conditions that compare as equal describe
- * the same problem and can stand in a list only once. Their messages and times may differ, so this
- * order is not consistent with {@code equals}.
+ * <p>A condition's <em>key</em> is its status and reason, and for a storage backend also its access
+ * mode and volume mode. Conditions with the same key describe the same problem, so a report or a
+ * status holds only one of them.
+ *
+ * <p>The natural order is by key: most severe first, then by reason. It ignores messages and times,
+ * so it is not consistent with {@code equals}.
+ *
+ * @param <C> the implementing type
  */
 public sealed interface HealthCondition<C extends HealthCondition<C>> extends Comparable<C>
     permits VolumeHealthCondition, StorageHealthCondition {
 
-  /** A short CamelCase name of the cause, such as {@code ReplicaDown}. */
+  /** Returns a short CamelCase name for the cause, such as {@code ReplicaDown}. */
   String reason();
 
-  /** Details for people; may be empty. */
+  /** Returns human-readable details, which may be empty. */
   String message();
 
-  /** Whether this version knows the status and modes. */
+  /**
+   * Returns whether this version of the library recognizes the status and any modes, so that none
+   * of them is {@code UNKNOWN}.
+   */
   boolean isKnown();
 
-  /** The same condition with another reason and message. */
+  /** Returns a copy of this condition with another reason and message. */
   C with(String reason, String message);
 }

@@ -4,9 +4,14 @@ import com.google.common.collect.ImmutableList;
 import java.util.List;
 
 /**
- * The difference between two lists of conditions, by key. Each list has the worst first.
+ * The difference between the conditions of an earlier and a later {@link Health}, as {@link
+ * Health#diff} returns it. Conditions are matched by {@linkplain HealthCondition key}, so one with
+ * a new status or reason is both removed and added. Each list is sorted, most severe first.
  *
- * @param changed the conditions whose message changed, with the new message
+ * @param <C> the type of the conditions
+ * @param added the conditions that only the later health has
+ * @param removed the conditions that only the earlier health has
+ * @param changed the conditions that both have with different messages, each with the later message
  */
 public record HealthDiff<C extends HealthCondition<C>>(
     List<C> added, List<C> removed, List<C> changed) {
@@ -30,7 +35,7 @@ public record HealthDiff<C extends HealthCondition<C>>(
             .toList());
   }
 
-  /** Whether nothing was added, removed or changed. */
+  /** Returns whether no condition was added, removed or changed. */
   public boolean isEmpty() {
     return added.isEmpty() && removed.isEmpty() && changed.isEmpty();
   }

@@ -10,26 +10,42 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON merge patch that stores or clears health, and leaves everything else alone.
+ * A JSON merge patch that stores or clears health, and leaves all other fields unchanged. Send
+ * {@link #body} to {@link #path} in a PATCH request with the {@link #contentType}.
  *
- * <p>A merge patch replaces lists whole. The patches for pods and CSINodes therefore repeat the
- * other entries and carry the {@code resourceVersion}. On a 409 Conflict, read the object again and
- * retry.
+ * <p>Use this class only if you store health entirely by yourself. It does not check that a
+ * PersistentVolumeClaim (PVC) is bound to your volume, retry, or notice that a disabled {@code
+ * CSIVolumeHealth} feature gate drops the health from a successful patch. For PVCs, {@code
+ * HealthMonitor} in {@code csi-health-runtime} and {@code ClaimHealthWriter} in {@code
+ * csi-health-reconcile} do all of that.
  *
- * <p>Kubernetes v1.37 cannot store healthy or unknown. For it, reported healthy clears the health,
- * and an unknown condition causes an {@link IllegalArgumentException}. Pass a status that {@code
- * HealthReconciler.reconcile} returned for the same version, so that the API server accepts it.
+ * <p>Pass a status that {@code HealthReconciler.reconcile} returned for the same {@link
+ * KubernetesVersion}, so that the API server accepts it. A status that is {@link
+ * HealthState#NOT_REPORTED} clears the stored health. Kubernetes v1.37 cannot store {@code Healthy}
+ * or {@code Unknown}: for that version, an explicitly healthy status clears the health too, and an
+ * unknown condition causes an {@link IllegalArgumentException}.
  *
- * @param path the status subresource to send a PATCH request to
+ * <p>A merge patch replaces a list as a whole. The patches for the status of pods and CSINodes
+ * therefore repeat the other entries, and carry the {@code resourceVersion} as a precondition. On a
+ * 409 Conflict, get the object again and build a new patch.
+ *
+ * @param path the path of the object's status subresource on the API server
+ * @param body the JSON of the patch
  */
 public record HealthPatch(String path, String body) {
 
-  /** The value of the Content-Type header. */
+  /** Returns the value for the Content-Type header, {@code application/merge-patch+json}. */
   public String contentType() {
     return "application/merge-patch+json";
   }
 
-  /** Sets the health of a PVC. The API server rejects it if the PVC was recreated. */
+  /**
+   * Returns a patch that sets or clears the {@code status.healthStatus} of a PVC. It carries the
+   * PVC's UID, so the API server rejects it if the PVC was deleted and recreated.
+   *
+   * @param health the result of {@code HealthReconciler.reconcile} for the same version
+   * @throws IllegalArgumentException if the version is v1.37 and a condition is unknown
+   */
   public static HealthPatch ofClaim(
       Claim claim, VolumeHealthStatus health, KubernetesVersion version) {
     var patch = JsonNodeFactory.instance.objectNode();
@@ -42,10 +58,14 @@ public record HealthPatch(String path, String body) {
   }
 
   /**
-   * Sets the health of one volume of a pod.
+   * Returns a patch that sets or clears the health of one volume in the status of a pod. If the pod
+   * has changed, the API server responds with 409 Conflict; get it again and build a new patch.
    *
-   * @param podJson the pod as the API server sent it
-   * @throws IllegalArgumentException if it is not a pod with a resourceVersion
+   * @param podJson the pod as the API server returned it
+   * @param volumeName the name of the volume in the pod's {@code spec.volumes}
+   * @param health the result of {@code HealthReconciler.reconcile} for the same version
+   * @throws IllegalArgumentException if the JSON is not a pod with a {@code resourceVersion}, or if
+   *     the version is v1.37 and a condition is unknown
    */
   public static HealthPatch ofPod(
       String podJson, String volumeName, VolumeHealthStatus health, KubernetesVersion version) {
@@ -61,10 +81,14 @@ public record HealthPatch(String path, String body) {
   }
 
   /**
-   * Sets the storage health of one driver on a CSINode.
+   * Returns a patch that sets or clears the storage health of one driver on a CSINode. If the
+   * CSINode has changed, the API server responds with 409 Conflict; get it again and build a new
+   * patch.
    *
-   * @param csiNodeJson the CSINode as the API server sent it
-   * @throws IllegalArgumentException if it is not a CSINode with a resourceVersion
+   * @param csiNodeJson the CSINode as the API server returned it
+   * @param health the result of {@code HealthReconciler.reconcile} for the same version
+   * @throws IllegalArgumentException if the JSON is not a CSINode with a {@code resourceVersion},
+   *     or if the version is v1.37 and a condition is unknown
    */
   public static HealthPatch ofCsiNode(
       String csiNodeJson, String driver, StorageHealthStatus health, KubernetesVersion version) {

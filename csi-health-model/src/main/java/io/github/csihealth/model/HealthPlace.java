@@ -1,16 +1,22 @@
 package io.github.csihealth.model;
 
-/** Where a claim stores its health, the place that counts first. New places may be added. */
+/**
+ * Where a PersistentVolumeClaim (PVC) stores its health, in order of precedence: {@link
+ * Claim#health} comes from the first place that has any. Later versions may add places.
+ */
 public enum HealthPlace {
-  /** The claim's {@code status.healthStatus}, as KEP-1432 has it. */
+  /** The PVC's {@code status.healthStatus}, which KEP-1432 defines. */
   STATUS,
 
-  /** {@link HealthAnnotation}, on clusters whose API server does not store health in the status. */
+  /**
+   * The {@link HealthAnnotation}, for clusters whose API server does not store health in the
+   * status.
+   */
   ANNOTATION,
 
   /** The annotation of the vSphere driver, {@code volumehealth.storage.kubernetes.io/health}. */
   VSPHERE,
 
-  /** Nowhere: the claim stores no health. */
+  /** The PVC stores no health. */
   NONE
 }

@@ -9,7 +9,12 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What volume and storage reports have in common.
+ * The health that a driver reports now: the base class of {@link VolumeHealthReport} and {@link
+ * StorageHealthReport}. Reports are immutable, and are repaired at creation so that the API server
+ * accepts their conditions.
+ *
+ * <p>A report is healthy, has adverse conditions, or is {@linkplain #isUnknown unknown}. One that
+ * was combined from several checks can have adverse conditions and be unknown too.
  *
  * @param <C> the type of the conditions
  */
@@ -79,34 +84,49 @@ public abstract sealed class HealthReport<C extends HealthCondition<C>> implemen
         .collect(ImmutableList.toImmutableList());
   }
 
-  /** The conditions that can be written, the worst first. None means healthy or unknown. */
+  /**
+   * Returns the adverse conditions, most severe first, in a form that the API server accepts. The
+   * list is empty for both a healthy and an unknown report; use {@link #isHealthy} to distinguish
+   * them.
+   */
   @Override
   public final List<C> conditions() {
     return conditions;
   }
 
-  /** What was changed or left out to make the report valid; the first 20 if there are more. */
+  /**
+   * Returns a description of each repair or omission that made the report valid, for your log. The
+   * list has at most 20 entries.
+   */
   public final List<String> problems() {
     return problems;
   }
 
   /**
-   * Whether the health is not known, or after {@code combine} only in part. Such a report is not
-   * healthy, and clears no adverse condition.
+   * Returns whether the health is unknown or, if one of several {@linkplain
+   * VolumeHealthReport#combine combined} checks failed, known only in part. Such a report is not
+   * healthy, and clears no stored adverse condition.
    */
   public final boolean isUnknown() {
     return !unknown.isEmpty();
   }
 
   /**
-   * The known ones of these conditions, updated and extended by this report: the worst 16, sorted.
+   * Returns the union of the stored conditions and those of this report, which replace stored ones
+   * with the same key. Unknown conditions are dropped, and the 16 most severe are kept, in order.
+   *
+   * <p>This is one step of {@code HealthReconciler.reconcile}, which you should use to compute the
+   * status to store.
    */
   public final List<C> addedTo(List<C> stored) {
     return ReportedConditions.valid(
         MapList.of(ImmutableList.copyOf(Iterables.concat(conditions, stored))), new ArrayList<>());
   }
 
-  /** The conditions that make this report {@linkplain #isUnknown unknown}. */
+  /**
+   * Returns the conditions that make this report {@linkplain #isUnknown unknown}, or an empty list
+   * if it is not unknown.
+   */
   public final List<C> unknownConditions() {
     return unknown;
   }

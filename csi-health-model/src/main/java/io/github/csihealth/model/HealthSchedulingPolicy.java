@@ -8,28 +8,31 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a node should not run pods that use a driver's volumes: the {@code
+ * Rules for when the pods that use a driver's volumes should avoid a node: the {@code
  * spec.healthSchedulingPolicy} that KEP-1432 proposes for CSIDriver objects. No released Kubernetes
- * version stores this field yet. Until then, keep the object in a file or a ConfigMap.
+ * version stores this field, so keep the object in a file or a ConfigMap.
  *
  * <pre>{@code
  * HealthSchedulingPolicy policy = HealthSchedulingPolicy.parse(csiDriverJson);
  * boolean avoid = policy.avoids(CsiNode.parse(nodeJson), PersistentVolume.parse(volumeJson));
  * }</pre>
  *
- * @param driver the name of the CSI driver whose volumes the policy is for
- * @param rules one that matches is enough; without rules no node is avoided
- * @param problems what could not be read, with its path. A rule that was read only in part never
- *     matches
+ * @param driver the name of the CSI driver to whose volumes the policy applies
+ * @param rules the rules, of which any one must match for a node to be avoided. Without rules, no
+ *     node is avoided
+ * @param problems the fields that could not be parsed, each with its JSON path. A rule with such a
+ *     field never matches, because that field may have narrowed it
  */
 @Alpha("only proposed by KEP-1432: no version of Kubernetes has it")
 public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<String> problems) {
 
   /**
-   * Matches conditions of storage backends.
+   * A rule that matches the conditions of a storage backend by their status.
    *
-   * @param accessModes the rule is for volumes with one of these access modes; empty for all
-   * @param volumeMode the rule is for volumes of this mode; null for both
+   * @param status the status that a condition must have; {@code UNKNOWN} never matches
+   * @param accessModes limits the rule to volumes with one of these access modes; empty for all
+   *     volumes
+   * @param volumeMode limits the rule to volumes of this mode; null for both modes
    */
   public record Rule(
       StorageHealthStatusType status,
@@ -78,11 +81,11 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
   }
 
   /**
-   * Reads the policy of a CSIDriver object in JSON or YAML. YAML needs the library {@code
-   * com.fasterxml.jackson.dataformat:jackson-dataformat-yaml} beside this one.
+   * Parses the policy of a CSIDriver object from JSON or YAML. For YAML, add a dependency on {@code
+   * com.fasterxml.jackson.dataformat:jackson-dataformat-yaml}.
    *
-   * @throws IllegalArgumentException if the text is neither, or if it is YAML and the library is
-   *     missing
+   * @throws IllegalArgumentException if the text is neither JSON nor YAML, or if it is YAML and
+   *     that dependency is missing
    */
   public static HealthSchedulingPolicy parse(String csiDriverJson) {
     JsonPart driver = new ObjectsOfKind("CSIDriver").only(JsonText.readJsonOrYaml(csiDriverJson));
@@ -95,8 +98,10 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
   }
 
   /**
-   * Whether pods that use this volume should avoid the node. Stored health counts only while the
-   * driver is registered on the node, since nobody updates it afterwards.
+   * Returns whether pods that use this volume should avoid the node, because a rule matches a
+   * condition of the driver's storage backend there. The result is false for a volume of another
+   * driver. It is also false if the driver is no longer registered on the node, because nothing
+   * updates its stored health then.
    */
   public boolean avoids(CsiNode node, PersistentVolume volume) {
     return !driver.isEmpty()

@@ -1,18 +1,22 @@
 package io.github.csihealth.model;
 
-/** What is known about the health of a volume or a storage backend, the worst first. */
+/**
+ * A summary of the health of a volume or a storage backend. The constants are ordered from worst to
+ * best.
+ */
 public enum HealthState {
-  /** There is an adverse condition. */
+  /** There is at least one adverse condition. */
   UNHEALTHY,
 
   /**
-   * Something was reported that is not recognized, or could not be read. Never treat it as healthy.
+   * The health could not be determined, recognized or parsed. Treat it as neither healthy nor
+   * failed.
    */
   UNKNOWN,
 
-  /** Nothing is stored. On Kubernetes v1.37, this is also how a healthy volume looks. */
+  /** No health is stored. On Kubernetes v1.37, this is also how a healthy volume looks. */
   NOT_REPORTED,
 
-  /** It was explicitly reported as healthy. */
+  /** The volume or backend was explicitly reported as healthy. */
   REPORTED_HEALTHY
 }

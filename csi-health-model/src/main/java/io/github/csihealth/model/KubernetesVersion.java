@@ -1,11 +1,19 @@
 package io.github.csihealth.model;
 
-/** The Kubernetes versions whose health APIs differ. Reading needs no version; writing does. */
+/**
+ * The Kubernetes versions whose health APIs differ. You need a version only to write health,
+ * because the parsers read all of them.
+ */
 @Alpha("the health API is alpha in Kubernetes v1.37 and v1.38")
 public enum KubernetesVersion {
-  /** Pods have {@code status.volumeHealth}. Only adverse conditions can be stored. */
+  /**
+   * Kubernetes v1.37, which stores only adverse conditions. Pods have {@code status.volumeHealth}.
+   */
   V1_37,
 
-  /** Pods have {@code status.volumeStatuses}. Healthy and unknown are conditions too. */
+  /**
+   * Kubernetes v1.38, which also stores {@code Healthy} and {@code Unknown} as conditions. Pods
+   * have {@code status.volumeStatuses}.
+   */
   V1_38
 }

@@ -33,10 +33,11 @@ public final class LabelSelector {
   }
 
   /**
-   * Parses the syntax of {@code kubectl --selector}. An empty selector matches everything.
+   * Parses a selector in the syntax of {@code kubectl --selector}. An empty selector matches
+   * everything.
    *
-   * @throws IllegalArgumentException if kubectl would reject it, as for an empty term, or a key or
-   *     value that no label can have
+   * @throws IllegalArgumentException if kubectl would reject the selector, for example because of
+   *     an empty term, or an invalid label key or value
    */
   public static LabelSelector parse(String text) {
     List<String> terms = text.isBlank() ? List.of() : TERMS.splitToList(text);
@@ -44,7 +45,9 @@ public final class LabelSelector {
     return new LabelSelector(terms.stream().map(LabelSelector::term).toList());
   }
 
-  /** Whether the labels, such as {@link Pod#labels}, satisfy every term. */
+  /**
+   * Returns whether the labels, such as {@link Pod#labels}, satisfy every term of this selector.
+   */
   public boolean matches(Map<String, String> labels) {
     return terms.stream().allMatch(term -> term.test(labels));
   }

@@ -7,14 +7,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a PersistentVolume says about the claim and the driver behind it.
+ * The fields of a PersistentVolume (PV) that link a CSI driver's volume to its
+ * PersistentVolumeClaim (PVC). A PV stores no health itself. Create one with {@link #parse}.
  *
- * @param driver the name of the CSI driver; empty if the volume is not a CSI volume
- * @param volumeHandle the driver's id of the volume
- * @param claimUid the uid of the claim that the volume is reserved for; empty if none
- * @param isBound whether the volume's phase is Bound. A Terminating PV stays Bound, and in use,
- *     until its PVC is deleted
- * @param problems what could not be read, with its path
+ * @param driver the name of the CSI driver; empty if this is not a CSI volume
+ * @param volumeHandle the driver's ID of the volume, from {@code spec.csi.volumeHandle}. Reports
+ *     are keyed by it
+ * @param claimUid the UID of the PVC that the PV is reserved for; empty if there is none
+ * @param isBound whether the PV's phase is Bound. A Terminating PV stays Bound, and in use, until
+ *     its PVC is deleted
+ * @param volumeMode the volume mode, which is {@code FILESYSTEM} if the PV names none
+ * @param problems the fields that could not be parsed, each with its JSON path
  */
 public record PersistentVolume(
     String name,
@@ -33,7 +36,7 @@ public record PersistentVolume(
     problems = ImmutableList.copyOf(problems);
   }
 
-  /** A volume that was read without problems. */
+  /** Creates a PV with no {@link #problems}. */
   public PersistentVolume(
       String name,
       String driver,
@@ -46,7 +49,8 @@ public record PersistentVolume(
   }
 
   /**
-   * Reads a volume as the API server sends it.
+   * Parses a PV from the JSON that the API server returns. Fields that cannot be read are listed in
+   * {@link #problems}.
    *
    * @throws IllegalArgumentException if the text is not JSON
    */
@@ -55,15 +59,16 @@ public record PersistentVolume(
   }
 
   /**
-   * Reads a PV as {@link #parse} does, from a Jackson 2 tree, which is neither changed nor kept.
+   * Reads a PV from a Jackson 2 tree, by the rules of {@link #parse}. The tree is neither modified
+   * nor retained.
    */
   public static PersistentVolume fromTree(JsonNode json) {
     return read(OBJECTS.only(json));
   }
 
   /**
-   * Reads the volumes in a list, as the API server or {@code kubectl get -o json} gives it. Objects
-   * of other kinds in it are left out. What is no list is read as by {@link #parse}.
+   * Parses the PVs in a list from the API server or from {@code kubectl get -o json}. Objects of
+   * other kinds are skipped. JSON that is not a list gives one element, as from {@link #parse}.
    *
    * @throws IllegalArgumentException if the text is not JSON
    */
@@ -89,7 +94,11 @@ public record PersistentVolume(
         volume.problems());
   }
 
-  /** Whether volume and claim are bound to each other. Both must say so. */
+  /**
+   * Returns whether this PV and the PVC are bound to each other: both are Bound, the PV names the
+   * PVC's UID, and the PVC names the PV. A recreated PVC therefore does not match its predecessor's
+   * PV.
+   */
   public boolean isBoundTo(Claim claim) {
     return isBound
         && claim.isBound()

@@ -8,16 +8,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a Pod says about the health of its volumes, as its node sees them.
+ * The volumes of a pod, and their health as the pod's node reports it. Create one with {@link
+ * #parse}. To include the health on its PersistentVolumeClaims (PVCs) and its node's CSINode, pass
+ * it to {@link PodStorageHealth#of}.
  *
- * @param volumeHealth the health in the status, by the name of the volume in the pod
- * @param problems what could not be read, with its path
- * @param nodeName empty until the pod is scheduled
- * @param volumes the volumes that can have health: those of PVCs, and inline CSI volumes
- * @param annotatedHealth the health in {@link PodHealthAnnotation}, by the name of the volume.
- *     Anyone who may edit the pod can set it. If it is unreadable, each volume is unknown
- * @param isRunning whether it is Running, not terminating, and not waiting for a new sandbox, as
- *     after a reboot. See also {@link #hasMountedVolumes}
+ * @param volumeHealth the health in the pod's status, by the volume's name in the pod
+ * @param problems the fields that could not be parsed, each with its JSON path
+ * @param nodeName the pod's node; empty until the pod is scheduled
+ * @param volumes the volumes that can have health: those with a PVC, and inline CSI volumes
+ * @param annotatedHealth the health in the {@link PodHealthAnnotation}, by the volume's name in the
+ *     pod. Anyone who may edit the pod can set it. If the annotation cannot be parsed, each volume
+ *     is unknown
+ * @param isRunning whether the pod is Running, is not terminating, and is not waiting for a new
+ *     sandbox, as after a reboot. See also {@link #hasMountedVolumes(JsonNode)}
  */
 public record Pod(
     String namespace,
@@ -32,9 +35,10 @@ public record Pod(
     boolean isRunning) {
 
   /**
-   * A volume in the spec of a pod.
+   * A volume in a pod's {@code spec.volumes}.
    *
-   * @param claimName its PVC; empty for an inline CSI volume
+   * @param name the volume's name in the pod
+   * @param claimName the name of its PVC; empty for an inline CSI volume
    * @param isEphemeral whether it is a generic ephemeral volume, whose PVC the pod must own
    * @param inlineDriver the driver of an inline CSI volume; otherwise empty
    */
@@ -61,7 +65,7 @@ public record Pod(
     labels = ImmutableMap.copyOf(labels);
   }
 
-  /** A pod without annotations or labels that is not running. */
+  /** Creates a pod that is not running, and has no labels or annotated health. */
   public Pod(
       String namespace,
       String name,
@@ -74,7 +78,7 @@ public record Pod(
         namespace, name, uid, volumeHealth, problems, nodeName, volumes, Map.of(), Map.of(), false);
   }
 
-  /** A pod without its spec. */
+  /** Creates a pod that is not running, and has no node, volumes, labels or annotated health. */
   public Pod(
       String namespace,
       String name,
@@ -85,7 +89,8 @@ public record Pod(
   }
 
   /**
-   * Reads a pod as the API server sends it, in the shape of Kubernetes v1.37 or v1.38.
+   * Parses a pod from the JSON that the API server of Kubernetes v1.37 or v1.38 returns. Health
+   * that cannot be read is unknown, and {@link #problems} names the field.
    *
    * @throws IllegalArgumentException if the text is not JSON
    */
@@ -94,15 +99,16 @@ public record Pod(
   }
 
   /**
-   * Reads a pod as {@link #parse} does, from a Jackson 2 tree, which is neither changed nor kept.
+   * Reads a pod from a Jackson 2 tree, by the rules of {@link #parse}. The tree is neither modified
+   * nor retained.
    */
   public static Pod fromTree(JsonNode json) {
     return read(OBJECTS.only(json));
   }
 
   /**
-   * Reads the pods in a list, as the API server or {@code kubectl get -o json} gives it. Objects of
-   * other kinds in it are left out. What is no list is read as by {@link #parse}.
+   * Parses the pods in a list from the API server or from {@code kubectl get -o json}. Objects of
+   * other kinds are skipped. JSON that is not a list gives one element, as from {@link #parse}.
    *
    * @throws IllegalArgumentException if the text is not JSON
    */
@@ -154,8 +160,11 @@ public record Pod(
   }
 
   /**
-   * Whether the kubelet has mounted a pod's volumes and must keep them mounted. Beyond {@link
-   * #isRunning}, that holds while a Pending pod pulls images or runs its init containers.
+   * Returns whether the kubelet has mounted a pod's volumes and must keep them mounted. That is
+   * true for a pod that {@link #isRunning}, and also for a Pending pod that is pulling images or
+   * running its init containers. It is false for a terminating pod.
+   *
+   * @param json the pod as the API server returned it
    */
   public static boolean hasMountedVolumes(JsonNode json) {
     return hasMountedVolumes(OBJECTS.only(json));

@@ -10,12 +10,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The annotation in which a node agent stores the health of a pod's volumes, since the status
- * belongs to the kubelet. {@link Pod#annotatedHealth} reads it.
+ * The annotation in which a node agent stores the health of a pod's volumes, because the health in
+ * the pod's status belongs to the kubelet. To read it, use {@link Pod#annotatedHealth}. To write
+ * it, prefer {@code NodeHealthController} in {@code csi-health-reconcile}, which also retries and
+ * emits Events.
  */
 public final class PodHealthAnnotation {
 
-  /** Holds {@code podUid}, and {@code volumeHealth} as in the pod status of Kubernetes v1.37. */
+  /**
+   * The key of the annotation. Its value is JSON with the fields {@code podUid} and {@code
+   * volumeHealth}, the latter as in the pod status of Kubernetes v1.37.
+   */
   public static final String NAME = "csihealth.github.io/volume-health";
 
   /** A quarter of what all annotations of an object may have. */
@@ -24,7 +29,10 @@ public final class PodHealthAnnotation {
   private PodHealthAnnotation() {}
 
   /**
-   * What the annotation can hold: the unhealthy volumes, without messages if they exceed 64 KiB.
+   * Returns the part of this health that the annotation stores: the volumes that are not healthy.
+   * Their messages are omitted if the annotation would otherwise exceed 64 KiB.
+   *
+   * @param health the health of each volume, by its name in the pod
    */
   public static Map<String, VolumeHealthStatus> storable(Map<String, VolumeHealthStatus> health) {
     Map<String, VolumeHealthStatus> unhealthy =
@@ -36,10 +44,10 @@ public final class PodHealthAnnotation {
   }
 
   /**
-   * A patch that replaces the annotation, or removes it if all volumes are healthy. The API server
-   * rejects it if the pod was recreated.
+   * Returns a patch that replaces the whole annotation, or removes it if all volumes are healthy.
+   * It carries the pod's UID, so the API server rejects it if the pod was recreated.
    *
-   * @param health by the name of the volume in the pod
+   * @param health the health of all of the pod's volumes, by their names in the pod
    */
   public static HealthPatch patch(Pod pod, Map<String, VolumeHealthStatus> health) {
     Map<String, VolumeHealthStatus> stored = storable(health);

@@ -16,20 +16,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The health of all storage of one pod, joined from its PVCs, its own status and its node's
- * CSINode.
+ * The health of all storage of one pod, joined from its PersistentVolumeClaims (PVCs), its own
+ * status and annotation, and its node's CSINode.
  *
  * <pre>{@code
  * PodStorageHealth storage = PodStorageHealth.of(pod, claims, volumes, csiNode);
  * storage.worst().ifPresent(finding -> log(finding.volume(), finding.source(), finding.since()));
  * }</pre>
  *
- * @param findings what is wrong or unknown: the worst first, then the oldest. Reports from
- *     different sources are never merged
+ * <p>In an operator, {@code HealthWatcher} in {@code csi-health-runtime} fetches and joins these
+ * objects for you.
+ *
+ * @param findings the adverse and unknown conditions: most severe first, then oldest first. Reports
+ *     from different sources are never merged
  * @param isReportedHealthy whether there are no findings, and each volume was explicitly reported
  *     as healthy
- * @param healthySince the latest stored transition to healthy; null with findings, or if none is
- *     stored
+ * @param healthySince the time of the latest stored transition to healthy; null if there are
+ *     findings, or no time is stored
  */
 public record PodStorageHealth(
     String podUid,
@@ -41,36 +44,50 @@ public record PodStorageHealth(
       Comparator.comparing(Finding::severity)
           .thenComparing(finding -> Objects.requireNonNullElse(finding.since, Instant.MAX));
 
-  /** Who reported a finding. */
+  /** The component that reported a finding. */
   public enum Source {
-    /** The driver's controller plugin, about the volume. Stored on the PVC. */
+    /**
+     * The driver's controller plugin, which reports on the volume. The health is stored on the PVC.
+     */
     CONTROLLER,
 
     /**
-     * The node plugin, about the volume on the pod's node. Stored on the pod, or by csi-addons on
-     * the PVC.
+     * The driver's node plugin, which reports on the volume as the pod's node sees it. The health
+     * is stored on the pod, or by csi-addons on the PVC.
      */
     NODE,
 
-    /** The node plugin, about the storage backend. Stored on the CSINode. */
+    /**
+     * The driver's node plugin, which reports on the storage backend. The health is stored on the
+     * CSINode.
+     */
     NODE_STORAGE,
 
-    /** A node agent, about the mount on the pod's node. Stored in {@link PodHealthAnnotation}. */
+    /**
+     * A node agent, which reports on the mount on the pod's node. The health is stored in the
+     * {@link PodHealthAnnotation}.
+     */
     NODE_AGENT,
 
-    /** Nobody: an object is missing or does not fit, so the health is unknown. */
+    /**
+     * No component reported the finding. The health is unknown because an object is missing or
+     * cannot be used, such as a PVC that is not Bound.
+     */
     NONE
   }
 
   /**
    * One condition that affects one volume of the pod.
    *
-   * @param volume the name of the volume in the pod
-   * @param claimName its PVC; empty for an inline volume
+   * @param volume the volume's name in the pod
+   * @param claimName the name of its PVC; empty for an inline volume
    * @param severity what the condition means for the volume; an unreachable backend is {@code
    *     INACCESSIBLE}
-   * @param since the condition has held at least since then; null if no time is stored
-   * @param lastChecked when a report that must be renewed was last confirmed; otherwise null
+   * @param condition a {@link StorageHealthCondition} if the source is {@link Source#NODE_STORAGE},
+   *     otherwise a {@link VolumeHealthCondition}
+   * @param since the condition has held at least since this time; null if no time is stored
+   * @param lastChecked when the report was last confirmed, if it must be renewed as those of
+   *     csi-addons must; otherwise null
    */
   public record Finding(
       String volume,
@@ -81,7 +98,11 @@ public record PodStorageHealth(
       @Nullable Instant since,
       @Nullable Instant lastChecked) {
 
-    /** For how long the condition has provably held; empty if no time is known. */
+    /**
+     * Returns how long the condition is known to have held: from {@link #since} until {@code now},
+     * or until {@link #lastChecked} if that is earlier. The result is empty if no time is stored,
+     * and never negative.
+     */
     public Optional<Duration> age(Instant now) {
       Instant end = lastChecked == null ? now : Comparators.min(lastChecked, now);
       return Optional.ofNullable(since)
@@ -132,7 +153,9 @@ public record PodStorageHealth(
           JsonShapes.text(lastChecked));
     }
 
-    /** Reads like {@code volume data: Degraded/Slow (NODE, since 2026-01-01T00:00:00Z)}. */
+    /**
+     * Returns a text such as {@code volume data: Degraded/Slow (NODE, since 2026-01-01T00:00:00Z)}.
+     */
     @Override
     public String toString() {
       return "volume %s: %s/%s (%s%s)"
@@ -152,14 +175,15 @@ public record PodStorageHealth(
   }
 
   /**
-   * Joins the objects. PVCs and PVs that the pod does not use are ignored. This searches the
-   * collections, so for many pods use {@link #ofAll}.
+   * Returns the storage health of one pod. PVCs and PersistentVolumes (PVs) that the pod does not
+   * use are ignored. This method searches the collections, so for many pods use {@link #ofAll}.
    *
-   * @param claims a PVC that is missing or not Bound makes its volume unknown
-   * @param volumes needed to match the conditions of the CSINode by driver, access mode and volume
-   *     mode
+   * @param claims the pod's PVCs. One that is missing or not Bound makes its volume unknown
+   * @param volumes the PVs of those PVCs, which are needed to match the CSINode's conditions by
+   *     driver, access mode and volume mode. While the CSINode has conditions, a missing PV makes
+   *     its volume unknown
    * @param csiNode the CSINode of the pod's node; null if there is none
-   * @throws IllegalArgumentException if the CSINode is that of another node
+   * @throws IllegalArgumentException if the CSINode belongs to another node
    */
   public static PodStorageHealth of(
       Pod pod,
@@ -170,9 +194,10 @@ public record PodStorageHealth(
   }
 
   /**
-   * Joins the objects for many pods, in time that is linear in their number.
+   * Returns the storage health of many pods, by the rules of {@link #of}, in time that is linear in
+   * the number of objects.
    *
-   * @return the health of each pod, in the same order
+   * @return the health of each pod, in the order of {@code pods}
    */
   public static List<PodStorageHealth> ofAll(
       Collection<Pod> pods,
@@ -200,12 +225,18 @@ public record PodStorageHealth(
         .toList();
   }
 
-  /** Whether nothing adverse or unknown is reported, as in {@link Health#isHealthy}. */
+  /**
+   * Returns whether nothing adverse or unknown is reported. This includes {@link
+   * HealthState#NOT_REPORTED}; use {@link #state} to require an explicit report.
+   */
   public boolean isHealthy() {
     return findings.isEmpty();
   }
 
-  /** Distinguishes unhealthy, unknown, not reported and reported healthy. */
+  /**
+   * Returns whether the pod's storage is unhealthy, unknown, not reported or explicitly healthy.
+   * The most severe finding decides.
+   */
   public HealthState state() {
     return worst()
         .map(
@@ -216,19 +247,22 @@ public record PodStorageHealth(
         .orElse(isReportedHealthy ? HealthState.REPORTED_HEALTHY : HealthState.NOT_REPORTED);
   }
 
-  /** Whether a finding has this severity. */
+  /** Returns whether any finding has exactly this severity. */
   public boolean has(VolumeHealthStatusType severity) {
     return findings.stream().anyMatch(finding -> finding.severity == severity);
   }
 
-  /** The most severe finding, if there is one. */
+  /**
+   * Returns the most severe finding, or the oldest of several such. The result is empty if there
+   * are no findings.
+   */
   public Optional<Finding> worst() {
     return findings.stream().findFirst();
   }
 
   /**
-   * Since when the worst finding has held, or the storage has been healthy; empty if no time is
-   * known.
+   * Returns since when the {@linkplain #worst worst} finding has held or, without findings, since
+   * when the storage has been healthy. The result is empty if no time is known.
    */
   public Optional<Instant> since() {
     return Optional.ofNullable(findings.isEmpty() ? healthySince : findings.get(0).since);

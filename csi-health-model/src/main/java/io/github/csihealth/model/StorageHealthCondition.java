@@ -17,16 +17,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that is wrong with a storage backend. Status, reason and both modes identify it.
+ * One problem of a storage backend, as a node sees it. Its key is its status, its reason and both
+ * modes: a report or a status holds one condition per key.
  *
- * @param message details for users; null becomes empty, so an exception's message can be passed
- * @param accessMode the volumes that are affected; null for those of all access modes
- * @param volumeMode the volumes that are affected; null for those of both modes
- * @param lastTransitionTime since when the condition holds, in whole seconds; null in a report, and
- *     if nobody stored it
- * @param statusText the status as the Kubernetes API names it, also if this version does not
- *     recognize it. It is part of the key, but {@code equals} treats all unrecognized statuses
- *     alike
+ * @param status the severity
+ * @param reason a short CamelCase name for the cause, such as {@code PathLost}
+ * @param message human-readable details. Null becomes empty, so you can pass an exception's message
+ * @param accessMode limits the condition to volumes with this access mode; null for all access
+ *     modes
+ * @param volumeMode limits the condition to volumes of this mode; null for both modes
+ * @param lastTransitionTime when the condition began, truncated to seconds; null in a report, and
+ *     if no time is stored
+ * @param statusText the name of the status in the Kubernetes API, which is kept even if this
+ *     version of the library does not recognize it. It is part of the key, but {@code equals}
+ *     treats all unrecognized statuses alike
  */
 @Alpha("Kubernetes v1.37 stores it only behind the alpha feature gate CSIVolumeHealth")
 public record StorageHealthCondition(
@@ -58,7 +62,7 @@ public record StorageHealthCondition(
         lastTransitionTime == null ? null : lastTransitionTime.truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** A condition with the usual name of its status. */
+  /** Creates a condition whose {@link #statusText} is the standard name of its status. */
   public StorageHealthCondition(
       StorageHealthStatusType status,
       String reason,
@@ -76,7 +80,7 @@ public record StorageHealthCondition(
         "");
   }
 
-  /** A reported condition that affects all volumes. */
+  /** Creates a condition for a report. It affects all volumes, and has no transition time. */
   public StorageHealthCondition(
       StorageHealthStatusType status, String reason, @Nullable String message) {
     this(status, reason, message, null, null, null);
@@ -116,7 +120,7 @@ public record StorageHealthCondition(
         status, reason, message, accessMode, volumeMode, lastTransitionTime, statusText);
   }
 
-  /** The same condition with another time. */
+  /** Returns a copy of this condition with another {@link #lastTransitionTime}. */
   public StorageHealthCondition since(@Nullable Instant lastTransitionTime) {
     return new StorageHealthCondition(
         status, reason, message, accessMode, volumeMode, lastTransitionTime, statusText);
@@ -143,7 +147,9 @@ public record StorageHealthCondition(
     return Objects.hash(status, reason, message, accessMode, volumeMode, lastTransitionTime);
   }
 
-  /** Reads like {@code StorageDegraded/PathLost volumeMode=Block: 1 of 2 paths is down}. */
+  /**
+   * Returns a text such as {@code StorageDegraded/PathLost volumeMode=Block: 1 of 2 paths is down}.
+   */
   @Override
   public String toString() {
     return statusText

@@ -6,15 +6,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What is wrong with a storage backend now. It is made valid when it is created, just as a {@link
- * VolumeHealthReport}.
+ * The health of a storage backend as a driver reports it now. Use {@link #HEALTHY}, {@link
+ * #of(StorageHealthCondition...) of} with the conditions that you found, or {@link #UNKNOWN} if the
+ * check failed.
+ *
+ * <p>A report is immutable. It is repaired at creation by the same rules as a {@link
+ * VolumeHealthReport}, so that the API server accepts it, and {@link #problems()} lists the
+ * repairs.
  */
 public final class StorageHealthReport extends HealthReport<StorageHealthCondition> {
 
-  /** Nothing is wrong. */
+  /** The report for a healthy backend. It clears all stored conditions. */
   public static final StorageHealthReport HEALTHY = of();
 
-  /** The health cannot be determined now. Stored adverse conditions stay. */
+  /**
+   * The report for a backend whose health cannot be determined now. It is not healthy, and stored
+   * adverse conditions stay.
+   */
   public static final StorageHealthReport UNKNOWN =
       of(new StorageHealthCondition(StorageHealthStatusType.UNKNOWN, "HealthUnknown", ""));
 
@@ -26,19 +34,31 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
     super(all, problems);
   }
 
-  /** A report of these conditions, in any order. None means healthy. */
+  /**
+   * Returns a report of these conditions, which may be in any order. Without conditions, it is
+   * healthy. If all have an unknown status or mode, it is {@linkplain #isUnknown unknown}; beside
+   * known conditions, those are ignored.
+   */
   public static StorageHealthReport of(StorageHealthCondition... conditions) {
     return of(List.of(conditions));
   }
 
-  /** A report of these conditions, in any order. None means healthy. */
+  /**
+   * Returns a report of these conditions, which may be in any order. For an empty list, it is
+   * healthy. If all have an unknown status or mode, it is {@linkplain #isUnknown unknown}; beside
+   * known conditions, those are ignored.
+   */
   public static StorageHealthReport of(List<StorageHealthCondition> conditions) {
     return new StorageHealthReport(conditions);
   }
 
   /**
-   * The result of several checks. If one is unknown, so is the result: it adds the conditions that
-   * the others found, and clears none. Without any check it is unknown too.
+   * Returns one report for several separate checks of a backend, with the conditions of all of
+   * them. If any check is unknown, so is the result: it adds the conditions that the others found,
+   * but clears no stored one.
+   *
+   * @param checks the result of each check; pass {@link #UNKNOWN} for one that failed. An empty
+   *     list gives {@link #UNKNOWN}
    */
   public static StorageHealthReport combine(List<StorageHealthReport> checks) {
     return checks.isEmpty()
@@ -48,8 +68,9 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
   }
 
   /**
-   * What is known after this report. If it is unknown, even in part, the conditions of the earlier
-   * report stay. Otherwise it replaces them.
+   * Returns what is known if this report follows an earlier one. Normally that is this report. If
+   * it is {@linkplain #isUnknown unknown}, even in part, the result is unknown too, and keeps the
+   * earlier conditions.
    */
   public StorageHealthReport after(StorageHealthReport earlier) {
     return isUnknown()
@@ -57,7 +78,9 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
         : this;
   }
 
-  /** Whether one of the {@link #conditions} or {@link #unknownConditions} has this status. */
+  /**
+   * Returns whether any of the {@link #conditions} or {@link #unknownConditions} has this status.
+   */
   public boolean has(StorageHealthStatusType status) {
     return all().stream().anyMatch(condition -> condition.status() == status);
   }

@@ -12,14 +12,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored health of one driver's storage backend: an entry of a CSINode's {@code
- * status.storageHealth}.
+ * The health of one driver's storage backend as Kubernetes stores it: an entry in a CSINode's
+ * {@code status.storageHealth}. Read it from {@link CsiNode#storageHealth}. To compute the next
+ * status after a {@link StorageHealthReport}, use {@code HealthReconciler.reconcile} in {@code
+ * csi-health-reconcile}.
  *
- * @param conditions what is wrong, the worst first; of several with one status, reason and modes,
- *     the first stays
- * @param isReportedHealthy whether it explicitly says healthy, as Kubernetes v1.38 does; false with
- *     conditions
- * @param healthySince since when it says so, in whole seconds; otherwise null
+ * @param conditions the adverse and unknown conditions, most severe first. Of several with the same
+ *     status, reason and modes, the first is kept
+ * @param isReportedHealthy whether the backend is explicitly healthy, as Kubernetes v1.38 can
+ *     store; always false if there are conditions
+ * @param healthySince when the backend became explicitly healthy, truncated to seconds; null if it
+ *     is not, or no time is stored
  */
 @Alpha("Kubernetes v1.37 stores it only behind the alpha feature gate CSIVolumeHealth")
 public record StorageHealthStatus(
@@ -28,7 +31,10 @@ public record StorageHealthStatus(
     @Nullable Instant healthySince)
     implements Health<StorageHealthCondition> {
 
-  /** No health is stored. */
+  /**
+   * The status of a backend for which no health is stored. Its state is {@link
+   * HealthState#NOT_REPORTED}.
+   */
   public static final StorageHealthStatus ABSENT = new StorageHealthStatus(List.of());
 
   public StorageHealthStatus {
@@ -40,12 +46,19 @@ public record StorageHealthStatus(
             : null;
   }
 
-  /** A status with these conditions. Without any, it is {@link HealthState#NOT_REPORTED}. */
+  /**
+   * Creates a status with these conditions. Without any, its state is {@link
+   * HealthState#NOT_REPORTED}.
+   */
   public StorageHealthStatus(List<StorageHealthCondition> conditions) {
     this(conditions, false, null);
   }
 
-  /** A status that explicitly says healthy. Kubernetes stores it from v1.38 on. */
+  /**
+   * Returns a status that is explicitly healthy. Kubernetes can store it from v1.38 on.
+   *
+   * @param since when the backend became healthy; null if that is not known
+   */
   public static StorageHealthStatus reportedHealthy(@Nullable Instant since) {
     return new StorageHealthStatus(List.of(), true, since);
   }
@@ -64,30 +77,41 @@ public record StorageHealthStatus(
     return MapList.state(conditions, isReportedHealthy);
   }
 
-  /** Whether a condition has this status. */
+  /** Returns whether any condition has this status. */
   public boolean has(StorageHealthStatusType status) {
     return conditions.stream().anyMatch(condition -> condition.status() == status);
   }
 
-  /** The conditions with this status and reason: one for each combination of modes. */
+  /**
+   * Returns the conditions with this status and reason. There can be one for each combination of
+   * access mode and volume mode.
+   */
   public List<StorageHealthCondition> get(StorageHealthStatusType status, String reason) {
     return conditions.stream()
         .filter(condition -> condition.status() == status && condition.reason().equals(reason))
         .toList();
   }
 
-  /** A copy with this condition, which replaces one with the same status, reason and modes. */
+  /**
+   * Returns a copy with this condition, which replaces any with the same status, reason and modes.
+   * The condition is not validated, and no transition time is set.
+   */
   public StorageHealthStatus with(StorageHealthCondition condition) {
     return new StorageHealthStatus(MapList.with(conditions, condition));
   }
 
-  /** A copy without the conditions that {@link #get} finds. */
+  /**
+   * Returns a copy without the conditions that have this status and reason, whatever their modes.
+   */
   public StorageHealthStatus without(StorageHealthStatusType status, String reason) {
     var rest = new ArrayList<>(conditions);
     return rest.removeAll(get(status, reason)) ? new StorageHealthStatus(rest) : this;
   }
 
-  /** The JSON of an entry in a CSINode's {@code status.storageHealth}. */
+  /**
+   * Returns the JSON of this driver's entry in a CSINode's {@code status.storageHealth}. To update
+   * a CSINode, use {@link HealthPatch#ofCsiNode}, which keeps the entries of other drivers.
+   */
   public String toJson(String driverName) {
     return toTree(driverName).toString();
   }

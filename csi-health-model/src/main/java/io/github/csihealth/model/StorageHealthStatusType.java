@@ -1,6 +1,9 @@
 package io.github.csihealth.model;
 
-/** How bad a condition of a storage backend is, the worst first. */
+/**
+ * The severity of a storage backend's condition. The constants are ordered from most to least
+ * severe, with {@link #UNKNOWN} last.
+ */
 @Alpha("the list of statuses is alpha in Kubernetes v1.37 and CSI v1.14")
 public enum StorageHealthStatusType {
   /** The node cannot reach the backend. */
@@ -9,7 +12,10 @@ public enum StorageHealthStatusType {
   /** The backend works, but slower or with less redundancy than it should. */
   STORAGE_DEGRADED("StorageDegraded"),
 
-  /** A status that Kubernetes or this version does not recognize. It is never healthy. */
+  /**
+   * The health could not be determined, or has a status that this version of the library does not
+   * recognize. It never counts as healthy.
+   */
   UNKNOWN("StorageHealthUnknown");
 
   private final String value;
@@ -18,7 +24,10 @@ public enum StorageHealthStatusType {
     this.value = value;
   }
 
-  /** What this means for the volumes that it affects. */
+  /**
+   * Returns what this status means for the volumes that it affects. For example, an unreachable
+   * backend makes them {@code INACCESSIBLE}.
+   */
   public VolumeHealthStatusType severity() {
     return switch (this) {
       case STORAGE_UNREACHABLE -> VolumeHealthStatusType.INACCESSIBLE;
@@ -27,7 +36,7 @@ public enum StorageHealthStatusType {
     };
   }
 
-  /** The name in the Kubernetes API, such as {@code StorageDegraded}. */
+  /** Returns the name in the Kubernetes API, such as {@code StorageDegraded}. */
   public String value() {
     return value;
   }

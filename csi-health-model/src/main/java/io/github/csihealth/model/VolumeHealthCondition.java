@@ -9,12 +9,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that is wrong with a volume. Status and reason identify it.
+ * One problem of a volume. Its key is its status and reason: a report or a status holds one
+ * condition per key.
  *
- * @param message details for users; null becomes empty, so an exception's message can be passed
- * @param statusText the status as the Kubernetes API names it, also if this version does not
- *     recognize it. It is part of the key, but {@code equals} treats all unrecognized statuses
- *     alike
+ * @param status the severity
+ * @param reason a short CamelCase name for the cause, such as {@code ReplicaDown}. Keep it stable
+ *     while the problem lasts, because a new reason counts as a transition
+ * @param message human-readable details. Null becomes empty, so you can pass an exception's message
+ * @param statusText the name of the status in the Kubernetes API, which is kept even if this
+ *     version of the library does not recognize it. It is part of the key, but {@code equals}
+ *     treats all unrecognized statuses alike
  */
 @Alpha("Kubernetes v1.37 stores it only behind the alpha feature gate CSIVolumeHealth")
 public record VolumeHealthCondition(
@@ -31,15 +35,16 @@ public record VolumeHealthCondition(
             : status.value();
   }
 
-  /** A condition with the usual name of its status. */
+  /** Creates a condition whose {@link #statusText} is the standard name of its status. */
   public VolumeHealthCondition(
       VolumeHealthStatusType status, String reason, @Nullable String message) {
     this(status, reason, Strings.nullToEmpty(message), "");
   }
 
   /**
-   * What the first alpha of volume health, before CSI v1.13, calls abnormal. It does not say how
-   * bad that is. So this is the mildest status, since programs act on the others.
+   * Returns the condition {@code Degraded/VolumeConditionAbnormal}, for a volume that the legacy
+   * {@code VolumeCondition} API, from before CSI v1.13, calls abnormal. That API has no severity,
+   * so the mildest status is used, because automation acts on the others.
    */
   public static VolumeHealthCondition abnormal(@Nullable String message) {
     return new VolumeHealthCondition(
@@ -86,7 +91,7 @@ public record VolumeHealthCondition(
     return 31 * (31 * status.hashCode() + reason.hashCode()) + message.hashCode();
   }
 
-  /** Reads like {@code Degraded/ReplicaDown: 1 of 3 replicas is down}. */
+  /** Returns a text such as {@code Degraded/ReplicaDown: 1 of 3 replicas is down}. */
   @Override
   public String toString() {
     return statusText + "/" + reason + (message.isEmpty() ? "" : ": " + message);

@@ -6,19 +6,31 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What is wrong with a volume now.
+ * The health of a volume as a driver reports it now. Use {@link #HEALTHY}, {@link
+ * #of(VolumeHealthCondition...) of} with the conditions that you found, or {@link #UNKNOWN} if the
+ * check failed. Unless it is unknown, a report replaces all stored conditions, so include every
+ * current problem.
  *
- * <p>A report is made valid when it is created, so it can always be written: duplicates are merged,
- * reasons that the API server refuses are rewritten, long messages are cut, and of more than 16
- * conditions the worst are kept. {@link #problems()} lists every change. Of duplicates, the one
- * with the bytewise smallest message stays.
+ * <p>A report is immutable. The API server rejects a whole status for one invalid condition, so a
+ * report is repaired at creation, and {@link #problems()} lists the repairs:
+ *
+ * <ul>
+ *   <li>Of conditions with the same status and reason, the one with the bytewise smallest message
+ *       is kept.
+ *   <li>An invalid reason is rewritten.
+ *   <li>A message is truncated to 1,024 bytes.
+ *   <li>Of more than 16 conditions, the most severe are kept.
+ * </ul>
  */
 public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition> {
 
-  /** Nothing is wrong. */
+  /** The report for a healthy volume. It clears all stored conditions. */
   public static final VolumeHealthReport HEALTHY = new VolumeHealthReport(List.of());
 
-  /** Nobody can tell now. It never means healthy: stored adverse conditions stay. */
+  /**
+   * The report for a volume whose health cannot be determined now. It is not healthy, and stored
+   * adverse conditions stay.
+   */
   public static final VolumeHealthReport UNKNOWN =
       of(new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "HealthUnknown", ""));
 
@@ -34,28 +46,43 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
     super(one, other);
   }
 
-  /** A report of these conditions, in any order. None means healthy. */
+  /**
+   * Returns a report of these conditions, which may be in any order. Without conditions, it is
+   * healthy. If all have an unknown status, it is {@linkplain #isUnknown unknown}; beside known
+   * conditions, those are ignored.
+   */
   public static VolumeHealthReport of(VolumeHealthCondition... conditions) {
     return of(List.of(conditions));
   }
 
-  /** A report of these conditions, in any order. None means healthy. */
+  /**
+   * Returns a report of these conditions, which may be in any order. For an empty list, it is
+   * healthy. If all have an unknown status, it is {@linkplain #isUnknown unknown}; beside known
+   * conditions, those are ignored.
+   */
   public static VolumeHealthReport of(List<VolumeHealthCondition> conditions) {
     return conditions.isEmpty() ? HEALTHY : new VolumeHealthReport(conditions);
   }
 
   /**
-   * Two parts of one report, such as the entries of a volume on two pages: what is wrong in one of
-   * them is wrong. As within a single report, what is unknown is ignored beside known conditions.
-   * So use {@link #combine} for separate checks, or a failed one would clear what it found earlier.
+   * Returns a report with the conditions of two parts of one response, such as the entries for a
+   * volume on two pages of a list.
+   *
+   * <p>As within a single report, an unknown part is ignored if the other has adverse conditions.
+   * For separate checks, use {@link #combine} instead, or a failed check would clear the conditions
+   * that it found earlier.
    */
   public VolumeHealthReport plus(VolumeHealthReport other) {
     return new VolumeHealthReport(this, other);
   }
 
   /**
-   * The result of several checks. If one is unknown, so is the result: it adds the conditions that
-   * the others found, and clears none. Without any check it is unknown too.
+   * Returns one report for several separate checks of a volume, with the conditions of all of them.
+   * If any check is unknown, so is the result: it adds the conditions that the others found, but
+   * clears no stored one.
+   *
+   * @param checks the result of each check; pass {@link #UNKNOWN} for one that failed. An empty
+   *     list gives {@link #UNKNOWN}
    */
   public static VolumeHealthReport combine(List<VolumeHealthReport> checks) {
     return checks.isEmpty()
@@ -65,8 +92,9 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
   }
 
   /**
-   * What is known after this report. If it is unknown, even in part, the conditions of the earlier
-   * report stay. Otherwise it replaces them.
+   * Returns what is known if this report follows an earlier one. Normally that is this report. If
+   * it is {@linkplain #isUnknown unknown}, even in part, the result is unknown too, and keeps the
+   * earlier conditions.
    */
   public VolumeHealthReport after(VolumeHealthReport earlier) {
     return isUnknown()
@@ -74,7 +102,9 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
         : this;
   }
 
-  /** Whether one of the {@link #conditions} or {@link #unknownConditions} has this status. */
+  /**
+   * Returns whether any of the {@link #conditions} or {@link #unknownConditions} has this status.
+   */
   public boolean has(VolumeHealthStatusType status) {
     return all().stream().anyMatch(condition -> condition.status() == status);
   }

@@ -12,15 +12,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored health of a volume: the {@code status.healthStatus} of a claim, or that of one volume
- * in the status of a pod.
+ * The health of a volume as Kubernetes stores it: the {@code status.healthStatus} of a
+ * PersistentVolumeClaim (PVC), or the entry for one volume in the status of a pod. Read it from
+ * {@link Claim#health} or {@link Pod#volumeHealth}.
  *
- * @param conditions what is wrong, the worst first; of several with one status and reason, the
- *     first stays
- * @param lastTransitionTime when a condition last came or went, in whole seconds; null if nobody
- *     stored it
- * @param isReportedHealthy whether it explicitly says healthy, as Kubernetes v1.38 does; false with
- *     conditions
+ * <p>To compute the next status after a {@link VolumeHealthReport}, use {@code
+ * HealthReconciler.reconcile} in {@code csi-health-reconcile}. The methods here that return a
+ * modified copy neither validate conditions nor update the transition time.
+ *
+ * @param conditions the adverse and unknown conditions, most severe first. Of several with the same
+ *     status and reason, the first is kept
+ * @param lastTransitionTime when a condition was last added or removed, truncated to seconds; null
+ *     if no time is stored. All conditions share it, so a condition may be older
+ * @param isReportedHealthy whether the volume is explicitly healthy, as Kubernetes v1.38 can store;
+ *     always false if there are conditions
  */
 @Alpha("Kubernetes v1.37 stores it only behind the alpha feature gate CSIVolumeHealth")
 public record VolumeHealthStatus(
@@ -29,7 +34,10 @@ public record VolumeHealthStatus(
     boolean isReportedHealthy)
     implements Health<VolumeHealthCondition> {
 
-  /** No health is stored. */
+  /**
+   * The status of a volume for which no health is stored. Its state is {@link
+   * HealthState#NOT_REPORTED}.
+   */
   public static final VolumeHealthStatus ABSENT = new VolumeHealthStatus(List.of(), null);
 
   public VolumeHealthStatus {
@@ -39,13 +47,20 @@ public record VolumeHealthStatus(
         lastTransitionTime == null ? null : lastTransitionTime.truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** A status with these conditions. Without any, it is {@link HealthState#NOT_REPORTED}. */
+  /**
+   * Creates a status with these conditions. Without any, its state is {@link
+   * HealthState#NOT_REPORTED}.
+   */
   public VolumeHealthStatus(
       List<VolumeHealthCondition> conditions, @Nullable Instant lastTransitionTime) {
     this(conditions, lastTransitionTime, false);
   }
 
-  /** A status that explicitly says healthy. Kubernetes stores it from v1.38 on. */
+  /**
+   * Returns a status that is explicitly healthy. Kubernetes can store it from v1.38 on.
+   *
+   * @param since when the volume became healthy; null if that is not known
+   */
   public static VolumeHealthStatus reportedHealthy(@Nullable Instant since) {
     return new VolumeHealthStatus(List.of(), since, true);
   }
@@ -67,12 +82,15 @@ public record VolumeHealthStatus(
     return MapList.state(conditions, isReportedHealthy);
   }
 
-  /** Whether a condition has this status. */
+  /** Returns whether any condition has this status. */
   public boolean has(VolumeHealthStatusType status) {
     return conditions.stream().anyMatch(condition -> condition.status() == status);
   }
 
-  /** The condition with this key. {@code UNKNOWN} matches any unrecognized status. */
+  /**
+   * Returns the condition with this status and reason, if there is one. {@code UNKNOWN} matches any
+   * unrecognized status.
+   */
   public Optional<VolumeHealthCondition> get(VolumeHealthStatusType status, String reason) {
     return conditions.stream()
         .filter(condition -> condition.status() == status && condition.reason().equals(reason))
@@ -80,14 +98,17 @@ public record VolumeHealthStatus(
   }
 
   /**
-   * A copy with this condition, which replaces one with the same key. The time stays; see {@link
-   * #since}.
+   * Returns a copy with this condition, which replaces any with the same status and reason. The
+   * transition time is unchanged; set it with {@link #since}.
    */
   public VolumeHealthStatus with(VolumeHealthCondition condition) {
     return new VolumeHealthStatus(MapList.with(conditions, condition), lastTransitionTime);
   }
 
-  /** A copy without the condition that {@link #get} finds. The time stays; see {@link #since}. */
+  /**
+   * Returns a copy without the condition that has this status and reason. The transition time is
+   * unchanged; set it with {@link #since}.
+   */
   public VolumeHealthStatus without(VolumeHealthStatusType status, String reason) {
     return get(status, reason)
         .map(
@@ -95,7 +116,10 @@ public record VolumeHealthStatus(
         .orElse(this);
   }
 
-  /** A copy with empty messages, for places with little space. */
+  /**
+   * Returns a copy in which all messages are empty, for storage with a size limit, such as an
+   * annotation.
+   */
   public VolumeHealthStatus withoutMessages() {
     return new VolumeHealthStatus(
         conditions.stream().map(condition -> condition.with(condition.reason(), "")).toList(),
@@ -103,26 +127,34 @@ public record VolumeHealthStatus(
         isReportedHealthy);
   }
 
-  /** A copy with another lastTransitionTime. */
+  /** Returns a copy with another {@link #lastTransitionTime}. */
   public VolumeHealthStatus since(@Nullable Instant time) {
     return new VolumeHealthStatus(conditions, time, isReportedHealthy);
   }
 
   /**
-   * The JSON of a PVC's {@code status.healthStatus}. It omits an empty list, so as a merge patch it
-   * clears nothing: use {@link HealthPatch}.
+   * Returns the JSON of a PVC's {@code status.healthStatus}.
+   *
+   * <p>Do not use it as a merge patch: it omits an empty list of conditions, so a recovery would
+   * clear nothing. Use {@link HealthPatch#ofClaim} instead.
    */
   public String toJson() {
     return toTree().toString();
   }
 
-  /** The JSON of an entry in a pod's {@code status.volumeHealth} on Kubernetes v1.37. */
+  /**
+   * Returns the JSON of this volume's entry in a pod's {@code status.volumeHealth}, as on
+   * Kubernetes v1.37. To update a pod, use {@link HealthPatch#ofPod}, which keeps the entries of
+   * other volumes.
+   */
   public String toJson(String volumeName) {
     return toJson(volumeName, KubernetesVersion.V1_37);
   }
 
   /**
-   * The JSON of an entry in a pod's {@code status.volumeHealth} or {@code status.volumeStatuses}.
+   * Returns the JSON of this volume's entry in a pod's {@code status.volumeHealth} (v1.37) or
+   * {@code status.volumeStatuses} (v1.38). To update a pod, use {@link HealthPatch#ofPod}, which
+   * keeps the entries of other volumes.
    */
   public String toJson(String volumeName, KubernetesVersion version) {
     return toTree(volumeName, version).toString();

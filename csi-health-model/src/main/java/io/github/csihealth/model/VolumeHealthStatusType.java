@@ -1,18 +1,24 @@
 package io.github.csihealth.model;
 
-/** How bad a condition of a volume is, the worst first. */
+/**
+ * The severity of a volume's condition. The constants are ordered from most to least severe, with
+ * {@link #UNKNOWN} last.
+ */
 @Alpha("the list of statuses is alpha in Kubernetes v1.37 and CSI v1.14")
 public enum VolumeHealthStatusType {
-  /** Data is lost. */
+  /** Data on the volume is lost. */
   DATA_LOSS("DataLoss"),
 
-  /** The data cannot be read or written now. */
+  /** The volume's data cannot be read or written now. */
   INACCESSIBLE("Inaccessible"),
 
   /** The volume works, but slower or with less redundancy than it should. */
   DEGRADED("Degraded"),
 
-  /** A status that Kubernetes or this version does not recognize. It is never healthy. */
+  /**
+   * The health could not be determined, or has a status that this version of the library does not
+   * recognize. It never counts as healthy.
+   */
   UNKNOWN("Unknown");
 
   private final String value;
@@ -21,7 +27,7 @@ public enum VolumeHealthStatusType {
     this.value = value;
   }
 
-  /** The name in the Kubernetes API, such as {@code DataLoss}. */
+  /** Returns the name in the Kubernetes API, such as {@code DataLoss}. */
   public String value() {
     return value;
   }

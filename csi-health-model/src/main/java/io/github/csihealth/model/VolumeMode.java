@@ -1,11 +1,17 @@
 package io.github.csihealth.model;
 
-/** Whether a persistent volume is used as a file system or as a block device. */
+/**
+ * The volume mode of a PersistentVolume, which says whether it is used as a file system or as a
+ * block device.
+ */
 public enum VolumeMode {
+  /** The volume is mounted as a file system. This is the default in Kubernetes. */
   FILESYSTEM("Filesystem"),
+
+  /** The volume is used as a raw block device. */
   BLOCK("Block"),
 
-  /** A mode that this version does not know. */
+  /** A volume mode that this version of the library does not recognize. */
   UNKNOWN("Unknown");
 
   private final String value;
@@ -14,7 +20,7 @@ public enum VolumeMode {
     this.value = value;
   }
 
-  /** The name in the Kubernetes API, such as {@code Filesystem}. */
+  /** Returns the name in the Kubernetes API, such as {@code Filesystem}. */
   public String value() {
     return value;
   }

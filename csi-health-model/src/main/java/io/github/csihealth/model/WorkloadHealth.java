@@ -14,14 +14,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage health of some pods at one time, as {@code HealthWatcher.ofPods} returns it.
+ * The storage health of a group of pods at one time, as {@code HealthWatcher.ofPods} in {@code
+ * csi-health-runtime} returns it. To show it in the status of your own resource, convert it to a
+ * condition:
  *
  * <pre>{@code
  * StatusCondition condition = health.toCondition("StorageHealthy", generation, previous);
  * }</pre>
  *
- * @param pods by name. A PVC that none of the pods uses has the key {@code pvc/NAME}, and no pod
- *     UID
+ * @param pods the health of each pod, by pod name. A PersistentVolumeClaim (PVC) that none of the
+ *     pods uses has the key {@code pvc/NAME}, and an empty pod UID
+ * @param observedAt when the health was read
  */
 public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observedAt) {
   private static final Pattern VALID_REASON = Pattern.compile("[A-Za-z]([\\w,:]{0,1022}\\w)?");
@@ -46,7 +49,9 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
     pods = ImmutableSortedMap.copyOf(pods);
   }
 
-  /** The worst state of any pod; {@link HealthState#NOT_REPORTED} if there is no pod. */
+  /**
+   * Returns the worst state of any pod, or {@link HealthState#NOT_REPORTED} if there are no pods.
+   */
   public HealthState state() {
     return pods.values().stream()
         .map(PodStorageHealth::state)
@@ -54,12 +59,18 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
         .orElse(HealthState.NOT_REPORTED);
   }
 
-  /** The most severe finding of any pod, and of those the oldest. */
+  /**
+   * Returns the most severe finding of any pod, or the oldest of several such. The result is empty
+   * if there are no findings.
+   */
   public Optional<Finding> worst() {
     return findings().stream().findFirst().map(PodFinding::finding);
   }
 
-  /** Since when the worst finding has held, or all is healthy; empty if no time is known. */
+  /**
+   * Returns since when the {@linkplain #worst worst} finding has held or, without findings, the
+   * latest time at which a pod's storage became healthy. The result is empty if no time is known.
+   */
   public Optional<Instant> since() {
     return worst().isPresent()
         ? worst().map(Finding::since)
@@ -78,12 +89,17 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
   }
 
   /**
-   * A condition that is False if there is an adverse finding, Degraded included, True if every pod
-   * is {@linkplain HealthState#REPORTED_HEALTHY reported healthy}, and otherwise Unknown. It stays
-   * equal while the health and the generation do.
+   * Returns a standard Kubernetes condition for this health. Its status is {@code False} if there
+   * is an adverse finding, even {@code Degraded}. It is {@code True} if there are pods and all are
+   * {@linkplain HealthState#REPORTED_HEALTHY reported healthy}, and otherwise {@code Unknown}.
    *
+   * <p>If you pass the previous condition, the result equals it while the health and the generation
+   * are unchanged, so you can skip the update.
+   *
+   * @param type the name of the condition, such as {@code StorageHealthy}
    * @param generation the {@code metadata.generation} of your resource
-   * @param previous the condition that it has now, whose time is kept unless the status changes
+   * @param previous the condition that your resource has now, or null. Its {@code
+   *     lastTransitionTime} is kept unless the status changes
    */
   public StatusCondition toCondition(
       String type, long generation, @Nullable StatusCondition previous) {
