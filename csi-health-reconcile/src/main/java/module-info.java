@@ -1,4 +1,14 @@
-/** Decides what to store after a health report. No I/O, no clock, no gRPC. */
+/**
+ * The rules for storing volume health and for acting on it. This module does no I/O, reads no clock
+ * and does not depend on gRPC, so it works with any Kubernetes client or framework.
+ *
+ * <p>Most users should start with {@code csi-health-runtime}, which runs these rules on a
+ * Kubernetes client. To write health to PersistentVolumeClaims with your own I/O, use {@link
+ * io.github.csihealth.reconcile.ClaimHealthController} or {@link
+ * io.github.csihealth.reconcile.ClaimHealthWriter}. To check how long a volume has failed, use
+ * {@link io.github.csihealth.reconcile.ActionGuard}. The package {@link
+ * io.github.csihealth.reconcile} explains which type to use when.
+ */
 module io.github.csihealth.reconcile {
   requires static transitive org.jspecify;
   requires transitive io.github.csihealth.model;

@@ -12,77 +12,106 @@ import java.time.Instant;
 import java.util.Set;
 
 /**
- * Decides whether a PVC has failed for long enough, and alone. It does no I/O and reads no clock.
+ * Decides whether a PersistentVolumeClaim (PVC) has provably been failing for long enough to act
+ * on. It does no I/O and reads no clock.
  *
  * <pre>{@code
- * guard.observeListed(claim, now); // every PVC of each list, not only those that you act on
- * guard.observe(claim, now); // each watch event
+ * guard.observeListed(claim, now); // Every PVC of each list, not only those that you act on.
+ * guard.observe(claim, now); // Each watch event.
  * Decision decision = guard.checkAge(claim, Set.of(INACCESSIBLE), minAge, now);
  * }</pre>
  *
- * <p>That is enough for an action that you can undo. <b>To replace a volume, use {@code
- * VolumeReplacer} in {@code csi-health-runtime}</b>, which includes these rules. The guard knows
- * only what you pass it: not whether a list is complete, a watch has stalled, the monitor is dead,
- * or another copy of the data exists. Nor can it notice a relist that your informer hides, as those
- * of fabric8 before 7.8 do.
+ * <p>Use it before an action that touches no data and can be undone, such as scaling up. If you
+ * only need the time at which a failure began, use {@link ConditionAges}.
  *
- * <p>The guard needs no persistent state: after a restart it waits longer. It is thread-safe.
+ * <p><b>To replace a volume, use {@code VolumeReplacer} in {@code csi-health-runtime}</b>, which
+ * includes these rules. The guard knows only what you pass it: not whether a list is complete, a
+ * watch has stalled, the monitor is dead, or another copy of the data exists. Nor can it detect a
+ * relist that your informer hides, as those of fabric8 before 7.8 do.
+ *
+ * <p>The guard needs no persistent state: after a restart it may wait longer. It is thread-safe.
  */
 public final class ActionGuard {
 
-  /** The default time that a driver's other volumes must be stable after an outage. */
+  /**
+   * The default settle time, 10 minutes: how long a driver's other volumes must be stable after an
+   * outage before a remaining failure counts as the volume's own.
+   */
   public static final Duration DEFAULT_SETTLE_TIME = Duration.ofMinutes(10);
 
   private final ObservedFailures failures;
 
-  /** A guard with the {@link #DEFAULT_SETTLE_TIME}. */
+  /** Creates a guard with the {@link #DEFAULT_SETTLE_TIME}. */
   public ActionGuard() {
     this(DEFAULT_SETTLE_TIME);
   }
 
   /**
-   * A guard with another settle time.
+   * Creates a guard with a custom settle time, which {@link #checkAge} does not use.
    *
-   * @param settleTime longer than the longest gap between two recoveries at the end of an outage,
-   *     including the health monitor's poll interval
+   * @param settleTime how long a driver's other volumes must be stable after an outage. Make it
+   *     longer than the longest gap between two recoveries at the end of an outage, including the
+   *     health monitor's poll interval
+   * @throws IllegalArgumentException if it is negative
    */
   public ActionGuard(Duration settleTime) {
     failures = new ObservedFailures(settleTime);
   }
 
-  /** Records a PVC from a watch event. A failure that it has at first sight counts as listed. */
+  /**
+   * Records a PVC from a watch event. If the PVC is already failing when it is first observed, it
+   * is treated as if it came from a {@linkplain #observeListed list}.
+   */
   public synchronized void observe(Claim claim, Instant now) {
     failures.observe(claim, now, false);
   }
 
-  /** Records the driver of a PV. Until then, its PVC counts toward an outage of any driver. */
+  /**
+   * Records which driver a PersistentVolume belongs to. Until that is known, its PVC counts toward
+   * an outage of any driver. {@link #checkAge} does not need this.
+   */
   public synchronized void observe(PersistentVolume volume) {
     failures.observe(volume);
   }
 
-  /** Records a PVC from a list, before which changes may have been missed. */
+  /**
+   * Records a PVC from a list or relist. Changes before a list may have been missed, so if the
+   * stored transition time has changed, the age of a failure restarts from it.
+   */
   public synchronized void observeListed(Claim claim, Instant now) {
     failures.observe(claim, now, true);
   }
 
-  /** Forgets a deleted or Terminating PVC, and its PV. Deleting PVCs does not shorten an outage. */
+  /**
+   * Forgets a deleted or Terminating PVC, and its PersistentVolume. Deleting PVCs does not shorten
+   * an outage.
+   */
   public synchronized void forget(Claim claim, Instant now) {
     failures.forget(claim, now);
   }
 
   /**
-   * Whether the guard has observed the health that this PVC has. Before an irreversible step, check
-   * a fresh list of PVCs with this: a stalled watch can hide an outage.
+   * Returns whether the health of this PVC is the one that the guard last observed for it. False
+   * for a freshly listed PVC means that the watch is behind, which can hide an outage. True does
+   * not make an irreversible step safe; for that, use {@code HealthWatcher.mayReplace} in {@code
+   * csi-health-runtime}.
    */
   public synchronized boolean hasObserved(Claim claim) {
     return failures.hasObserved(claim);
   }
 
   /**
-   * Safe if the PVC has provably had one of the statuses for {@code minAge}, without a break. The
-   * age of a csi-addons report starts again after a gap of more than 5 minutes. A report that is
-   * already on a PVC when the guard first sees it counts from the PVC's creation at the earliest.
+   * Returns a decision that is safe if the PVC has provably and continuously had one of the
+   * statuses for {@code minAge}. Otherwise its reason is {@code NOT_FAILED}, {@code TOO_EARLY} or
+   * {@code UNPROVEN}. It does not check for an outage, or that the health is {@linkplain Freshness
+   * fresh}.
    *
+   * <p>The age of a csi-addons report restarts after a gap of more than 5 minutes between its
+   * checks. A report that is already on a PVC when the guard first observes it counts from the
+   * PVC's creation at the earliest.
+   *
+   * @param claim a PVC that the guard has observed; for any other, the reason is {@code TOO_EARLY}
+   * @param statuses the statuses to act on, such as {@code INACCESSIBLE}
    * @throws IllegalArgumentException if {@code minAge} is negative, or a status is {@code UNKNOWN}
    */
   public synchronized Decision checkAge(
@@ -99,10 +128,14 @@ public final class ActionGuard {
   }
 
   /**
-   * Safe if {@link #checkAge} is, the driver has no outage, and its other volumes have been stable
-   * for the settle time.
+   * Returns a decision that is safe if that of {@link #checkAge} is, the observed PVCs show no
+   * outage of the driver, and its other volumes have been stable for the settle time.
    *
-   * @throws IllegalArgumentException as {@link #checkAge} does
+   * <p>This does not suffice for deleting anything, because the guard cannot know whether its view
+   * is complete or current. For that, use {@code HealthWatcher.mayReplace} in {@code
+   * csi-health-runtime}, or {@link ClusterView#checkReplacement}.
+   *
+   * @throws IllegalArgumentException if {@code minAge} is negative, or a status is {@code UNKNOWN}
    */
   public synchronized Decision checkLoneFailure(
       Claim claim, Set<VolumeHealthStatusType> statuses, Duration minAge, Instant now) {

@@ -16,13 +16,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The health in a Kubernetes Event, which is its only record where the cluster stores none. Show it
- * to users, but do not act on it: Events expire, and tenants can create them.
+ * The health in a Kubernetes Event. On a cluster that stores no health, Events are its only record.
+ * Show it to users, but do not act on it: Events expire, and tenants can create them.
  *
- * @param conditions the worst first; empty for a recovery. A long Event can lack the milder ones.
- *     Those of a storage backend have the severity of their status
- * @param lastSeen when the Event was last renewed; null if it does not say
- * @param resourceVersion of the Event
+ * @param subject what the Event is about
+ * @param conditions the conditions, most severe first; empty for a recovery. A long Event may omit
+ *     the milder ones. Those of a storage backend are converted to the severity that they have for
+ *     a volume
+ * @param lastSeen when the Event was last renewed; null if it has no such time
+ * @param resourceVersion the {@code resourceVersion} of the Event
  */
 public record AnnouncedHealth(
     Subject subject,
@@ -34,10 +36,10 @@ public record AnnouncedHealth(
   private static final Pattern LEGACY_MESSAGE = Pattern.compile("Volume (\\S+):");
 
   /**
-   * What a series of Events is about, and who emits it.
+   * The object that a series of Events is about, and the component that emits them.
    *
-   * @param volume the name of the volume in a pod, or the driver of a Node's backend; empty for a
-   *     PVC
+   * @param volume the volume's name in a pod, or the driver of a Node's storage backend; empty for
+   *     a PersistentVolumeClaim
    * @param source the component that emitted the Event
    */
   public record Subject(
@@ -48,10 +50,11 @@ public record AnnouncedHealth(
   }
 
   /**
-   * Reads an Event of {@code v1} or {@code events.k8s.io/v1} from this library's controllers, or a
-   * legacy {@code VolumeCondition} Event of the upstream sidecar or the kubelet.
+   * Reads the health in an Event of {@code v1} or {@code events.k8s.io/v1}. It recognizes the
+   * Events of this library's controllers, and the legacy {@code VolumeCondition} Events of
+   * Kubernetes' own sidecar and the kubelet.
    *
-   * @return empty for any other Event
+   * @return the health; empty for any other Event
    */
   public static Optional<AnnouncedHealth> fromEvent(JsonNode event) {
     String message = firstText(event, "/message", "/note");
@@ -68,7 +71,10 @@ public record AnnouncedHealth(
                     firstText(event, "/metadata/resourceVersion")));
   }
 
-  /** The current Event of each subject. A recovery ends only the Warnings of its own source. */
+  /**
+   * Returns the latest Event of each subject. A subject includes the source, so a recovery
+   * supersedes only the Warnings of the same component.
+   */
   public static List<AnnouncedHealth> latest(Collection<AnnouncedHealth> events) {
     var latest = new LinkedHashMap<Subject, AnnouncedHealth>();
     events.forEach(

@@ -9,10 +9,13 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What the API server answered to a request.
+ * An HTTP response from the API server, as a {@link PatchSender} or a {@link RequestSender} returns
+ * it. Create one for error responses too, because their status code and body decide whether and
+ * when a request is retried.
  *
  * @param status the HTTP status code
- * @param headers the HTTP headers; only Retry-After is used
+ * @param headers the HTTP response headers; only Retry-After is used
+ * @param body the unmodified response body; empty, not null, if there is none
  */
 public record ApiAnswer(int status, Map<String, List<String>> headers, String body) {
   private static final int MAX_RETRY_AFTER_SECONDS = 3600;
@@ -22,7 +25,10 @@ public record ApiAnswer(int status, Map<String, List<String>> headers, String bo
     Objects.requireNonNull(body, "body");
   }
 
-  /** How long the Retry-After header says to wait, at most an hour; zero if there is none. */
+  /**
+   * Returns the delay in the Retry-After header, capped at one hour. The result is zero if the
+   * header is missing or is not a number of seconds.
+   */
   public Duration retryDelay() {
     return headers.entrySet().stream()
         .filter(header -> "Retry-After".equalsIgnoreCase(header.getKey()))

@@ -26,21 +26,30 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A volume health controller without I/O. PVCs, PVs, reports and responses go in, and requests for
- * the API server come out. Most users should start with {@code HealthMonitor} in {@code
- * csi-health-runtime}, which runs this class on a Kubernetes client.
+ * A volume health controller without I/O. You pass it PersistentVolumeClaims (PVCs),
+ * PersistentVolumes (PVs), reports and responses, and it returns the patches and Events to send to
+ * the API server.
+ *
+ * <p>Use it if health is pushed to you, or you must share your own informers. Otherwise use {@code
+ * HealthMonitor} in {@code csi-health-runtime}, which runs this class on a Kubernetes client. If a
+ * framework schedules the work for each PVC, and you need no Events or heartbeat, {@link
+ * ClaimHealthWriter} is enough.
  *
  * <pre>{@code
  * var controller = ClaimHealthController.forDriver("csi.vendor.com");
- * controller.observe(claim); // from your informers
+ * controller.observe(claim); // From your informers.
  * controller.observe(volume);
  * controller.report(poller.poll(controller.volumes(), controller.unhealthyVolumes()), Instant.now());
- * controller.sendDue(client, Instant::now); // and again at nextWakeUp()
+ * controller.sendDue(client, Instant::now); // At startup, after any input, and at nextWakeUp().
  * }</pre>
  *
- * <p>For each PVC it tracks what is reported, stored and announced by an Event, and returns
- * requests until they agree. It is thread-safe, starts no thread and reads no clock. The same calls
- * always produce the same requests.
+ * <p>For each PVC, the controller compares the driver's latest report with the stored status and
+ * the last Event, and returns requests until they match. It prioritizes, rate-limits and retries
+ * them. It needs the {@code patch} permission on {@code persistentvolumeclaims/status}, and {@code
+ * create} and {@code patch} on {@code events}.
+ *
+ * <p>This class is thread-safe, starts no thread and reads no clock. The same calls always produce
+ * the same requests.
  */
 public final class ClaimHealthController extends HealthController {
   private final TrackedClaims claims;
@@ -74,12 +83,22 @@ public final class ClaimHealthController extends HealthController {
     claims = new TrackedClaims(storage, ofPatches, events, heartbeat);
   }
 
-  /** A controller with default options for the volumes of this CSI driver. */
+  /**
+   * Returns a controller with default options for the volumes of one CSI driver.
+   *
+   * @param name the {@code spec.csi.driver} of your PVs
+   * @throws IllegalArgumentException if the name is blank
+   */
   public static ClaimHealthController forDriver(String name) {
     return builder(name).build();
   }
 
-  /** Configures a controller for the volumes of this CSI driver. */
+  /**
+   * Returns a builder of a controller for the volumes of one CSI driver.
+   *
+   * @param driver the {@code spec.csi.driver} of your PVs
+   * @throws IllegalArgumentException if the name is blank
+   */
   public static Builder builder(String driver) {
     return new Builder(driver);
   }
@@ -90,20 +109,32 @@ public final class ClaimHealthController extends HealthController {
     events.history.tidyUp();
   }
 
-  /** Records a PVC that was added or changed. It replaces an earlier one with the same name. */
+  /**
+   * Records a PVC that was added or updated. It replaces an earlier one with the same namespace and
+   * name.
+   *
+   * @param claim parsed from JSON that includes {@code status.healthStatus}; a typed client may
+   *     drop that field
+   * @throws IllegalArgumentException if the PVC has no UID
+   */
   public synchronized void observe(Claim claim) {
     claims.observe(claim);
   }
 
-  /** Records a PV that was added or changed. Pass those of other drivers too. */
+  /**
+   * Records a PV that was added or updated. Pass the PVs of other drivers too.
+   *
+   * @throws IllegalArgumentException if the PV has no name
+   */
   public synchronized void observe(PersistentVolume volume) {
     claims.observe(volume);
   }
 
   /**
-   * Records all PVCs and PVs, and forgets the others. Instead of handling watch events, you can
-   * pass your informers' caches before each poll, at least once a minute: after that, a write that
-   * they do not show costs another request.
+   * Records all existing PVCs and PVs, and forgets any others. Instead of handling watch events,
+   * you can pass the contents of your informers' caches before each poll. Do so at least once a
+   * minute: if the controller does not observe its own write within that time, it sends another
+   * request to read the PVC.
    */
   public synchronized void observeAll(
       Collection<Claim> allClaims, Collection<PersistentVolume> allVolumes) {
@@ -111,7 +142,10 @@ public final class ClaimHealthController extends HealthController {
   }
 
   /**
-   * Records that a PVC was deleted, or no longer matches your selector. Its last report goes too.
+   * Records that a PVC was deleted, or no longer matches your selector. Its last report is
+   * discarded too.
+   *
+   * @param uid the PVC's {@code metadata.uid}
    */
   public synchronized void forgetClaim(String uid) {
     claims.forgetClaim(uid);
@@ -122,14 +156,18 @@ public final class ClaimHealthController extends HealthController {
     claims.forgetVolume(name);
   }
 
-  /** The handles of the driver's bound volumes, those without a report first. */
+  /**
+   * Returns the handles of the driver's bound volumes, which are the volumes to poll. Those without
+   * a report come first.
+   */
   public synchronized List<String> volumes() {
     return claims.volumes();
   }
 
   /**
-   * The handles that need an explicit report even if a list omits them: those that are reported,
-   * stored or announced as unhealthy or unknown, then those to be marked Healthy.
+   * Returns the handles of the volumes that need an explicit report even if the driver's list omits
+   * them. First come those that are unhealthy or unknown according to their report, their stored
+   * health or their last Event, and then those that are waiting to be marked {@code Healthy}.
    */
   public synchronized List<String> unhealthyVolumes() {
     return claims.unhealthyVolumes();
@@ -138,24 +176,31 @@ public final class ClaimHealthController extends HealthController {
   /**
    * Records the result of a poll.
    *
-   * @param reports by volume handle. A PVC whose volume is omitted keeps its health and its pending
-   *     writes
-   * @param now becomes the {@code lastTransitionTime}, however late the write is sent
+   * @param reports the reports by {@code spec.csi.volumeHandle}. A PVC whose volume is omitted
+   *     keeps its health and its pending writes, so include healthy volumes
+   * @param now the time of the reports, which becomes the {@code lastTransitionTime} of a
+   *     transition, however late its patch is sent
    */
   public synchronized void report(Map<String, VolumeHealthReport> reports, Instant now) {
     time.advance(now);
     claims.report(reports, now);
   }
 
-  /** Records one report, such as from a poll that is still running. */
+  /**
+   * Records the report for one volume, such as one that was pushed to you, or comes from a poll
+   * that is still running.
+   *
+   * @param now the time of the report, which becomes the {@code lastTransitionTime} of a transition
+   */
   public synchronized void report(String volumeHandle, VolumeHealthReport report, Instant now) {
     time.advance(now);
     claims.report(volumeHandle, report, now);
   }
 
   /**
-   * Records a failed call from a poll that is still running. The PVC keeps its health, but the
-   * heartbeat stops vouching for it until a poll {@linkplain #confirm confirms} it.
+   * Records that the call for one volume failed, in a poll that is still running. The PVC keeps its
+   * health, but is {@linkplain Freshness#STALE stale} until a poll {@linkplain #confirm(Predicate,
+   * Instant, Instant) confirms} it.
    */
   public synchronized void reportFailure(String volumeHandle, Instant now) {
     time.advance(now);
@@ -163,11 +208,12 @@ public final class ClaimHealthController extends HealthController {
   }
 
   /**
-   * Records that volumes were deleted on the backend. Until its next report, the PVC of each has
-   * the Warning Event {@code VolumeHealthNotFound} and is in {@link
+   * Records that volumes were deleted on the storage backend. Until its next report, the PVC of
+   * each gets the Warning Event {@code VolumeHealthNotFound}, and is listed in {@link
    * ControllerSnapshot#missingClaims}. Its adverse conditions stay.
    *
-   * @param volumeHandles such as {@code poller.missingVolumes()}, after each poll
+   * @param volumeHandles the deleted volumes, such as {@code poller.missingVolumes()} after each
+   *     poll
    */
   public synchronized void reportMissing(Collection<String> volumeHandles, Instant now) {
     time.advance(now);
@@ -176,17 +222,18 @@ public final class ClaimHealthController extends HealthController {
 
   /**
    * Records which volumes the last poll checked successfully. The {@linkplain Builder#heartbeat
-   * heartbeat} vouches only for those. Call it after {@link #report(Map, Instant)}, also if the
-   * poll failed.
+   * heartbeat} marks only their PVCs as {@linkplain Freshness#FRESH fresh}. Call this after {@link
+   * #report(Map, Instant)}, and also after a failed poll. Without a heartbeat, you need not call
+   * it.
    *
-   * <p>All existing PVCs and PVs must have been observed before the first call, preferably through
-   * watch events, because a changed PVC is stale until you observe it.
+   * <p>Observe all existing PVCs and PVs before the first call. Prefer watch events to {@link
+   * #observeAll}, because a PVC that has changed is stale until you observe it.
    *
-   * @param isConfirmed takes a volume handle: {@code poller::isConfirmed}, or {@code
-   *     reports::containsKey} if your source never repeats old reports, as a poller does after a
-   *     failure
-   * @param pollStart when the poll began. A volume is replaced only after a poll that began when it
-   *     was due
+   * @param isConfirmed tests a volume handle. Pass {@code poller::isConfirmed} for a {@code
+   *     HealthPoller}. Pass {@code reports::containsKey} only if your source never repeats old
+   *     reports, which a poller does after a failure
+   * @param pollStart when the poll began. A volume is replaced only after a poll that began once
+   *     its failure had reached the minimum age
    */
   public synchronized void confirm(Predicate<String> isConfirmed, Instant pollStart, Instant now) {
     time.advance(now);
@@ -194,8 +241,10 @@ public final class ClaimHealthController extends HealthController {
   }
 
   /**
-   * Like {@link #confirm(Predicate, Instant, Instant)}, if you do not know when the poll began. It
-   * counts from the end of the poll before, so a replacement waits for one more poll.
+   * Records which volumes the last poll checked successfully, if you do not know when that poll
+   * began. It is assumed to have begun when the previous one ended, so a replacement waits for one
+   * more poll. Prefer {@link #confirm(Predicate, Instant, Instant)}, which also describes the
+   * contract.
    */
   public synchronized void confirm(Predicate<String> isConfirmed, Instant now) {
     time.advance(now);
@@ -203,28 +252,36 @@ public final class ClaimHealthController extends HealthController {
   }
 
   /**
-   * Whether the first attempt to list earlier Events has ended. Poll after that, or a recovery
-   * during a restart may be announced one poll later.
+   * Returns whether the first attempt to list earlier Events has ended, or none is needed. Wait for
+   * this before the first poll, or the Event for a recovery during a restart may be emitted one
+   * poll late. Keep sending requests meanwhile, because the list is one of them.
    */
   public synchronized boolean isReadyToPoll() {
     return !events.history.isLoading();
   }
 
   /**
-   * A last request to send when you stop the controller, after all others have ended. Without it,
-   * the heartbeat vouches for up to another minute. It cannot overwrite the heartbeat of a
-   * successor.
+   * Returns the request that withdraws the heartbeat, or empty if there is nothing to withdraw.
+   * Send it when you stop the controller, after all other requests have ended. Otherwise PVCs still
+   * count as fresh for up to a minute, until the Lease expires. The request cannot overwrite the
+   * heartbeat of a successor.
    */
   public synchronized Optional<ControllerRequest> withdrawHeartbeat() {
     return heartbeat.flatMap(HeartbeatPublisher::withdrawal).map(ControllerRequest::new);
   }
 
-  /** The current state, for metrics. It visits every PVC. */
+  /**
+   * Returns the current state, for metrics. The time that this takes is linear in the number of
+   * PVCs.
+   */
   public synchronized ControllerSnapshot snapshot() {
     return claims.snapshot();
   }
 
-  /** The options of a controller. An invalid value causes an {@link IllegalArgumentException}. */
+  /**
+   * Builds a {@link ClaimHealthController}. Its methods throw an {@link IllegalArgumentException}
+   * for an invalid value.
+   */
   public static final class Builder {
     private final String driver;
     private boolean annotations;
@@ -248,22 +305,33 @@ public final class ClaimHealthController extends HealthController {
       eventSource = "health-monitor-" + driver;
     }
 
-    /** See {@link ClaimHealthWriter#withAnnotations}. Disabled by default. */
+    /**
+     * Sets whether to store health in PVC annotations while the API server does not store it in the
+     * status. This needs the {@code patch} permission on {@code persistentvolumeclaims}. Disabled
+     * by default.
+     *
+     * @see ClaimHealthWriter#withAnnotations
+     */
     public Builder annotations(boolean enabled) {
       annotations = enabled;
       return this;
     }
 
-    /** See {@link ClaimHealthWriter#withExplicitHealth}. Disabled by default. */
+    /**
+     * Sets whether to also store {@code Healthy} and {@code Unknown}, as Kubernetes v1.38 allows.
+     * This costs one low-priority write per PVC and per recovery. Disabled by default.
+     *
+     * @see ClaimHealthWriter#withExplicitHealth
+     */
     public Builder explicitHealth(boolean enabled) {
       explicitHealth = enabled;
       return this;
     }
 
     /**
-     * Whether a {@linkplain ClaimHealthController#reportMissing missing volume} also gets the
-     * condition {@code Inaccessible/VolumeNotFound}. Disabled by default, because automation may
-     * act on it.
+     * Sets whether the PVC of a {@linkplain ClaimHealthController#reportMissing missing volume}
+     * also gets the condition {@code Inaccessible/VolumeNotFound}. Disabled by default, because
+     * automation may act on it.
      */
     public Builder missingVolumeCondition(boolean enabled) {
       missingVolumeCondition = enabled;
@@ -271,10 +339,11 @@ public final class ClaimHealthController extends HealthController {
     }
 
     /**
-     * Limits PVC patches, by default to 5 per second with a burst of 10. Events have their own
-     * limit, ten times as high.
+     * Sets the rate limit for PVC patches. The default is 5 per second with a burst of 10. Events
+     * have a separate limit, which is ten times as high.
      *
-     * @param qps {@link Double#POSITIVE_INFINITY} for no limit
+     * @param qps patches per second; {@link Double#POSITIVE_INFINITY} for no limit
+     * @param burst the burst limit for patches
      */
     public Builder rateLimit(double qps, int burst) {
       checkArgument(qps > 0, "qps must be positive, not %s", qps);
@@ -285,7 +354,8 @@ public final class ClaimHealthController extends HealthController {
     }
 
     /**
-     * Limits the PVC patches that await a response, and separately the Events. The default is 10.
+     * Sets how many PVC patches may be in flight at once. The same limit applies separately to
+     * Events. The default is 10.
      */
     public Builder maxConcurrentRequests(int max) {
       checkArgument(max > 0, "maxConcurrentRequests must be positive, not %s", max);
@@ -306,8 +376,9 @@ public final class ClaimHealthController extends HealthController {
     }
 
     /**
-     * Whether to list earlier Events at startup, to announce a recovery during a restart. Enabled
-     * by default; without the permission, it costs one rejected request.
+     * Sets whether to list earlier Events at startup, so that a volume that recovered during a
+     * restart gets its recovery Event. Enabled by default. Without the {@code list} permission on
+     * {@code events}, it costs one rejected request.
      */
     public Builder eventHistory(boolean enabled) {
       eventHistory = enabled;
@@ -315,9 +386,10 @@ public final class ClaimHealthController extends HealthController {
     }
 
     /**
-     * Continues the Events of a controller that has stopped, such as that of this process's last
-     * term as leader. Recoveries since then are announced even if Events cannot be listed. Its
-     * reports are not taken over, because they may be outdated.
+     * Takes over the open Warning Events of a controller that has stopped, such as that of this
+     * process's previous term as leader. Volumes that have recovered since then get their recovery
+     * Event even if Events cannot be listed. The predecessor's reports are not taken over, because
+     * they may be outdated.
      */
     public Builder after(ClaimHealthController predecessor) {
       synchronized (predecessor) {
@@ -327,11 +399,14 @@ public final class ClaimHealthController extends HealthController {
     }
 
     /**
-     * Publishes a {@link Heartbeat}. Call {@link ClaimHealthController#confirm} after each poll.
+     * Publishes a {@link Heartbeat}, a Lease that lets readers check that stored health is
+     * {@linkplain Freshness fresh}. Call {@link ClaimHealthController#confirm(Predicate, Instant,
+     * Instant) confirm} after each poll. This needs the {@code get}, {@code create} and {@code
+     * update} permissions on {@code leases}. Disabled by default.
      *
-     * @param namespace of the Lease. Tenants must not have write access to it
-     * @param pollInterval if no poll ends for twice this time plus a minute, the heartbeat vouches
-     *     for nothing
+     * @param namespace the namespace of the Lease. Tenants must not have write access to it
+     * @param pollInterval the time between your polls. If no poll ends for twice this time plus a
+     *     minute, all PVCs become stale
      */
     public Builder heartbeat(String namespace, Duration pollInterval) {
       checkArgument(
@@ -346,8 +421,11 @@ public final class ClaimHealthController extends HealthController {
     }
 
     /**
-     * Gives this controller its own heartbeat, if others monitor other PVCs of the same driver.
-     * Pass any stable text, such as your label selector.
+     * Gives this controller its own heartbeat Lease. Use it if other controllers monitor other PVCs
+     * of the same driver.
+     *
+     * @param name any stable text that differs between those controllers, such as your label
+     *     selector
      */
     public Builder shard(String name) {
       shard = name;
@@ -355,16 +433,16 @@ public final class ClaimHealthController extends HealthController {
     }
 
     /**
-     * Receives transitions at INFO, problems at WARNING and decisions at DEBUG, for example {@code
-     * System.getLogger("health")::log}. It must not call the controller. By default nothing is
-     * logged.
+     * Sets the logger, for example {@code System.getLogger("health")::log}. It receives transitions
+     * at INFO, problems at WARNING and decisions at DEBUG, and must not call the controller. By
+     * default nothing is logged.
      */
     public Builder log(BiConsumer<Level, Supplier<String>> log) {
       this.log = log;
       return this;
     }
 
-    /** A controller that has observed nothing yet. */
+    /** Returns a new controller, which has observed nothing yet. */
     public ClaimHealthController build() {
       return new ClaimHealthController(this);
     }

@@ -22,23 +22,34 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Plans the writes that bring reported health into claims. It sends nothing and reads no clock, so
- * it works with any Kubernetes client:
+ * Plans the patches that store reported health on PersistentVolumeClaims (PVCs), one PVC at a time.
+ * It sends nothing and reads no clock, so it works with any Kubernetes client.
+ *
+ * <p>Use it if a framework such as the Java Operator SDK schedules the work for each PVC, and you
+ * need no Events or heartbeat. Otherwise use {@code HealthMonitor} in {@code csi-health-runtime}
+ * or, with your own informers, {@link ClaimHealthController}. Both add a work queue, Events,
+ * metrics and a heartbeat.
  *
  * <pre>{@code
- * Plan plan = writer.plan(claimJson, volumeJson, reports, now).sendInline(patch -> answerTo(patch));
- * return plan.lookAgain();
+ * // Once. The writer remembers recent writes and failures.
+ * var writer = ClaimHealthWriter.forDriver("csi.vendor.com");
+ * PatchSender sender = patch -> answerTo(patch); // Sends a PATCH with your Kubernetes client.
+ *
+ * // In each reconciliation of a PVC.
+ * Plan plan = writer.plan(claimJson, volumeJson, reports, now).sendInline(sender);
+ * plan.problem().ifPresent(System.err::println);
+ * return plan.lookAgain(); // If present, requeue the PVC after this delay.
  * }</pre>
  *
- * <p>The writer checks that claim and volume are bound to each other, and writes only what changes.
- * It paces changes of messages, waits after failures, and finds out with few writes whether the API
- * server's feature gate is enabled.
+ * <p>Also reconcile a PVC when it, its PersistentVolume (PV) or its report changes. Your controller
+ * needs the {@code patch} permission on {@code persistentvolumeclaims/status}.
  *
- * <p>{@link ClaimHealthController} adds the queue, Events and metrics. Use the writer alone if your
- * framework schedules the work.
+ * <p>The writer checks that the PVC and the PV are bound to each other, and writes only changes, by
+ * the rules of {@link HealthReconciler}. It rate-limits message changes, backs off after failures,
+ * and needs only a few writes to detect that the {@code CSIVolumeHealth} feature gate is disabled.
  *
- * <p>It is safe for use by many threads. While one of them writes a claim, the others are told to
- * look again.
+ * <p>This class is thread-safe. While a patch for a PVC is in flight, other plans for that PVC have
+ * the reason {@link Reason#BUSY}.
  */
 public final class ClaimHealthWriter {
 
@@ -57,33 +68,46 @@ public final class ClaimHealthWriter {
     storage = new ClaimStorage(driver, annotates, isExplicit, new Timeline(false));
   }
 
-  /** A writer for the volumes of this CSI driver. */
+  /**
+   * Returns a new writer for the volumes of one CSI driver. Use the same writer for all PVCs and
+   * reconciliations, because it remembers recent writes and failures.
+   *
+   * @param name the {@code spec.csi.driver} of your PVs
+   */
   public static ClaimHealthWriter forDriver(String name) {
     return new ClaimHealthWriter(Objects.requireNonNull(name, "name"), false, false);
   }
 
   /**
-   * A writer that also works where the API server does not store health in the status. Then it goes
-   * to {@link HealthAnnotation}, and from there to the status as soon as that is possible. This
-   * needs the right to patch claims.
+   * Returns a new writer that falls back to the {@link HealthAnnotation} while the API server does
+   * not store health in the status. It moves the health to the status once that is possible. This
+   * needs the {@code patch} permission on {@code persistentvolumeclaims} too.
+   *
+   * <p>The new writer shares no state with this one, so call this once, at startup.
    */
   public ClaimHealthWriter withAnnotations() {
     return new ClaimHealthWriter(storage.driver, true, storage.isExplicit);
   }
 
   /**
-   * A writer that also stores Healthy and Unknown in the status, as Kubernetes v1.38 allows. This
-   * costs one {@linkplain ClaimWrite#isLowPriority low-priority} write per PVC, and one after each
-   * recovery. If the API server rejects or drops them, one plan has a problem, and the writer
-   * stores only adverse conditions until an hourly retry succeeds.
+   * Returns a new writer that also stores {@code Healthy} and {@code Unknown} in the status, as
+   * Kubernetes v1.38 allows. This costs one {@linkplain ClaimWrite#isLowPriority low-priority}
+   * write per PVC, and one after each recovery. If the API server rejects or drops them, one plan
+   * reports a problem, and the writer stores only adverse conditions until an hourly retry
+   * succeeds.
+   *
+   * <p>The new writer shares no state with this one, so call this once, at startup.
+   *
+   * @see #awaitsHealthyReport
    */
   public ClaimHealthWriter withExplicitHealth() {
     return new ClaimHealthWriter(storage.driver, storage.annotates, true);
   }
 
   /**
-   * Whether the PVC would be marked Healthy, given a report. A driver's list omits healthy volumes,
-   * so pass these to the poller along with the unhealthy ones.
+   * Returns whether the writer would mark this PVC {@code Healthy} if it had a healthy report. The
+   * result is always false without {@link #withExplicitHealth}. A driver's list may omit healthy
+   * volumes, so poll the volumes of these PVCs explicitly, along with the unhealthy ones.
    */
   public synchronized boolean awaitsHealthyReport(Claim claim, Instant now) {
     advance(now);
@@ -91,13 +115,18 @@ public final class ClaimHealthWriter {
   }
 
   /**
-   * Plans what to do about a claim.
+   * Returns the next step for a PVC: a patch to send, or the reason why there is none. If the plan
+   * has a patch, send it with {@link Plan#sendInline}, or report its outcome to the {@link
+   * ClaimWrite}. Until then, but for at most 30 seconds, no other patch is planned for the PVC.
    *
-   * @param claimJson the claim as the caller knows it
-   * @param volumeJson the persistent volume that the claim names
-   * @param reports what the driver reports, by volume handle. The health of a volume without a
-   *     report stays as it is
-   * @throws IllegalArgumentException if the claim or the volume is not JSON
+   * @param claimJson the raw JSON of the PVC, including {@code status.healthStatus}. It may come
+   *     from an informer's cache
+   * @param volumeJson the JSON of the PV that the PVC's {@code spec.volumeName} names
+   * @param reports the driver's current reports, by {@code spec.csi.volumeHandle}. A volume without
+   *     a report keeps its stored health, so include healthy volumes, and pass an empty map after a
+   *     failed poll
+   * @param now the current time, which becomes the {@code lastTransitionTime} of a transition
+   * @throws IllegalArgumentException if {@code claimJson} or {@code volumeJson} is not JSON
    */
   public Plan plan(
       String claimJson, String volumeJson, Map<String, VolumeHealthReport> reports, Instant now) {
@@ -106,7 +135,16 @@ public final class ClaimHealthWriter {
     return plan(claim, mayLackHealth, PersistentVolume.parse(volumeJson), reports, now);
   }
 
-  /** The same for a caller who has parsed the JSON already. */
+  /**
+   * Returns the next step for a PVC that you have already parsed, by the rules of {@link
+   * #plan(String, String, Map, Instant)}. Prefer that method if you have the JSON: it also uses the
+   * PVC's {@code managedFields} to detect a Kubernetes client that drops the health.
+   *
+   * @param volume the PV that the PVC's {@code spec.volumeName} names
+   * @param reports the driver's current reports, by {@code spec.csi.volumeHandle}. A volume without
+   *     a report keeps its stored health
+   * @param now the current time, which becomes the {@code lastTransitionTime} of a transition
+   */
   public Plan plan(
       Claim claim, PersistentVolume volume, Map<String, VolumeHealthReport> reports, Instant now) {
     return plan(claim, false, volume, reports, now);

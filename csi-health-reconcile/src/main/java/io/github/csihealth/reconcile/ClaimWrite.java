@@ -10,9 +10,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A patch to send to the API server. {@link Plan#send} does all that is necessary. Who sends it in
- * another way calls {@link #completed} or {@link #failed} afterwards, so that the writer knows how
- * it went. Until then, and for 30 seconds at most, nothing else is written to the claim.
+ * A patch for one PersistentVolumeClaim (PVC), which a {@link ClaimHealthWriter} wants sent to the
+ * API server. Usually you call {@link Plan#sendInline}, which passes it to your {@link PatchSender}
+ * and reports the outcome.
+ *
+ * <p>If you send the patch yourself, for example asynchronously, send {@link #body} to {@link
+ * #path} in a PATCH request with the {@link #contentType}. Then report the outcome with {@link
+ * #completed(int, Map, String) completed} or {@link #failed failed}. Until you do, but for at most
+ * 30 seconds, the writer plans no other patch for this PVC.
  */
 public final class ClaimWrite {
 
@@ -28,46 +33,64 @@ public final class ClaimWrite {
     patch = write.patch();
   }
 
-  /** The path on the API server, for a PATCH request. */
+  /**
+   * Returns the path for the PATCH request, with a leading slash: that of the PVC's status
+   * subresource or, for an annotation, of the PVC itself.
+   */
   public String path() {
     return patch.path();
   }
 
-  /** The value of the Content-Type header. */
+  /** Returns the value for the Content-Type header, {@code application/merge-patch+json}. */
   public String contentType() {
     return patch.contentType();
   }
 
-  /** The patch. The API server refuses it if the claim was deleted and created again. */
+  /**
+   * Returns the JSON merge patch, to be sent unchanged. It carries the PVC's UID, so the API server
+   * rejects it if the PVC was deleted and recreated.
+   */
   public String body() {
     return patch.body();
   }
 
-  /** The health that the claim had before. */
+  /**
+   * Returns the PVC's health before this patch. For a no-op patch, which the writer sends only to
+   * read the PVC, this is {@link VolumeHealthStatus#ABSENT}.
+   */
   public VolumeHealthStatus stored() {
     return write.stored();
   }
 
-  /** The health that the claim gets. */
+  /**
+   * Returns the PVC's health once this patch is stored. For a no-op patch, which the writer sends
+   * only to read the PVC, this is {@link VolumeHealthStatus#ABSENT}.
+   */
   public VolumeHealthStatus health() {
     return write.health();
   }
 
   /**
-   * What kind of change this is, for Events and metrics. {@link HealthChange#NONE} if the health
-   * only moves between the status and an annotation, or if the patch changes nothing and only asks
-   * what the claim stores.
+   * Returns how this patch changes the PVC's conditions. Use it for Events and metrics once the
+   * next plan has the reason {@link Plan.Reason#STORED}.
+   *
+   * <p>The result is {@link HealthChange#NONE} if the health only moves between the status and an
+   * annotation, if a PVC without conditions is marked {@code Healthy}, or if this is a no-op patch
+   * that only reads the PVC.
    */
   public HealthChange change() {
     return write.change();
   }
 
   /**
-   * Tells the writer what the API server answered.
+   * Reports the API server's response to the writer. Call this for every response, whatever its
+   * status code.
    *
    * @param status the HTTP status code
-   * @param headers the HTTP headers; only Retry-After is used
-   * @return what to do next about the claim
+   * @param headers the HTTP response headers; only Retry-After is used
+   * @param body the unmodified response body, from which the writer learns whether the health was
+   *     stored or dropped
+   * @return the next plan for the PVC, which says whether and when to plan again
    */
   public Plan completed(int status, Map<String, List<String>> headers, String body) {
     return completed(Response.of(new ApiAnswer(status, headers, body)));
@@ -78,16 +101,19 @@ public final class ClaimWrite {
   }
 
   /**
-   * Tells the writer that no answer came. The API server may have stored the patch or not.
+   * Reports to the writer that there was no response, as after a timeout or a connection error. The
+   * API server may or may not have stored the patch.
    *
-   * @return what to do next about the claim
+   * @param cause the error, which appears in the next plan's {@link Plan#problem}
+   * @return the next plan for the PVC, which says when to retry
    */
   public Plan failed(Throwable cause) {
     return completed(Response.none(cause));
   }
 
   /**
-   * Whether this only stores Healthy or Unknown. Send it after all other writes.
+   * Returns whether this patch only stores {@code Healthy} or {@code Unknown}. While other PVCs are
+   * waiting to be written, {@link #postpone} it, so that it does not delay adverse conditions.
    *
    * @see ClaimHealthWriter#withExplicitHealth
    */
@@ -96,9 +122,10 @@ public final class ClaimWrite {
   }
 
   /**
-   * Returns a low-priority write unsent, so that it blocks no other. Plan again when you are idle.
+   * Hands a low-priority patch back to the writer unsent, so that it blocks no other patch. Call
+   * this instead of sending it, and plan the PVC again when your controller is idle.
    *
-   * @throws IllegalStateException if it is not {@linkplain #isLowPriority low-priority}
+   * @throws IllegalStateException if this patch is not {@linkplain #isLowPriority low-priority}
    */
   public void postpone() {
     Preconditions.checkState(

@@ -9,26 +9,30 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lists that were just read from the API server, for {@link ClusterView#checkReplacement}. Read
- * them in the order of {@link Resource}. A snapshot is immutable.
+ * Lists that you have just read from the API server, for {@link ClusterView#checkReplacement}.
+ * Start with {@link #EMPTY}, and read and add the lists in the order of {@link Resource}. A
+ * snapshot is immutable.
  */
 public final class ClusterSnapshot {
 
-  /** The kinds of object that health and decisions rest on. */
+  /**
+   * The kinds of Kubernetes object that a {@link ClusterView} and its decisions use, in the order
+   * in which to list them for a snapshot.
+   */
   public enum Resource {
-    /** The Leases with {@link Heartbeat#LABEL}. */
+    /** The heartbeats: Leases with the label {@link Heartbeat#LABEL}. */
     HEARTBEATS("Leases"),
-    /** Those of the PVC's namespace, for a decision. */
+    /** Pods. A snapshot needs those in the namespace of the PersistentVolumeClaim (PVC). */
     PODS("pods"),
-    /** Those of the PVC's namespace. */
+    /** StatefulSets. A snapshot needs those in the PVC's namespace. */
     STATEFUL_SETS("StatefulSets"),
-    /** The PodDisruptionBudgets of the PVC's namespace. */
+    /** PodDisruptionBudgets. A snapshot needs those in the PVC's namespace. */
     DISRUPTION_BUDGETS("PodDisruptionBudgets"),
-    /** Those of the whole cluster. */
+    /** CSINodes. A snapshot needs all of them. */
     CSI_NODES("CSINodes"),
-    /** The PVCs of the whole cluster. Only their {@code metadata} is needed for a decision. */
+    /** PVCs. A snapshot needs all that the view watches, but only their {@code metadata}. */
     CLAIMS("PVCs"),
-    /** The PersistentVolumes. A decision takes them from the view. */
+    /** PersistentVolumes. A snapshot needs none, because a decision takes them from the view. */
     VOLUMES("PersistentVolumes");
 
     private final String plural;
@@ -37,14 +41,14 @@ public final class ClusterSnapshot {
       this.plural = plural;
     }
 
-    /** Such as {@code StatefulSets}. */
+    /** Returns the plural name for use in messages, such as {@code StatefulSets}. */
     @Override
     public String toString() {
       return plural;
     }
   }
 
-  /** Nothing was read yet. */
+  /** The snapshot without any lists. */
   public static final ClusterSnapshot EMPTY = new ClusterSnapshot(Map.of(), Set.of());
 
   private final Map<Resource, List<JsonNode>> lists;
@@ -55,14 +59,21 @@ public final class ClusterSnapshot {
     this.forbidden = forbidden;
   }
 
-  /** Adds a complete list. Do not change its objects afterwards. */
+  /**
+   * Returns a copy of this snapshot with one more list.
+   *
+   * @param objects the items of all pages of the list. They are not copied, so do not modify them
+   *     afterwards
+   */
   public ClusterSnapshot with(Resource resource, List<JsonNode> objects) {
     var more = new HashMap<>(lists);
     more.put(resource, List.copyOf(objects));
     return new ClusterSnapshot(more, forbidden);
   }
 
-  /** Records that RBAC does not allow the list. */
+  /**
+   * Returns a copy of this snapshot that records that RBAC does not allow listing this resource.
+   */
   public ClusterSnapshot withForbidden(Resource resource) {
     return new ClusterSnapshot(lists, Set.copyOf(Sets.union(forbidden, Set.of(resource))));
   }

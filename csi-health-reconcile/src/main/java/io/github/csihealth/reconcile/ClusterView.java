@@ -30,12 +30,19 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * What the watches of a cluster have shown, and what follows from it: the storage health of pods,
- * and whether a volume may be replaced. It does no I/O, reads no clock, and is thread-safe.
+ * An in-memory view of a cluster, fed by your watches, that computes the storage health of pods and
+ * decides whether a volume may be replaced. It does no I/O, reads no clock, and is thread-safe.
  *
- * <p>Most users want {@code HealthWatcher} in {@code csi-health-runtime}, which feeds it. It needs
- * the PersistentVolumes, and the PVCs of the cluster or of {@linkplain #setNamespaces some
- * namespaces}, and for {@link #ofPods} also pods, CSINodes and heartbeats.
+ * <p>Use it only if you must do your own I/O. Otherwise use {@code HealthWatcher} in {@code
+ * csi-health-runtime}, which feeds a view from a Kubernetes client. Before an action that touches
+ * no data, the simpler {@link ActionGuard#checkAge} is enough.
+ *
+ * <p>The view needs the PersistentVolumes (PVs), and the PersistentVolumeClaims (PVCs) of the
+ * cluster or of {@linkplain #setNamespaces some namespaces}. For {@link #ofPods}, it also needs
+ * pods, CSINodes and heartbeats. Pass the objects of each list to {@link #observe(Resource,
+ * JsonNode, Instant) observe} between {@link #listStarted(Resource) listStarted} and {@link
+ * #listEnded(Resource, Instant) listEnded}, and then each watch event to {@code observe} or {@link
+ * #forget forget}.
  */
 public final class ClusterView {
   /** One list and its watch. The namespace is empty for the whole cluster. */
@@ -55,10 +62,14 @@ public final class ClusterView {
   private final Map<String, Set<Instant>> earlierRenewals = new HashMap<>();
 
   /**
-   * A view of nothing yet.
+   * Creates an empty view.
    *
-   * @param trustedNamespaces where the health monitors run; see {@link Freshness#of}
-   * @param settleTime see {@link ActionGuard#ActionGuard(Duration)}
+   * @param trustedNamespaces the namespaces in which the health monitors run. Heartbeats elsewhere
+   *     are not trusted; see {@link Freshness#of}
+   * @param settleTime how long a driver's other volumes must be stable after an outage, such as
+   *     {@link ActionGuard#DEFAULT_SETTLE_TIME}. Make it longer than the longest gap between two
+   *     recoveries at the end of an outage, including the health monitor's poll interval
+   * @throws IllegalArgumentException if {@code settleTime} is negative
    */
   public ClusterView(Set<String> trustedNamespaces, Duration settleTime) {
     this.settleTime = settleTime;
@@ -70,50 +81,67 @@ public final class ClusterView {
   }
 
   /**
-   * Declares, before any list, that you pass only the PVCs and pods of these namespaces. A query
-   * about another then causes an {@link IllegalArgumentException}.
+   * Declares that you pass only the PVCs and pods of these namespaces. Call this before the first
+   * list. A query about another namespace then throws an {@link IllegalArgumentException}.
    */
   public synchronized void setNamespaces(Set<String> namespaces) {
     options.namespaces = Set.copyOf(namespaces);
   }
 
   /**
-   * Declares that you cannot list PersistentVolumes. The provisioner of a PVC then stands in for
-   * its driver, and no volume may be replaced.
+   * Declares that RBAC does not allow you to list PVs. The provisioner annotation of a PVC then
+   * stands in for its driver, and no volume may be replaced.
    */
   public synchronized void setVolumesForbidden() {
     options.areVolumesForbidden = true;
   }
 
-  /** Sets the drivers whose stored health counts as fresh while they have no heartbeat. */
+  /**
+   * Sets the drivers whose stored health counts as fresh while they have no heartbeat, such as
+   * those that Kubernetes' own sidecar monitors.
+   */
   public synchronized void setDriversWithoutHeartbeat(Set<String> drivers) {
     options.driversWithoutHeartbeat = Set.copyOf(drivers);
   }
 
   /**
-   * Sets the drivers whose volumes count for a workload's health only if something is reported
-   * about them. The empty name stands for volumes without CSI.
+   * Sets the drivers that nothing monitors. Their volumes count toward a workload's health only if
+   * something is reported about them, instead of making it unknown.
+   *
+   * @param drivers the driver names; the empty name stands for volumes without a CSI driver
    */
   public synchronized void setUnmonitoredDrivers(Set<String> drivers) {
     options.unmonitoredDrivers = Set.copyOf(drivers);
   }
 
-  /** Call this before the objects of each list, since changes before it may have been missed. */
+  /**
+   * Records that a cluster-wide list or relist begins. Call this before you pass its objects,
+   * because changes before a list may have been missed.
+   */
   public void listStarted(Resource resource) {
     listStarted(resource, "");
   }
 
-  /** Like {@link #listStarted(Resource)}, for the list of one namespace. */
+  /**
+   * Records that a list or relist of one namespace begins. Call this before you pass its objects,
+   * because changes before a list may have been missed.
+   */
   public synchronized void listStarted(Resource resource, String namespace) {
     listing.add(new Listing(resource, namespace));
   }
 
-  /** Call this after the last object and the deletions that the list shows. */
+  /**
+   * Records that a cluster-wide list has ended. Call this after you have passed its last object,
+   * and have called {@link #forget forget} for the objects that it no longer has.
+   */
   public void listEnded(Resource resource, Instant now) {
     listEnded(resource, "", now);
   }
 
-  /** Like {@link #listEnded(Resource, Instant)}, for the list of one namespace. */
+  /**
+   * Records that a list of one namespace has ended. Call this after you have passed its last
+   * object, and have called {@link #forget forget} for the objects that it no longer has.
+   */
   public synchronized void listEnded(Resource resource, String namespace, Instant now) {
     var list = new Listing(resource, namespace);
     listing.remove(list);
@@ -123,8 +151,8 @@ public final class ClusterView {
   }
 
   /**
-   * Whether the PVCs and PersistentVolumes have been listed, and no list of PVCs is in progress.
-   * Otherwise no snapshot can make a decision safe, so do not read one.
+   * Returns whether the PVCs and PVs have been listed, and no list of PVCs is in progress. Until
+   * then no decision is safe, so reading a {@link ClusterSnapshot} would be wasted.
    */
   public synchronized boolean isSynced() {
     boolean hasClaims =
@@ -142,7 +170,12 @@ public final class ClusterView {
         || lists.contains(new Listing(resource, namespace));
   }
 
-  /** Records an object from a list or a watch. It ignores StatefulSets and budgets. */
+  /**
+   * Records an object from a list or a watch event. StatefulSets and PodDisruptionBudgets are
+   * ignored, because decisions take them from a {@link ClusterSnapshot}.
+   *
+   * @param object the object as the API server returned it
+   */
   public synchronized void observe(Resource resource, JsonNode object, Instant now) {
     JsonNode metadata = object.path("metadata");
     String namespace = metadata.path("namespace").asText();
@@ -193,7 +226,11 @@ public final class ClusterView {
     pods.claimChanged(key, isListed, now);
   }
 
-  /** Records that an object was deleted. The namespace of a cluster-scoped one is empty. */
+  /**
+   * Records that an object was deleted.
+   *
+   * @param namespace the object's namespace; empty if it is cluster-scoped
+   */
   public synchronized void forget(Resource resource, String namespace, String name, Instant now) {
     String key = ObservedClaims.key(namespace, name);
     switch (resource) {
@@ -212,31 +249,42 @@ public final class ClusterView {
     }
   }
 
-  /** Records whether all watches work. While they do not, no pod's storage is healthy. */
+  /**
+   * Records whether all of your watches are working. While they are not, the health of monitored
+   * PVCs counts as unknown instead of healthy.
+   */
   public synchronized void setWatched(boolean isWatched) {
     doubts.setWatched(isWatched);
   }
 
-  /** The last observed version of a PVC. */
+  /** Returns the last observed version of a PVC, or empty if the view does not have it. */
   public synchronized Optional<Claim> claim(String namespace, String name) {
     return claims.get(ObservedClaims.key(namespace, name));
   }
 
   /**
-   * The storage health of the matching pods that have not ended. A pod is reported healthy only if
-   * a trusted heartbeat has vouched for each of its PVCs in the last 30 seconds. One without a PVC
-   * is left out, unless something is reported about its inline volumes.
+   * Returns the storage health of the matching pods that have not finished. A pod is reported
+   * healthy only if each of its PVCs was {@linkplain Freshness#FRESH fresh} within the last 30
+   * seconds. A pod without a PVC is omitted, unless something is reported about its inline volumes.
    *
-   * <p>A PVC that no such pod uses is included if something is reported on it, and it has the same
-   * labels or was used by a matching pod that has ended or was deleted.
+   * <p>A PVC that none of these pods uses is included if something is reported on it, and either
+   * its own labels match or it was used by a matching pod that has finished or was deleted.
+   *
+   * @param selector selects pods by their labels
+   * @throws IllegalArgumentException if the namespace is not among those {@linkplain #setNamespaces
+   *     watched}
    */
   public synchronized WorkloadHealth ofPods(String namespace, LabelSelector selector, Instant now) {
     return select(namespace, selector, now).byPodLabels();
   }
 
   /**
-   * The health of the matching PVCs, whether pods use them or not, by the rules of {@link #ofPods}.
-   * It includes what those pods and their nodes report about these PVCs.
+   * Returns the health of the matching PVCs, whether or not pods use them, by the rules of {@link
+   * #ofPods}. It includes what the pods that use them, and their nodes, report about these PVCs.
+   *
+   * @param selector selects PVCs by their own labels
+   * @throws IllegalArgumentException if the namespace is not among those {@linkplain #setNamespaces
+   *     watched}
    */
   public synchronized WorkloadHealth ofClaims(
       String namespace, LabelSelector selector, Instant now) {
@@ -257,18 +305,28 @@ public final class ClusterView {
   }
 
   /**
-   * Notices health that has become fresh or stale. Call it every few seconds; it visits every pod.
+   * Re-evaluates which health is fresh or stale, so that {@link #takeChangedPods} includes the
+   * affected pods. Call this every few seconds. The time that it takes is linear in the number of
+   * pods.
    */
   public synchronized void refresh(Instant now) {
     pods.refresh(now);
   }
 
-  /** The pods that came, went, or got another storage health since the last call. */
+  /**
+   * Returns the pods that were added or removed, or whose storage health changed, since the last
+   * call. Use either this or {@link #takeChangedPodsWithOwners}, because both consume the same
+   * changes.
+   */
   public synchronized List<Pod> takeChangedPods() {
     return List.copyOf(takeChangedPodsWithOwners().keySet());
   }
 
-  /** Like {@link #takeChangedPods}, with the owner of each pod. Call only one of the two. */
+  /**
+   * Returns the pods that were added or removed, or whose storage health changed, since the last
+   * call, each with its owner if it has one. Use either this or {@link #takeChangedPods}, because
+   * both consume the same changes.
+   */
   public synchronized Map<Pod, Optional<PodOwner>> takeChangedPodsWithOwners() {
     var changed = new LinkedHashMap<Pod, Optional<PodOwner>>();
     for (OwnedPod each : pods.takeChanged()) {
@@ -280,13 +338,26 @@ public final class ClusterView {
   }
 
   /**
-   * Whether the volume of this PVC may be given up. That needs a proven age, no outage, fresh
-   * health, a workload that is understood and running, its budgets, another working replica, a poll
-   * since the PVC came due, a heartbeat that was renewed since an earlier call waited for one, and
-   * a view that is as new as the snapshot.
+   * Decides whether the volume of a PVC may be replaced. The decision is safe only if all of this
+   * holds, unless the policy waives it:
    *
-   * @param snapshot if it lacks a list that matters, the reason is {@link Reason#INCOMPLETE_VIEW}.
-   *     So you can start with an empty one, and read only as much as needed
+   * <ul>
+   *   <li>The failure has provably lasted for the policy's minimum age, and a poll that began after
+   *       that time has found it again.
+   *   <li>The health is fresh, and the heartbeat was renewed since an earlier call waited for that.
+   *       With a heartbeat, a safe decision therefore takes more than one call.
+   *   <li>The driver has no outage, and had none within the settle time.
+   *   <li>The PVC's pods belong to one running workload of a known kind, and its
+   *       PodDisruptionBudgets allow their eviction.
+   *   <li>All other replicas are Ready, and one has a copy of the data on working storage.
+   *   <li>This view is at least as new as the snapshot.
+   * </ul>
+   *
+   * @param snapshot lists that you have just read from the API server. If one that the decision
+   *     needs is missing, the reason is {@link Reason#INCOMPLETE_VIEW}, so you can start with
+   *     {@link ClusterSnapshot#EMPTY} and read only as much as is needed
+   * @throws IllegalArgumentException if the namespace is not among those {@linkplain #setNamespaces
+   *     watched}
    */
   public Decision checkReplacement(
       String namespace,

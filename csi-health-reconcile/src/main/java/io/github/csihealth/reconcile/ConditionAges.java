@@ -7,51 +7,73 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Since when claims have had a health status. The API stores one transition time for all conditions
- * of a claim, which moves whenever any of them comes or goes. So this class watches the claims:
+ * Tracks since when each PersistentVolumeClaim (PVC) has had each health status, such as {@code
+ * INACCESSIBLE}. A PVC stores only one {@code lastTransitionTime}, which moves whenever any
+ * condition is added or removed, so this class derives the times from the versions that you pass
+ * it:
  *
  * <pre>{@code
- * ages.observe(claim, now); // for each version of a claim that a watch shows
- * ages.observeListed(claim, now); // for each claim in a list, from which a watch begins
- * boolean isDue =
- *     ages.since(claim, INACCESSIBLE).filter(since -> !since.isAfter(now.minus(limit))).isPresent();
+ * ages.observeListed(claim, now); // Each PVC of a list or relist.
+ * ages.observe(claim, now); // Each watch event.
+ * Optional<Instant> since = ages.since(claim, INACCESSIBLE);
  * }</pre>
  *
- * <p>The age errs on the short side, since operators delete PVCs by it. After a restart, and after
- * a gap in which the claim may have recovered, the stored transition time is the best that is
- * known. Such a gap is a list, or a watch event that arrives more than a minute after its
- * transition, so clocks that differ by more than a minute can make an age too short.
+ * <p>Use it to show or log an age. To act on one, use {@link ActionGuard#checkAge}, which also
+ * rejects health that may have been copied. To replace a volume, use {@code VolumeReplacer} in
+ * {@code csi-health-runtime}: an age alone does not rule out an outage or a dead monitor.
  *
- * <p>If the stored time is missing or in the future, the age counts from when the status was first
- * seen, or from the latest list. Health that came with a copy or a restore counts from the PVC's
- * creation. A new reason or message, another condition, or a move between annotation and status
- * does not reset the age, even if a watch event moves the time with it, as upstream's sidecar does.
- * This class is thread-safe.
+ * <p>An age errs on the short side, because operators delete PVCs based on it:
+ *
+ * <ul>
+ *   <li>After a restart, or a gap in which the volume may have recovered, it counts from the stored
+ *       transition time. A gap is a list, or a watch event that arrives more than a minute after
+ *       its transition, so clock skew of more than a minute can shorten an age.
+ *   <li>If the stored time is missing or in the future, it counts from when the status was first
+ *       observed, or from the latest list.
+ *   <li>For health that came with a copy or a restore, it counts from the PVC's creation at the
+ *       earliest.
+ *   <li>If only the stored time changes, the volume has recovered and failed again, so the age
+ *       restarts.
+ * </ul>
+ *
+ * <p>A new reason or message, an additional condition, or a move between annotation and status does
+ * not reset an age. That holds even if the same watch event moves the stored time, as Kubernetes'
+ * own health monitor sidecar does with each new message.
+ *
+ * <p>This class is thread-safe, and keeps its state only in memory.
  */
 public final class ConditionAges {
 
   private final AgeStore ages = new AgeStore();
 
-  /** No claim has been observed yet. */
+  /** Creates a tracker that has observed no PVC yet. */
   public ConditionAges() {}
 
-  /** Notes the conditions that a claim has now, as a watch shows them. */
+  /**
+   * Records the health of a PVC from a watch event. Pass every event, including those of healthy
+   * PVCs, or a recovery is missed. For a PVC from a list, call {@link #observeListed} instead.
+   *
+   * @param now when the event arrived
+   */
   public void observe(Claim claim, Instant now) {
     ages.observe(claim, now, false);
   }
 
   /**
-   * Notes the conditions that a claim has in a list. Between the last look at the claim and the
-   * list there may have been changes that nobody saw. With fabric8, these are the claims that an
-   * informer shows between {@code onBeforeList} and {@code onList}.
+   * Records the health of a PVC from a list or relist. Changes before a list may have been missed,
+   * so if the stored transition time has changed, the age restarts from it. With fabric8, call this
+   * for the PVCs that an informer delivers between {@code onBeforeList} and {@code onList}.
+   *
+   * @param now when the list was read
    */
   public void observeListed(Claim claim, Instant now) {
     ages.observe(claim, now, true);
   }
 
   /**
-   * Since when the claim has had a condition of this status without a break; empty if it has none,
-   * or was not observed.
+   * Returns since when the PVC has continuously had a condition with this status. The result is
+   * empty if its {@link Claim#health} has no such condition, or if that status has not been
+   * observed on it.
    *
    * <p>The result is never before {@link Claim#healthNotBefore}. If this version of the PVC has a
    * transition that was not observed yet, the volume may have recovered in between, so the age
@@ -61,7 +83,7 @@ public final class ConditionAges {
     return ages.since(claim, status);
   }
 
-  /** Forgets a claim that was deleted. */
+  /** Forgets a PVC. Call this when it is deleted, to free its memory. */
   public void forget(Claim claim) {
     ages.forget(claim.uid());
   }

@@ -13,22 +13,25 @@ public final class ControllerRequest {
     this.sent = sent;
   }
 
-  /** GET, POST, PUT or PATCH; from a {@link ReplacementEngine} also DELETE, with a body. */
+  /**
+   * Returns the HTTP method: GET, POST, PUT or PATCH. A {@link ReplacementEngine} also uses DELETE,
+   * with a body that must be sent.
+   */
   public String method() {
     return sent.request().method();
   }
 
-  /** The path with a leading slash, and with its query if it has one. It is already URL-encoded. */
+  /** Returns the path, with a leading slash and any query string. It is already URL-encoded. */
   public String path() {
     return sent.request().path();
   }
 
-  /** The value of the Content-Type header. */
+  /** Returns the value for the Content-Type header. */
   public String contentType() {
     return method().equals("PATCH") ? "application/merge-patch+json" : "application/json";
   }
 
-  /** The JSON to send unchanged; empty for GET. */
+  /** Returns the JSON body, to be sent unchanged. It is empty for GET. */
   public String body() {
     return sent.request().body();
   }

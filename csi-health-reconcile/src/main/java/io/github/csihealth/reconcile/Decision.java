@@ -5,15 +5,18 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Whether it is safe to act on the health of a PVC now, and if not, why.
+ * Whether it is safe to act on the health of a PersistentVolumeClaim (PVC) now, and if not, why.
+ * Act only if {@link #isSafe} is true.
  *
+ * @param reason {@link Reason#SAFE}, or the first check that failed
  * @param message an explanation for an Event or a log line. It stays the same while the cause does
- * @param checkAgain the earliest that waiting alone can change the decision. If empty, check again
- *     when an object changes, or at your resync interval
- * @param claimUid of the PVC that was judged; empty if there is none, and from {@link ActionGuard}
- *     or {@link Disruption}
- * @param claimVersion its {@code resourceVersion}. Make it a precondition of your action, so that
- *     the API server rejects that if the PVC has changed since
+ * @param checkAgain the shortest delay after which waiting alone can change the decision. If it is
+ *     empty, check again when an object changes, or at your resync interval
+ * @param claimUid the UID of the PVC that was checked; empty if none could be checked, and in
+ *     decisions from {@link ActionGuard} or {@link Disruption}
+ * @param claimVersion the {@code resourceVersion} of that PVC; empty whenever {@code claimUid} is.
+ *     Make it a precondition of your request, so that the API server rejects the request if the PVC
+ *     has changed since
  */
 public record Decision(
     Reason reason,
@@ -22,12 +25,12 @@ public record Decision(
     String claimUid,
     String claimVersion) {
 
-  /** A decision that names no PVC. */
+  /** Creates a decision with an empty {@link #claimUid} and {@link #claimVersion}. */
   public Decision(Reason reason, String message, Optional<Duration> checkAgain) {
     this(reason, message, checkAgain, "", "");
   }
 
-  /** Why it is safe to act or not. Later versions may add reasons not to act. */
+  /** Why it is or is not safe to act. Later versions may add reasons not to act. */
   public enum Reason {
     /** It is safe to act. */
     SAFE,
@@ -38,7 +41,10 @@ public record Decision(
     /** The failure has not lasted long enough. */
     TOO_EARLY,
 
-    /** The report is stale, came with a copy of the PVC, or is contradicted by another node. */
+    /**
+     * The failure is not proven: the report is outdated, may have come with a copy of the PVC, or
+     * is contradicted by another node.
+     */
     UNPROVEN,
 
     /**
@@ -46,10 +52,16 @@ public record Decision(
      */
     OUTAGE,
 
-    /** An outage has just ended, or may have, so this volume may be about to recover. */
+    /**
+     * An outage has just ended, or may have, so this volume may be about to recover. The decision
+     * waits for the settle time.
+     */
     SETTLING,
 
-    /** The API server would not evict a pod that uses the PVC, usually because of a budget. */
+    /**
+     * The API server would reject the eviction of a pod that uses the PVC, usually because of a
+     * PodDisruptionBudget.
+     */
     DISRUPTION_BUDGET,
 
     /**
@@ -61,13 +73,19 @@ public record Decision(
     /** Something that the decision needs is missing, cannot be read, or is not up to date. */
     INCOMPLETE_VIEW,
 
-    /** The monitor does not vouch for the health, or has not polled since the PVC came due. */
+    /**
+     * The health is not {@linkplain Freshness fresh}, or the monitor has not confirmed the failure
+     * since it reached the minimum age.
+     */
     STALE,
 
-    /** No trusted heartbeat covers the PVC, so its health may be of any age. */
+    /** No trusted {@link Heartbeat} covers the PVC, so its health may be of any age. */
     NO_HEARTBEAT,
 
-    /** The pods that use the PVC are not those of one workload of a known kind. */
+    /**
+     * The pods that use the PVC do not belong to a single workload of a known kind. To declare your
+     * own kind, use {@link ReplacementPolicy#withReplicaOwners}.
+     */
     UNKNOWN_WORKLOAD,
 
     /** No pod uses the PVC, or its workload is stopping or scaling down. */
@@ -79,7 +97,7 @@ public record Decision(
     /** The PVC does not exist, or is being deleted. */
     NO_CLAIM,
 
-    /** Another replacement has its turn. Only a {@link ReplacementStep} has this reason. */
+    /** Another replacement must finish first. Only a {@link ReplacementStep} has this reason. */
     OTHER_REPLACEMENT,
 
     /**
@@ -93,7 +111,7 @@ public record Decision(
     return new Decision(reason, message, checkAgain, claim.uid(), claim.resourceVersion());
   }
 
-  /** Whether it is safe to act. */
+  /** Returns whether it is safe to act, which is when the reason is {@link Reason#SAFE}. */
   public boolean isSafe() {
     return reason == Reason.SAFE;
   }

@@ -9,12 +9,15 @@ import io.github.csihealth.reconcile.internal.safety.Decisions;
 import java.util.List;
 
 /**
- * What a workload has left if one replica loses its volume. Check it before the first irreversible
- * step: the deletion of a PVC cannot be undone when the eviction of its pod is rejected later.
+ * The replicas and PodDisruptionBudgets of a workload, for a simple check of whether it tolerates
+ * the loss of one PersistentVolumeClaim (PVC). Such a check must come before the first irreversible
+ * step, because the deletion of a PVC cannot be undone if the eviction of its pod is rejected
+ * later.
  *
- * <p>It cannot know whether you passed all replicas, whether their health is fresh, or what their
- * nodes report. {@code HealthWatcher.mayReplace} in {@code csi-health-runtime} finds that out, and
- * then applies this check.
+ * <p><b>This check does not suffice for deleting a PVC.</b> It cannot know whether you passed all
+ * replicas, whether their health is fresh, or what their pods and CSINodes report. Use {@code
+ * HealthWatcher.mayReplace} in {@code csi-health-runtime} or {@link ClusterView#checkReplacement},
+ * which cover that too.
  *
  * @param otherReplicas the replicas of the workload that do not use the PVC
  * @param budgets the PodDisruptionBudgets that select a pod that uses the PVC
@@ -22,8 +25,10 @@ import java.util.List;
 public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
 
   /**
-   * Another replica of the workload.
+   * A replica of the workload that does not use the failed PVC.
    *
+   * @param name the name of its pod, for the decision's message
+   * @param isReady whether its pod is Ready
    * @param claims the PVCs that it uses. Without any, it has no copy of the data
    */
   public record Replica(String name, boolean isReady, List<Claim> claims) {
@@ -45,10 +50,11 @@ public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
   }
 
   /**
-   * The status of a PodDisruptionBudget.
+   * The status of a PodDisruptionBudget. {@code currentHealthy}, {@code desiredHealthy} and {@code
+   * disruptionsAllowed} are the fields of that name in its {@code status}.
    *
-   * @param readyPodsToEvict how many Ready pods that it selects use the PVC. They count together,
-   *     because none can come back until all have released the PVC
+   * @param readyPodsToEvict how many of the Ready pods that it selects use the PVC. They count
+   *     together, because none can come back until all have released the PVC
    */
   public record Budget(
       String name,
@@ -68,9 +74,10 @@ public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
   }
 
   /**
-   * Safe if every budget still holds afterwards, all other replicas are Ready, and at least one of
-   * them has working volumes to resync from. A workload without other replicas needs only its
-   * budgets.
+   * Returns a decision that is safe if every budget allows the eviction, all other replicas are
+   * Ready, and at least one of them has working volumes to resync from. For a workload without
+   * other replicas, only the budgets are checked, so the result can be safe for the only copy of
+   * the data.
    */
   public Decision check() {
     for (Budget budget : budgets) {

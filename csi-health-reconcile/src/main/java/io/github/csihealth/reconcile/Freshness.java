@@ -9,31 +9,41 @@ import java.util.HashMap;
 import java.util.Set;
 
 /**
- * Whether a running controller still vouches for the {@link Claim#health} of a PVC. Stored health
- * alone does not show that: it stays unchanged when its controller dies.
+ * Whether a running controller still keeps the {@link Claim#health} of a PersistentVolumeClaim
+ * (PVC) up to date. Stored health alone does not show that, because it stays unchanged when its
+ * controller dies.
  *
- * <p>Read the {@link Heartbeat}s first and the PVC afterwards. A heartbeat does not detect an
- * outdated copy of the PVC.
+ * <p>{@code HealthWatcher} in {@code csi-health-runtime} checks this for you. To check it yourself,
+ * list the {@link Heartbeat}s first and get the PVC afterwards, both from the API server, and pass
+ * them to {@link #of}. The order matters, because a heartbeat cannot detect an outdated copy of the
+ * PVC.
  */
 public enum Freshness {
-  /** The last poll checked the volume, and the PVC stores the result. */
+  /** The controller's last poll checked the volume, and the PVC stores the result. */
   FRESH,
 
   /**
-   * The controller has stopped, does not monitor the PVC, has not seen its last change, or its poll
-   * or write is failing or pending. Do not act on the health.
+   * The stored health may be outdated, so do not act on it. The controller has stopped, does not
+   * monitor the PVC, or has not observed its last change, or a poll or write is failing or pending.
+   * Any change makes a PVC stale for a few seconds, so check again.
    */
   STALE,
 
-  /** No trusted heartbeat exists for the driver. The health may be of any age. */
+  /**
+   * No trusted heartbeat exists for the driver, or the health comes from the vSphere annotation,
+   * which no heartbeat covers. The health may be of any age.
+   */
   NO_HEARTBEAT;
 
   /**
-   * Checks a PVC against the heartbeats in namespaces that you trust.
+   * Returns the freshness of a PVC's health according to the heartbeats in the namespaces that you
+   * trust.
    *
-   * @param trustedNamespaces where the controllers run. Other heartbeats are ignored, because
-   *     tenants can create Leases in their own namespaces. If the set is empty, any namespace can
-   *     make the result {@link #STALE}, and none can make it {@link #FRESH}
+   * @param claim the PVC, read after the heartbeats
+   * @param volume the PersistentVolume that the PVC is bound to
+   * @param trustedNamespaces the namespaces in which the controllers run. Other heartbeats are
+   *     ignored, because tenants can create Leases in their own namespaces. If the set is empty,
+   *     any namespace can make the result {@link #STALE}, and none can make it {@link #FRESH}
    */
   public static Freshness of(
       Claim claim,

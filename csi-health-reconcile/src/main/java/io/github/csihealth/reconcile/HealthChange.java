@@ -5,26 +5,30 @@ import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatus;
 import java.util.List;
 
-/** How health differs from what is stored: for events, metrics and the pace of writes. */
+/**
+ * The kind of change between the conditions of two statuses, for Events, metrics and rate limits.
+ * Transition times and an explicit {@code Healthy} are not conditions, and are ignored. To see
+ * which conditions changed, use {@link io.github.csihealth.model.Health#diff}.
+ */
 public enum HealthChange {
-  /** Nothing changes. */
+  /** The conditions and their messages are unchanged. */
   NONE,
 
-  /** The conditions stay, but some have another message. */
+  /** No condition was added or removed, but at least one has a new message. */
   MESSAGES,
 
-  /** Conditions come or go, and some are left. */
+  /** Conditions were added or removed, and at least one is present afterwards. */
   CONDITIONS,
 
-  /** All conditions go. */
+  /** There were conditions, and all of them were removed. */
   RECOVERED;
 
-  /** The change from the stored health of a volume to the next. */
+  /** Returns the kind of change from a volume's stored status to its next one. */
   public static HealthChange between(VolumeHealthStatus stored, VolumeHealthStatus next) {
     return between(stored.conditions(), next.conditions());
   }
 
-  /** The change from the stored health of a storage backend to the next. */
+  /** Returns the kind of change from a storage backend's stored status to its next one. */
   public static HealthChange between(StorageHealthStatus stored, StorageHealthStatus next) {
     return between(stored.conditions(), next.conditions());
   }

@@ -15,7 +15,15 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/** The output side of a controller: the requests that it wants sent, and their outcomes. */
+/**
+ * The base class of {@link ClaimHealthController} and {@link NodeHealthController}, through which
+ * you get their requests and report the responses.
+ *
+ * <p>To send requests on your own thread, call {@link #sendDue} at startup, after any input, and at
+ * {@link #nextWakeUp}. To send them concurrently, take each from {@link #next}, and report its
+ * outcome with {@link #completed} or {@link #failed}. {@code Dispatcher} in {@code
+ * csi-health-runtime} can send them for you.
+ */
 public abstract sealed class HealthController permits ClaimHealthController, NodeHealthController {
   private static final Duration MAX_SEND_TIME = Duration.ofSeconds(10);
 
@@ -43,9 +51,9 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
   }
 
   /**
-   * The next request to send, if one is due. Pass its outcome to {@link #completed} or {@link
-   * #failed}; after 30 seconds without one, it counts as failed. You can send several requests
-   * concurrently.
+   * Returns the next request to send, or empty if none is due. Report its outcome with {@link
+   * #completed} or {@link #failed}; after 30 seconds without one, it counts as failed. You can take
+   * several requests and send them concurrently.
    */
   public synchronized Optional<ControllerRequest> next(Instant now) {
     time.set(now);
@@ -64,7 +72,10 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
     return Optional.empty();
   }
 
-  /** Records a response, whatever its status code. A second outcome of a request is ignored. */
+  /**
+   * Records the response to a request, whatever its status code. If the request already has an
+   * outcome, the call is ignored.
+   */
   public void completed(ControllerRequest request, ApiAnswer response, Instant now) {
     end(request, Response.of(Objects.requireNonNull(response, "response")), now);
   }
@@ -74,14 +85,17 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
     queues.forEach(queue -> queue.completed(request.sent, response));
   }
 
-  /** Records that no response came. The API server may have applied the request. */
+  /**
+   * Records that a request got no response, as after a timeout or a connection error. The API
+   * server may or may not have applied it. The controller schedules the retry.
+   */
   public void failed(ControllerRequest request, Throwable cause, Instant now) {
     end(request, Response.none(cause), now);
   }
 
   /**
-   * When to call {@link #next} again, possibly in the past; empty if nothing is scheduled. Any
-   * input can make it earlier.
+   * Returns when to call {@link #next} or {@link #sendDue} again, or empty if nothing is scheduled.
+   * The time may be in the past. Any input can make it earlier, so read it again after each.
    */
   public synchronized Optional<Instant> nextWakeUp() {
     return queues.stream()
@@ -92,11 +106,12 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
   }
 
   /**
-   * Sends requests on the calling thread until none is due, the thread is interrupted, or 10
-   * seconds have passed, so that a slow API server does not keep you from polling. An exception
-   * from the sender counts as a failed request. Other threads can pass input meanwhile.
+   * Sends the requests that are due, one at a time, on the calling thread. It returns when none is
+   * due, when the thread is interrupted, or after 10 seconds, so that a slow API server does not
+   * keep you from polling. An exception from the sender counts as a failed request, and is not
+   * rethrown. Other threads can pass input meanwhile.
    *
-   * @param clock such as {@code Instant::now}
+   * @param clock supplies the current time, such as {@code Instant::now}
    */
   public void sendDue(RequestSender sender, Supplier<Instant> clock) {
     Instant end = clock.get().plus(MAX_SEND_TIME);

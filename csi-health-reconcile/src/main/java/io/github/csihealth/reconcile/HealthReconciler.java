@@ -23,7 +23,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which health to store after a report.
+ * Computes the status to store from the stored status and a new report. Its methods are pure
+ * functions.
  *
  * <pre>{@code
  * VolumeHealthStatus next = HealthReconciler.reconcile(stored, report, now);
@@ -32,9 +33,20 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The conditions of the report replace those that are stored. An unknown report clears no
- * adverse condition, since it does not say that the volume has recovered, but it does end a stored
- * Healthy.
+ * <p>Use it directly only if you store health in your own resource, or send and retry patches
+ * entirely by yourself. It does not check that a volume is bound, rate-limit or retry. To write to
+ * PersistentVolumeClaims (PVCs), use {@code HealthMonitor} in {@code csi-health-runtime}, {@link
+ * ClaimHealthController} or {@link ClaimHealthWriter}, which all apply these rules.
+ *
+ * <p>A report's conditions replace the stored ones, so a healthy report clears them. An unknown
+ * report clears no adverse condition, because it does not show that the volume has recovered, but
+ * it does end a stored {@code Healthy}. A report that is unknown only in part adds its adverse
+ * conditions to the stored ones.
+ *
+ * <p>To store the result on a PVC, pod or CSINode, pass it to {@link
+ * io.github.csihealth.model.HealthPatch} with the same {@link KubernetesVersion}. For your own
+ * resource, use {@link KubernetesVersion#V1_38}, because the v1.37 form cannot express unknown
+ * health.
  */
 public final class HealthReconciler {
 
@@ -44,19 +56,36 @@ public final class HealthReconciler {
   private HealthReconciler() {}
 
   /**
-   * The health to store for a claim, or for a volume of a pod.
+   * Returns the status to store for a PVC or a pod's volume on Kubernetes v1.37, which has only
+   * adverse conditions. This is {@link #reconcile(VolumeHealthStatus, VolumeHealthReport, Instant,
+   * KubernetesVersion)} with {@link KubernetesVersion#V1_37}; see there for the rules.
    *
-   * <p>The transition time moves to {@code now} when a condition comes or goes. It stays when only
-   * messages change, and it never goes back.
-   *
-   * @return {@code stored} itself if there is nothing to write
+   * @param stored the current status; {@link VolumeHealthStatus#ABSENT} if there is none
+   * @param now the time of the report, which becomes the transition time if a condition is added or
+   *     removed
+   * @return the same instance as {@code stored} if there is nothing to write
    */
   public static VolumeHealthStatus reconcile(
       VolumeHealthStatus stored, VolumeHealthReport report, Instant now) {
     return reconcile(stored, report, now, KubernetesVersion.V1_37);
   }
 
-  /** The same for a version of Kubernetes. From v1.38 on, the result can be Healthy or Unknown. */
+  /**
+   * Returns the status to store for a PVC or a pod's volume. The report's conditions replace the
+   * stored ones, except that an unknown report clears no adverse condition.
+   *
+   * <p>The transition time becomes {@code now} when a condition is added or removed, and stays when
+   * only messages change. To tolerate clock skew, a stored time that is up to 5 minutes after
+   * {@code now} is kept. One that is further ahead counts as an error, so the next transition moves
+   * it back to {@code now}.
+   *
+   * @param stored the current status; {@link VolumeHealthStatus#ABSENT} if there is none
+   * @param now the time of the report
+   * @param version the form to store. From v1.38 on, a healthy report gives {@code Healthy}, and an
+   *     unknown one gives {@code Unknown} unless adverse conditions are stored. For v1.37 neither
+   *     is added, but a healthy report keeps a stored {@code Healthy}
+   * @return the same instance as {@code stored} if there is nothing to write
+   */
   public static VolumeHealthStatus reconcile(
       VolumeHealthStatus stored,
       VolumeHealthReport report,
@@ -117,10 +146,13 @@ public final class HealthReconciler {
   }
 
   /**
-   * The health to store for a storage backend. Each condition has a transition time of its own,
-   * which it keeps as long as it is reported.
+   * Returns the status to store for a storage backend on Kubernetes v1.37, which has only adverse
+   * conditions. This is {@link #reconcile(StorageHealthStatus, StorageHealthReport, Instant,
+   * KubernetesVersion)} with {@link KubernetesVersion#V1_37}; see there for the rules.
    *
-   * @return {@code stored} itself if there is nothing to write
+   * @param stored the current status; {@link StorageHealthStatus#ABSENT} if there is none
+   * @param now the time of the report, which becomes the transition time of each new condition
+   * @return the same instance as {@code stored} if there is nothing to write
    */
   public static StorageHealthStatus reconcile(
       StorageHealthStatus stored, StorageHealthReport report, Instant now) {
@@ -128,8 +160,15 @@ public final class HealthReconciler {
   }
 
   /**
-   * The same for a version of Kubernetes. From v1.38 on, the result can be StorageHealthy or
-   * StorageHealthUnknown.
+   * Returns the status to store for a storage backend. The report's conditions replace the stored
+   * ones, except that an unknown report clears no adverse condition. Each condition has its own
+   * transition time, which it keeps for as long as it is reported.
+   *
+   * @param stored the current status; {@link StorageHealthStatus#ABSENT} if there is none
+   * @param now the time of the report, which becomes the transition time of each new condition
+   * @param version the form to store. From v1.38 on, a healthy report gives {@code StorageHealthy},
+   *     and an unknown one gives {@code StorageHealthUnknown} unless adverse conditions are stored
+   * @return the same instance as {@code stored} if there is nothing to write
    */
   public static StorageHealthStatus reconcile(
       StorageHealthStatus stored,

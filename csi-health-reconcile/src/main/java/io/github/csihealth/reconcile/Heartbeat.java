@@ -18,16 +18,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The Lease by which a {@link ClaimHealthController} vouches for stored health. List the Leases
- * that have the {@link #LABEL}, and pass them to {@link Freshness#of}.
+ * A Lease that a {@link ClaimHealthController} renews to show for which PersistentVolumeClaims
+ * (PVCs) the stored health is up to date. To check a PVC, list the Leases that have the {@link
+ * #LABEL}, read them with {@link #parseList}, and pass them to {@link Freshness#of}.
  *
- * <p>It covers the driver's PVCs up to a resourceVersion, except for those in a Bloom filter of
- * fixed size. So it may call a fresh PVC stale, but not the reverse. The Lease takes at most 13 KB.
- * About 0.1% of fresh PVCs read as stale with 1,000 exceptions, and 5% with 5,000. PVCs outside the
- * controller's selector are exceptions too.
+ * <p>A heartbeat covers the driver's PVCs up to a {@code resourceVersion}, except for those in a
+ * Bloom filter of fixed size. A fresh PVC may therefore read as stale, but never the reverse: about
+ * 0.1% do with 1,000 exceptions, and 5% with 5,000. PVCs outside the controller's selector count as
+ * exceptions too. The Lease takes at most 13 KB.
  */
 public final class Heartbeat {
-  /** The label that every heartbeat Lease has. */
+  /** The key of the label that every heartbeat Lease has, for use as a label selector. */
   public static final String LABEL = "csihealth.github.io/heartbeat";
 
   final HeartbeatLease lease;
@@ -37,8 +38,8 @@ public final class Heartbeat {
   }
 
   /**
-   * Reads the heartbeats in a list of Leases, or in a single Lease. Other Leases are omitted. A
-   * damaged heartbeat vouches for nothing.
+   * Parses the heartbeats in the JSON of a list of Leases, or of a single Lease. Other Leases are
+   * skipped. A malformed heartbeat makes no PVC fresh.
    *
    * @throws IllegalArgumentException if the text is something else, such as an error response
    */
@@ -61,7 +62,12 @@ public final class Heartbeat {
         .map(Heartbeat::new);
   }
 
-  /** The name of the Lease, for RBAC with {@code resourceNames}. The shard is usually empty. */
+  /**
+   * Returns the name of a driver's heartbeat Lease, for RBAC rules with {@code resourceNames}.
+   *
+   * @param shard the controller's {@linkplain ClaimHealthController.Builder#shard shard}; usually
+   *     empty
+   */
   public static String leaseName(String driver, String shard) {
     return "volume-health-"
         + Ascii.toLowerCase(driver).replaceAll("[^a-z0-9]", "-")
@@ -69,22 +75,28 @@ public final class Heartbeat {
         + Hashing.sha256().hashString(driver + "/" + shard, UTF_8).toString().substring(0, 8);
   }
 
-  /** The namespace of the Lease. */
+  /** Returns the namespace of the Lease. */
   public String namespace() {
     return lease.namespace();
   }
 
-  /** The CSI driver whose PVCs it covers. */
+  /** Returns the name of the CSI driver whose PVCs this heartbeat covers. */
   public String driver() {
     return lease.driver();
   }
 
-  /** The last renewal, by the controller's clock. The heartbeat expires a minute later. */
+  /**
+   * Returns the time of the last renewal, by the controller's clock. The heartbeat expires a minute
+   * later.
+   */
   public Instant renewTime() {
     return lease.renewTime();
   }
 
-  /** Whether the controller has stopped renewing it, or their clocks differ by a minute. */
+  /**
+   * Returns whether the last renewal is a minute or more before or after {@code now}. Either the
+   * controller has stopped renewing the Lease, or its clock differs from yours.
+   */
   public boolean isExpired(Instant now) {
     return Duration.between(renewTime(), now).abs().compareTo(HeartbeatLease.DURATION) >= 0;
   }

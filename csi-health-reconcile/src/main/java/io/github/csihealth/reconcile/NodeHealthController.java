@@ -35,17 +35,19 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A node agent without I/O. The pods of one node and reports about their volumes go in, and
- * requests for the API server come out. It never writes a PVC.
+ * A node agent without I/O. You pass it the pods of one node and reports about their volumes, and
+ * it returns the Events and patches to send to the API server. It never writes to a
+ * PersistentVolumeClaim; for that, use {@link ClaimHealthController}.
  *
  * <pre>{@code
  * var controller = NodeHealthController.builder("node-1").annotations().build();
- * controller.observePod(json); // from your informer
+ * controller.observePod(json); // From your informer.
  * controller.report(podUid, "data", Map.of("mount", mounts.check(path)), Instant.now());
- * controller.sendDue(client, Instant::now); // and again at nextWakeUp()
+ * controller.sendDue(client, Instant::now); // After any input, and at nextWakeUp().
  * }</pre>
  *
- * <p>By default it only emits Events. It is thread-safe, starts no thread and reads no clock.
+ * <p>By default it only emits Events. To store health too, set {@link Builder#annotations} or
+ * {@link Builder#status}. This class is thread-safe, starts no thread and reads no clock.
  */
 public final class NodeHealthController extends HealthController {
 
@@ -85,17 +87,22 @@ public final class NodeHealthController extends HealthController {
     storage = new TrackedStorage(context);
   }
 
-  /** Configures a controller for the pods of this node. */
+  /**
+   * Returns a builder of a controller for the pods of one node.
+   *
+   * @param nodeName the {@code spec.nodeName} of those pods
+   * @throws IllegalArgumentException if the name is blank
+   */
   public static Builder builder(String nodeName) {
     return new Builder(nodeName);
   }
 
   /**
-   * Records a pod that was added or changed. It replaces an earlier one with the same name. Pods of
-   * other nodes are ignored.
+   * Records a pod that was added or updated. It replaces an earlier one with the same namespace and
+   * name. Pods of other nodes are ignored.
    *
-   * @param pod as the API server sent it; a typed client may drop the health fields
-   * @throws IllegalArgumentException if it has no UID or resourceVersion
+   * @param pod the pod as the API server returned it; a typed client may drop the health fields
+   * @throws IllegalArgumentException if the pod has no UID or {@code resourceVersion}
    */
   public synchronized void observePod(JsonNode pod) {
     requireStored(pod);
@@ -122,7 +129,12 @@ public final class NodeHealthController extends HealthController {
   }
 
   /**
-   * The same for the node's CSINode. Only {@link Builder#status} needs it, before the first report.
+   * Records the node's CSINode when it is added or updated. This is needed only with {@link
+   * Builder#status}, and then before the first call of {@link #reportStorage}. The CSINodes of
+   * other nodes are ignored.
+   *
+   * @param csiNode the CSINode as the API server returned it
+   * @throws IllegalArgumentException if the CSINode has no UID or {@code resourceVersion}
    */
   public synchronized void observeCsiNode(JsonNode csiNode) {
     requireStored(csiNode);
@@ -139,24 +151,29 @@ public final class NodeHealthController extends HealthController {
         "metadata.uid or metadata.resourceVersion is missing; pass the object as the API server sent it");
   }
 
-  /** The observed pods. */
+  /** Returns all observed pods of this node. */
   public synchronized List<Pod> pods() {
     return pods.values().stream().map(TrackedPod::pod).toList();
   }
 
-  /** The pods to check: those that {@linkplain Pod#hasMountedVolumes have mounted volumes}. */
+  /**
+   * Returns the pods whose volumes you should check: those that {@linkplain
+   * Pod#hasMountedVolumes(JsonNode) have mounted volumes} and, with {@link
+   * Builder#terminatingPods}, those that are terminating.
+   */
   public synchronized List<Pod> podsWithMounts() {
     return pods.values().stream().filter(TrackedPod::hasMounts).map(TrackedPod::pod).toList();
   }
 
   /**
-   * Records the checks of one volume, if its pod is among {@link #podsWithMounts}.
+   * Records the results of the checks of one volume. The call is ignored unless the pod is among
+   * {@link #podsWithMounts}.
    *
-   * @param volume its name in the pod
-   * @param checks by names of your choice, such as "mount" and "driver". Pass {@link
-   *     VolumeHealthReport#UNKNOWN} for one that failed. A check that failed or is omitted keeps
-   *     its earlier conditions, and those of the others can still clear
-   * @throws IllegalArgumentException if the pod has no such volume, or there is no check
+   * @param volume the volume's name in the pod
+   * @param checks the result of each check, by a name of your choice, such as "mount" or "driver".
+   *     Pass {@link VolumeHealthReport#UNKNOWN} for a check that failed. A failed or omitted check
+   *     keeps its earlier conditions, while the other checks can still clear theirs
+   * @throws IllegalArgumentException if the pod has no such volume, or {@code checks} is empty
    */
   public synchronized void report(
       String podUid, String volume, Map<String, VolumeHealthReport> checks, Instant now) {
@@ -176,10 +193,12 @@ public final class NodeHealthController extends HealthController {
   }
 
   /**
-   * Lists the Events from before a restart, so that Warnings are continued, and a repair in the
-   * meantime is announced. Call it once, after the pods were first observed. Events cannot be
-   * selected by node, so it lists each namespace of these pods. Without {@code list} on {@code
-   * events}, that is skipped.
+   * Schedules requests that list the Events from before a restart, so that their Warnings are
+   * continued, and a volume that recovered meanwhile gets its recovery Event. Call this once, after
+   * you have first observed the pods.
+   *
+   * <p>Events cannot be selected by node, so they are listed in each namespace of these pods.
+   * Without the {@code list} permission on {@code events}, the history is skipped.
    */
   public synchronized void loadEventHistory() {
     var namespaces = new TreeSet<String>();
@@ -192,14 +211,18 @@ public final class NodeHealthController extends HealthController {
     context.events().history.load(namespaces);
   }
 
-  /** Whether the first attempt of {@link #loadEventHistory} is still running. */
+  /** Returns whether the first attempt of {@link #loadEventHistory} is still running. */
   public synchronized boolean isLoadingEventHistory() {
     return context.events().history.isLoading();
   }
 
   /**
-   * What a Warning from before a restart says about a volume that has had no result since, with the
-   * time when it was last renewed. Tenants can create Events, so treat it as a hint.
+   * Returns the health in a Warning Event from before a restart, for a volume that has had no
+   * result since. Its transition time is when the Event was last renewed. Tenants can create
+   * Events, so treat it only as a hint.
+   *
+   * @param volume the volume's name in the pod
+   * @return the health, which has no conditions if there is no such Warning
    */
   public synchronized VolumeHealthStatus earlierWarning(String podUid, String volume) {
     return pod(podUid).map(pod -> pod.earlierWarning(volume)).orElse(VolumeHealthStatus.ABSENT);
@@ -210,14 +233,20 @@ public final class NodeHealthController extends HealthController {
     context.events().history.tidyUp();
   }
 
-  /** Stops monitoring a volume until its next report, and removes it from the annotation. */
+  /**
+   * Stops monitoring a pod's volume until its next report, and removes its health from the
+   * annotation.
+   *
+   * @param volume the volume's name in the pod
+   */
   public synchronized void ignore(String podUid, String volume) {
     pod(podUid).ifPresent(pod -> pod.ignore(volume));
   }
 
   /**
-   * Records the health of a driver's storage backends. It is stored only while the driver is
-   * registered.
+   * Records the health of a driver's storage backends. With {@link Builder#status}, it is stored on
+   * the CSINode while the driver is registered there. With {@link Builder#storageEvents}, its
+   * transitions get Events.
    */
   public synchronized void reportStorage(String driver, StorageHealthReport report, Instant now) {
     time.advance(now);
@@ -242,22 +271,31 @@ public final class NodeHealthController extends HealthController {
     }
   }
 
-  /** The health of a volume that follows from the reports so far, whether or not it is stored. */
+  /**
+   * Returns the current health of a pod's volume according to the reports so far, whether or not it
+   * is stored yet. Before the first report, that is the stored health.
+   *
+   * @param volume the volume's name in the pod
+   * @return the health; {@link VolumeHealthStatus#ABSENT} if there is none
+   */
   public synchronized VolumeHealthStatus health(String podUid, String volume) {
     return pod(podUid).map(pod -> pod.health(volume)).orElse(VolumeHealthStatus.ABSENT);
   }
 
-  /** The same for storage backends, by driver. */
+  /**
+   * Returns the current health of the storage backends according to the reports so far, by driver
+   * name, whether or not it is stored yet.
+   */
   public synchronized Map<String, StorageHealthStatus> storageHealth() {
     return storage.health();
   }
 
-  /** The number of volumes and backends with a transition that no Event has announced yet. */
+  /** Returns the number of volumes and backends with a transition whose Event is still pending. */
   public synchronized long pendingEvents() {
     return context.events().pending();
   }
 
-  /** The number of objects with a transition that is not stored yet. */
+  /** Returns the number of pods and CSINodes with a transition that is not stored yet. */
   public synchronized long pendingWrites() {
     return Stream.concat(pods.values().stream(), Stream.of(storage))
         .filter(NodeObject::hasPendingWrite)
@@ -269,7 +307,8 @@ public final class NodeHealthController extends HealthController {
   }
 
   /**
-   * The options of a controller. Of {@link #annotations} and {@link #status}, the last one counts.
+   * Builds a {@link NodeHealthController}. {@link #annotations} and {@link #status} are mutually
+   * exclusive: the last call wins.
    */
   public static final class Builder {
     private final String node;
@@ -285,7 +324,10 @@ public final class NodeHealthController extends HealthController {
       this.node = node;
     }
 
-    /** Stores health in {@link PodHealthAnnotation}. Needs {@code patch} on {@code pods/status}. */
+    /**
+     * Stores the health of each pod's volumes in its {@link PodHealthAnnotation}. This needs the
+     * {@code patch} permission on {@code pods/status}.
+     */
     public Builder annotations() {
       place = HealthPlace.ANNOTATION;
       return this;
@@ -293,8 +335,10 @@ public final class NodeHealthController extends HealthController {
 
     /**
      * Stores health in the status of pods and the CSINode. These fields belong to the kubelet, so
-     * use this only in its place, as in a virtual kubelet. Needs {@code get} on both resources and
-     * {@code patch} on their status.
+     * use this only if your process replaces it, as a virtual kubelet does. This needs the {@code
+     * get} permission on both resources, and {@code patch} on their status subresources.
+     *
+     * @param version the cluster's version, which determines the fields to write
      */
     public Builder status(KubernetesVersion version) {
       place = HealthPlace.STATUS;
@@ -303,8 +347,10 @@ public final class NodeHealthController extends HealthController {
     }
 
     /**
-     * Declares the reasons that a check reports, so that it alone can clear them after a restart.
-     * Other stored conditions stay until all checks succeed.
+     * Declares the reasons that a check reports, so that after a restart this check alone can clear
+     * stored conditions with those reasons. Other stored conditions stay until all checks succeed.
+     *
+     * @param check the name under which you pass the check to {@link NodeHealthController#report}
      */
     public Builder reasonsOf(String check, Collection<String> reasons) {
       reasons.forEach(reason -> checkByReason.put(reason, check));
@@ -312,8 +358,8 @@ public final class NodeHealthController extends HealthController {
     }
 
     /**
-     * Announces the health of storage backends in Events on the Node, which are in the namespace
-     * {@code default}. Default: false.
+     * Sets whether to emit Events about the health of storage backends. They are attached to the
+     * Node, and so are in the namespace {@code default}. Disabled by default.
      */
     public Builder storageEvents(boolean enabled) {
       storageEvents = enabled;
@@ -321,23 +367,28 @@ public final class NodeHealthController extends HealthController {
     }
 
     /**
-     * Keeps the health of a pod while it terminates, and includes it in {@link
-     * NodeHealthController#podsWithMounts}. Call {@link NodeHealthController#ignore} once a volume
-     * is unmounted, and do not access it before: a call that hangs blocks the unmount. Default:
-     * false.
+     * Sets whether a terminating pod keeps its health, and stays in {@link
+     * NodeHealthController#podsWithMounts}. Disabled by default.
+     *
+     * <p>If you enable this, do not access the volumes of such a pod, because a call that hangs
+     * blocks the unmount. Call {@link NodeHealthController#ignore} once a volume is unmounted.
      */
     public Builder terminatingPods(boolean enabled) {
       terminatingPods = enabled;
       return this;
     }
 
-    /** See {@link ClaimHealthController.Builder#log}. */
+    /**
+     * Sets the logger, for example {@code System.getLogger("health")::log}. It receives transitions
+     * at INFO, problems at WARNING and decisions at DEBUG, and must not call the controller. By
+     * default nothing is logged.
+     */
     public Builder log(BiConsumer<Level, Supplier<String>> log) {
       this.log = log;
       return this;
     }
 
-    /** A controller that has observed nothing yet. */
+    /** Returns a new controller, which has observed nothing yet. */
     public NodeHealthController build() {
       return new NodeHealthController(this);
     }

@@ -12,14 +12,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * What to do next about a claim, and why.
+ * The next step for one PersistentVolumeClaim (PVC), and the reason for it. {@link
+ * ClaimHealthWriter} returns a plan, and so does each method that reports the outcome of a patch.
+ * To carry one out:
  *
- * @param write a patch to send now, if there is one; {@link #sendInline} does it
- * @param lookAgain after this time, plan again with the newest objects; it replaces what an earlier
- *     plan said for the claim. Empty: plan again when the claim, its volume or its report changes
- * @param problem for the log: what went wrong, and what to do about it. It is told once, while the
- *     reason stays as long as it is true
- * @param reason why there is something to write, or nothing
+ * <ol>
+ *   <li>Call {@link #sendInline}, which sends the patch if there is one. Continue with the plan
+ *       that it returns.
+ *   <li>Log the {@link #problem}, if there is one.
+ *   <li>Requeue the PVC after {@link #lookAgain}, if that is present. Do not retry a patch
+ *       yourself.
+ * </ol>
+ *
+ * <p>You need plans only with the writer. {@link ClaimHealthController}, and {@code HealthMonitor}
+ * in {@code csi-health-runtime}, schedule their own work.
+ *
+ * @param write the patch to send now; empty if there is none
+ * @param lookAgain the delay, possibly zero, after which to plan again with the latest objects. It
+ *     replaces the delay of any earlier plan for the PVC. Whether or not it is present, also plan
+ *     again when the PVC, its PersistentVolume or its report changes
+ * @param problem what went wrong and how to fix it, for your log. Only the plan that detects a
+ *     problem has it; those that wait for the retry repeat just the reason
+ * @param reason why there is a patch to send, or why there is none
  */
 public record Plan(
     Optional<ClaimWrite> write,
@@ -27,66 +41,102 @@ public record Plan(
     Optional<String> problem,
     Reason reason) {
 
-  /** Why a claim is written or not. Each one asks for something else. */
+  /**
+   * Why a plan has a patch, or has none. Use it for logs and metrics: {@link Plan#lookAgain}
+   * already covers all retries. Later versions may add reasons.
+   */
   public enum Reason {
-    /** There is something to write: send it. */
+    /** The plan has a patch to send. */
     WRITE,
 
-    /** The API server has stored what was sent. Tell people about {@link ClaimWrite#change}. */
+    /**
+     * The API server has stored the patch. To emit an Event or update a metric, use the {@link
+     * ClaimWrite#change} of the patch that you sent.
+     */
     STORED,
 
-    /** The claim has the health that was reported. */
+    /** The PVC already has the reported health. */
     UP_TO_DATE,
 
-    /** Nothing is reported about the volume handle. Compare it with the keys of the reports. */
+    /**
+     * There is no report for the volume, so its stored health stays. If that is unexpected, check
+     * that your reports are keyed by {@code spec.csi.volumeHandle}.
+     */
     NO_REPORT,
 
     /**
-     * The report has only statuses that this version does not know, which {@link
-     * io.github.csihealth.model.VolumeHealthReport#problems} lists.
+     * The report is unknown, even if only in part, and there is nothing to write: a check failed,
+     * or this version of the library does not recognize the status. Stored adverse conditions stay.
+     * See {@link io.github.csihealth.model.VolumeHealthReport#problems} for details.
      */
     UNKNOWN_STATUS,
 
-    /** The claim and the volume are not bound to each other, or not yet. */
+    /** The PVC and the PersistentVolume are not bound to each other, or not yet. */
     NOT_BOUND,
 
-    /** The volume belongs to another driver. Compare its {@code spec.csi.driver} with yours. */
+    /**
+     * The PersistentVolume belongs to another driver. If that is unexpected, compare its {@code
+     * spec.csi.driver} with the writer's driver name.
+     */
     OTHER_DRIVER,
 
-    /** Only messages change, and they did so a short time ago. */
+    /**
+     * Only messages have changed, and the update is rate-limited. Message changes are written at
+     * most once in 5 minutes for each PVC.
+     */
     PACED,
 
     /**
-     * Another write comes first: one to this claim, or the one that finds out for all claims
-     * whether the API server stores health. If this lasts, {@link ClaimWrite#completed} or {@link
-     * ClaimWrite#failed} was not called.
+     * The patch has to wait for another write: one to this PVC, or the one that tests for all PVCs
+     * whether the API server stores health. This is also the reason after a 409 Conflict, and while
+     * the writer backs off because its patches keep being undone.
+     *
+     * <p>If it persists, check that you report the outcome of each patch with {@link
+     * ClaimWrite#completed(int, java.util.Map, String) completed} or {@link ClaimWrite#failed
+     * failed}.
      */
     BUSY,
 
-    /** The API server refuses this health. The problem says what it does not like. */
+    /**
+     * The API server rejected the patch as invalid, or dropped the annotation; {@link Plan#problem}
+     * has the details. A rejected patch is retried when the PVC or its conditions change, or after
+     * an hour.
+     */
     REFUSED,
 
-    /** The claim was deleted. */
+    /** The PVC was deleted, and may have been recreated with another UID. */
     GONE,
 
-    /** The API server does not store health: its feature gate {@code CSIVolumeHealth} is closed. */
+    /**
+     * The API server accepts patches but drops the health, because its {@code CSIVolumeHealth}
+     * feature gate is disabled, or a mutating admission webhook removes the field. Enable the
+     * feature gate, or use {@link ClaimHealthWriter#withAnnotations}. The writer tests it again
+     * about every 5 minutes.
+     */
     GATE_CLOSED,
 
-    /** The API server does not let this program write. Check its credentials and rights. */
+    /**
+     * The API server responded with 401 or 403. Check your credentials and RBAC permissions. The
+     * patch is retried with exponential backoff.
+     */
     FORBIDDEN,
 
-    /** The API server has no time, or does not answer, or something else answers in its place. */
+    /**
+     * The API server is throttling, failing or unreachable, or a proxy responded in its place. The
+     * patch is retried with exponential backoff.
+     */
     UNAVAILABLE,
 
     /**
-     * The Kubernetes client does not know the field {@code healthStatus}: it leaves the field out
-     * of claims, or fails to read them. Use one of its ways that keep the JSON of the API server.
+     * Your Kubernetes client does not know the field {@code status.healthStatus}: it drops the
+     * field from PVCs, or fails to parse them. Read PVCs through an API that preserves the API
+     * server's JSON, such as the official client's {@code DynamicKubernetesApi}.
      */
     CLIENT_DROPS_HEALTH;
 
     /**
-     * Whether this has to do with the API server or its client, and not with one claim. Then it is
-     * enough to log the problem of one claim.
+     * Returns whether this reason concerns the API server or your client, rather than one PVC.
+     * Every PVC is then likely to have the same problem, so it is enough to log it once.
      */
     public boolean concernsAllClaims() {
       return switch (this) {
@@ -96,7 +146,10 @@ public record Plan(
     }
   }
 
-  /** A plan as in the first release, which had no reasons. */
+  /**
+   * Creates a plan whose reason is {@link Reason#WRITE} if it has a patch, and otherwise {@link
+   * Reason#UP_TO_DATE}. This constructor exists for code written before plans had reasons.
+   */
   public Plan(Optional<ClaimWrite> write, Optional<Duration> lookAgain, Optional<String> problem) {
     this(write, lookAgain, problem, write.isPresent() ? Reason.WRITE : Reason.UP_TO_DATE);
   }
@@ -106,10 +159,13 @@ public record Plan(
   }
 
   /**
-   * Sends the patch, if there is one, on the calling thread, and tells the writer how it went. An
-   * exception counts as a failed write. Give your client a timeout below 30 seconds.
+   * Sends the patch, if there is one, on the calling thread, and reports the outcome to the writer.
+   * An exception from the sender counts as a failed write, and is not rethrown.
    *
-   * @return what to do next about the PVC; this plan itself if there is nothing to send
+   * @param sender sends the patch. Give its client a timeout below 30 seconds, because after that
+   *     time the writer may plan another patch for the PVC
+   * @return the next plan for the PVC, which has no patch; this plan itself if there was nothing to
+   *     send
    */
   public Plan sendInline(PatchSender sender) {
     return write
@@ -118,13 +174,15 @@ public record Plan(
   }
 
   /**
-   * Sends the patch, if there is one, and tells the writer how it went.
+   * Sends the patch, if there is one, on a new thread, waits for the outcome, and reports it to the
+   * writer. Prefer {@link #sendInline}, which starts no thread.
    *
-   * <p>The sender runs in a thread of its own, which is interrupted after 30 seconds, or when the
-   * caller is interrupted. That counts as a failure like any exception, and the plan that follows
-   * says when to try again.
+   * <p>The new thread is interrupted after 30 seconds, or when the caller is interrupted. Like an
+   * exception from the sender, that counts as a failed write, and the returned plan says when to
+   * retry.
    *
-   * @return what to do next about the claim; this plan itself if there is nothing to send
+   * @return the next plan for the PVC, which has no patch; this plan itself if there was nothing to
+   *     send
    */
   public Plan send(PatchSender sender) {
     return send(sender, RequestQueue.TIMEOUT);

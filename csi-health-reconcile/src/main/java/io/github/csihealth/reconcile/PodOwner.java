@@ -4,6 +4,6 @@ package io.github.csihealth.reconcile;
  * The object that controls a pod, such as a StatefulSet or your custom resource. If no owner
  * reference has {@code controller: true}, it is the first owner.
  *
- * @param namespace that of the pod
+ * @param namespace the namespace of the pod
  */
 public record PodOwner(String kind, String namespace, String name, String uid) {}

@@ -15,31 +15,43 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * Remembers when the findings of pods began, by the rules of {@link ConditionAges}. Stored times
- * are not enough: that of a PVC or pod moves when any condition comes or goes, and the kubelet of
- * v1.37 stores none on a CSINode. This class is thread-safe.
+ * Tracks when each finding of a pod's {@link PodStorageHealth} began, by the rules of {@link
+ * ConditionAges}. The stored times are not enough: that of a PersistentVolumeClaim (PVC) or a pod's
+ * volume moves when any condition is added or removed, and the kubelet of v1.37 stores none on a
+ * CSINode.
  *
  * <pre>{@code
  * PodStorageHealth storage = ages.observe(PodStorageHealth.of(pod, claims, volumes, csiNode), now);
  * }</pre>
+ *
+ * <p>Use it to show or log ages if you have your own informers. {@code HealthWatcher} in {@code
+ * csi-health-runtime} already tracks them. An age alone does not make it safe to delete anything.
+ * This class is thread-safe.
  */
 public final class PodStorageAges {
 
   private final AgeStore ages = new AgeStore();
 
-  /** No pod has been observed yet. */
+  /** Creates a tracker that has observed no pod yet. */
   public PodStorageAges() {}
 
   /**
-   * Records the health after a watch event for the pod, one of its PVCs or its CSINode.
+   * Records a pod's storage health after a watch event for the pod, one of its PVCs or its CSINode.
    *
-   * @return the same health, where {@code since} is when each source began to report that severity
+   * @return a copy of the health in which each finding's {@code since} is when its source began to
+   *     report that severity
    */
   public PodStorageHealth observe(PodStorageHealth storage, Instant now) {
     return observe(storage, now, false);
   }
 
-  /** The same after a list, before which a recovery may have been missed. */
+  /**
+   * Records a pod's storage health after a list or relist. A recovery before a list may have been
+   * missed, so if a stored transition time has changed or is missing, the age restarts.
+   *
+   * @return a copy of the health in which each finding's {@code since} is when its source began to
+   *     report that severity
+   */
   public PodStorageHealth observeListed(PodStorageHealth storage, Instant now) {
     return observe(storage, now, true);
   }
@@ -95,7 +107,7 @@ public final class PodStorageAges {
         finding.lastChecked());
   }
 
-  /** Forgets a pod that was deleted. */
+  /** Forgets a pod. Call this when it is deleted, to free its memory. */
   public void forget(String podUid) {
     ages.forget(podUid);
   }

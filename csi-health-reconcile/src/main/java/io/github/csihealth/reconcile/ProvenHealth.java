@@ -9,11 +9,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What is certain about the health of a driver's volumes. A failed call clears nothing, and a
- * volume that is missing from a list has not recovered without proof.
+ * Turns the results of polling a CSI driver into reports that are safe to store. A failed call
+ * clears no condition, and a volume that a list omits does not count as recovered without proof.
  *
- * <p>{@code HealthPoller} in csi-health-proto asks a driver and feeds this. Use it directly only if
- * you call the driver yourself. It is not safe for use by several threads at once.
+ * <p>{@code HealthPoller} in {@code csi-health-proto} polls a driver and applies these rules. Use
+ * this class directly only if you call the driver yourself. Keep one instance per driver, and after
+ * each poll call {@link #completed} if the list was complete, or {@link #failed(Map, Map, Set,
+ * Collection) failed} if it was not. Pass the result to a {@link ClaimHealthController} or a {@link
+ * ClaimHealthWriter}.
+ *
+ * <p>This class is not thread-safe.
  */
 public final class ProvenHealth {
 
@@ -26,17 +31,22 @@ public final class ProvenHealth {
   private Map<String, VolumeHealthReport> reports = ImmutableMap.of();
   private Set<String> lastCompleted = Set.of();
 
-  /** Nothing is known yet. */
+  /** Creates an instance with no reports. */
   public ProvenHealth() {}
 
   /**
-   * Adds what the driver says now.
+   * Records a poll whose list was complete, or that needed none, and returns its reports. They
+   * replace all earlier ones. A volume that the poll proves nothing about has no report, and so
+   * keeps its stored health.
    *
-   * @param list all that a complete list says; empty if the driver does not list
-   * @param answers the answers to Get for volumes that the list lacks. Leave out those that failed
-   * @param unanswerable volumes that the list lacks while the driver does not implement Get. They
-   *     count as healthy when a second complete list in a row lacks them
-   * @return the reports that are certain, by volume handle; the same map if nothing changed
+   * @param list the entries of all pages of the list, by volume handle; empty if the driver cannot
+   *     list
+   * @param answers the responses to {@code ControllerGetVolumeHealth} for volumes that the list
+   *     omits, by volume handle. Leave out the calls that failed
+   * @param unanswerable the handles of volumes that the list omits, if the driver does not
+   *     implement {@code ControllerGetVolumeHealth}. Each counts as healthy once two consecutive
+   *     complete lists have omitted it
+   * @return the reports by volume handle; the same instance as last time if nothing changed
    */
   public Map<String, VolumeHealthReport> completed(
       Map<String, VolumeHealthReport> list,
@@ -64,13 +74,18 @@ public final class ProvenHealth {
   }
 
   /**
-   * Adds what a list said before it failed. It can add conditions, but removes none: the missing
-   * part may name the volume again.
+   * Records a poll whose list failed, and returns the earlier reports with the conditions that it
+   * added. A partial list removes no condition, because the missing pages may name the volume
+   * again.
    *
-   * @param part the entries up to the failure
-   * @param unhealthy volumes with stored conditions. Without an earlier report of such a volume,
-   *     the part says nothing about it, since a report replaces all stored conditions
-   * @return the reports that are certain, by volume handle; the same map if nothing changed
+   * <p>This method never forgets a volume while lists keep failing. Prefer {@link #failed(Map, Map,
+   * Set, Collection)}, whose memory is bounded.
+   *
+   * @param part the entries that were received before the failure, by volume handle
+   * @param unhealthy the handles of volumes with stored conditions. The entry for such a volume is
+   *     ignored unless it has an earlier report, because a partial report would replace all of its
+   *     stored conditions
+   * @return the reports by volume handle; the same instance as last time if nothing changed
    */
   public Map<String, VolumeHealthReport> failed(
       Map<String, VolumeHealthReport> part, Collection<String> unhealthy) {
@@ -78,10 +93,23 @@ public final class ProvenHealth {
   }
 
   /**
-   * Like {@link #failed(Map, Collection)}, with a fallback to Get and bounded memory.
+   * Records a poll whose list failed, with any per-volume calls that you made instead. It returns
+   * the earlier reports with what this poll added. A partial list removes no condition, because the
+   * missing pages may name the volume again.
    *
-   * @param responses to Get after the failure. Each replaces what was known about its volume
-   * @param volumes the bound volumes. What earlier failed lists said about others is forgotten
+   * <p>The result repeats old reports, so do not use its keys to {@linkplain
+   * ClaimHealthController#confirm(java.util.function.Predicate, java.time.Instant,
+   * java.time.Instant) confirm} volumes.
+   *
+   * @param part the entries that were received before the failure, by volume handle
+   * @param responses the successful responses to {@code ControllerGetVolumeHealth} after the
+   *     failure, by volume handle. Each replaces the earlier report for its volume
+   * @param volumes the handles of all bound volumes. To bound memory, what only earlier failed
+   *     lists said about other volumes is forgotten
+   * @param unhealthy the handles of volumes with stored conditions. The entry in {@code part} for
+   *     such a volume is ignored unless it has an earlier report, because a partial report would
+   *     replace all of its stored conditions
+   * @return the reports by volume handle; the same instance as last time if nothing changed
    */
   public Map<String, VolumeHealthReport> failed(
       Map<String, VolumeHealthReport> part,

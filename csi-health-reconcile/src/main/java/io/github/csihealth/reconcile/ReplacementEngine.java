@@ -14,11 +14,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Decides the steps of a reversible replacement of a volume, and has you send their requests. It is
- * immutable and reads no clock.
+ * Replaces the volume of a PersistentVolumeClaim (PVC) step by step, and keeps the old volume. It
+ * decides each step, and sends the requests through your {@link RequestSender}. It is immutable and
+ * reads no clock.
  *
- * <p>Most users want {@code VolumeReplacer} in {@code csi-health-runtime}, which sends them, and
- * describes the steps and options.
+ * <p>Use it only if you must do your own I/O, together with a {@link ClusterView}. Otherwise use
+ * {@code VolumeReplacer} in {@code csi-health-runtime}, which runs this class on a Kubernetes
+ * client, and documents the steps, options and permissions.
  */
 public final class ReplacementEngine {
   private final ClusterView view;
@@ -29,25 +31,39 @@ public final class ReplacementEngine {
     this.options = options;
   }
 
-  /** An engine that finds unfinished replacements among the PersistentVolumes of this view. */
+  /**
+   * Returns an engine with default options, which finds unfinished replacements among the
+   * PersistentVolumes of this view.
+   */
   public static ReplacementEngine on(ClusterView view) {
     return new ReplacementEngine(
         requireNonNull(view, "view"), new Replacement.Options(false, false, step -> true));
   }
 
-  /** Also creates the new PVC, instead of waiting for its owner to do that. */
+  /**
+   * Returns a copy of this engine that also creates the new PVC. By default, the engine waits for
+   * the PVC's owner, such as a StatefulSet, to do that.
+   */
   public ReplacementEngine recreatingClaims() {
     return new ReplacementEngine(
         view, new Replacement.Options(true, options.isOneAtATime(), options.approval()));
   }
 
-  /** Takes turns with all replacements, instead of only those of the same workload. */
+  /**
+   * Returns a copy of this engine whose replacements also wait for those of other workloads. By
+   * default, a replacement waits only for those of the same workload.
+   */
   public ReplacementEngine oneAtATime() {
     return new ReplacementEngine(
         view, new Replacement.Options(options.recreatesClaims(), true, options.approval()));
   }
 
-  /** Asks before each step that changes the cluster, and takes it only if the result is true. */
+  /**
+   * Returns a copy of this engine that calls you before each step that changes the cluster, for
+   * example to emit an Event.
+   *
+   * @param approval returns whether to take the step; always false for a dry run
+   */
   public ReplacementEngine beforeEachStep(Predicate<ReplacementStep> approval) {
     requireNonNull(approval, "approval");
     return new ReplacementEngine(
@@ -55,12 +71,17 @@ public final class ReplacementEngine {
   }
 
   /**
-   * Takes at most one step. It sends nothing while the decision is unsafe and the view shows
-   * neither an unfinished replacement nor a deletion of this PVC.
+   * Takes at most one step in the replacement of a PVC's volume. Call it in each reconciliation,
+   * also while the PVC is Terminating or missing. It sends no request while the decision is unsafe
+   * and the view shows neither an unfinished replacement nor a deletion of this PVC.
    *
-   * @param decider is asked before the replacement begins, and again before the PVC is deleted
-   * @param sender runs on the calling thread
-   * @throws IllegalArgumentException if the namespace or the name is empty
+   * @param decider decides whether the volume may be replaced, usually with {@link
+   *     ClusterView#checkReplacement}. It is called before the replacement begins, and again before
+   *     the PVC is deleted
+   * @param sender sends the requests, on the calling thread
+   * @return the step that was taken or the reason for taking none, and when to call again
+   * @throws IllegalArgumentException if the namespace or the name is empty, or the view does not
+   *     watch the namespace
    */
   public ReplacementStep reconcile(
       String namespace,

@@ -11,13 +11,16 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * When the volume of a PVC may be given up. By default, that needs a fresh heartbeat, and another
- * replica of a StatefulSet with a working volume. Each {@code allowing} method waives one piece of
- * evidence. A policy is immutable.
+ * The conditions under which the volume of a PersistentVolumeClaim (PVC) may be replaced, for
+ * {@code VolumeReplacer} and {@code HealthWatcher.mayReplace} in {@code csi-health-runtime}.
  *
  * <pre>{@code
- * var policy = ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE)).allowingOnlyCopy();
+ * var policy = ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE));
  * }</pre>
+ *
+ * <p>By default, a replacement needs a fresh heartbeat, and another replica of a StatefulSet with a
+ * working volume. Each {@code allowing} method waives one piece of evidence. A policy is immutable,
+ * so use the copy that each method returns.
  */
 public final class ReplacementPolicy {
 
@@ -47,11 +50,14 @@ public final class ReplacementPolicy {
   }
 
   /**
-   * For a PVC that has had one of these statuses for this long.
+   * Returns a policy that replaces a volume once its PVC has continuously had one of these statuses
+   * for a minimum age.
    *
-   * @param minAge after this time, one more poll must find the failure
-   * @throws IllegalArgumentException if it is negative, or the statuses are empty or have {@code
-   *     UNKNOWN}
+   * @param minAge how long the failure must have lasted. After this time, one more poll must find
+   *     it
+   * @param statuses the statuses to act on, such as {@code INACCESSIBLE}
+   * @throws IllegalArgumentException if {@code minAge} is negative, or {@code statuses} is empty or
+   *     contains {@code UNKNOWN}
    */
   public static ReplacementPolicy after(Duration minAge, Set<VolumeHealthStatusType> statuses) {
     ActionGuard.checkCriteria(statuses, minAge);
@@ -60,46 +66,55 @@ public final class ReplacementPolicy {
   }
 
   /**
-   * Also for a workload that has no other replica, such as a database that restores from a backup.
-   * If it has other replicas, one of them must still work and have the data, unless {@link
-   * #withCopies} says that none has.
+   * Returns a copy that also replaces the volume of a workload without other replicas, such as a
+   * database that restores from a backup. If there are other replicas, one of them must still work
+   * and have the data, unless {@link #withCopies} says that none has it.
    */
   public ReplacementPolicy allowingOnlyCopy() {
     return waiving(Waiver.OTHER_COPY);
   }
 
   /**
-   * Also trusts health for which there is no trusted heartbeat, or whose Leases RBAC does not let
-   * you list. Its monitor may have been dead for any time. A heartbeat that is stale still blocks.
-   * One that does not say when its monitor polls counts as missing.
+   * Returns a copy that also trusts health without a trusted heartbeat, or whose Leases RBAC does
+   * not let you list. The monitor that wrote such health may have been dead for any length of time.
+   *
+   * <p>A stale heartbeat still blocks the replacement. One that does not say when its monitor polls
+   * counts as missing.
    */
   public ReplacementPolicy allowingMissingHeartbeat() {
     return waiving(Waiver.HEARTBEAT);
   }
 
-  /** Also counts a replica if RBAC does not let you list CSINodes, which may report its failure. */
+  /**
+   * Returns a copy that counts another replica as working even if RBAC does not let you list
+   * CSINodes. A failure that only the replica's CSINode reports is then missed.
+   */
   public ReplacementPolicy allowingForbiddenCsiNodes() {
     return waiving(Waiver.CSI_NODES);
   }
 
   /**
-   * Declares that the pods of one controller of such a kind are replicas of each other, if they
-   * have a volume of the same name. Use it if your own resource controls its pods directly. A pod
-   * of a Job, or one without an owner, then counts as a stray.
+   * Returns a copy that treats the pods of one owner of these kinds as replicas of each other, if
+   * they have a volume of the same name. Use it if your own resource controls its pods directly.
    *
-   * @param kinds takes the kind of an owner reference, such as {@code "Database"::equals}
+   * <p>A pod of a Job, or one without an owner, then blocks the replacement while it uses the PVC,
+   * because it may be rescuing the data.
+   *
+   * @param kinds tests the kind of an owner reference, such as {@code "Database"::equals}
    */
   public ReplacementPolicy withReplicaOwners(Predicate<String> kinds) {
     return new ReplacementPolicy(minAge, statuses, Optional.of(kinds), copies, waivers);
   }
 
   /**
-   * Asks you which replicas have the data of the failed volume. Without this, a replica counts if
-   * its PVC is older than the first sign of trouble. For shards, pass {@code pod -> false}.
+   * Returns a copy that calls you to find out which replicas have the data of the failed volume. By
+   * default, a replica counts if its PVC is older than the first sign of trouble: any adverse
+   * status of the failed volume, or its pod becoming unready. For shards, which share no data, pass
+   * {@code pod -> false}.
    *
-   * @param hasCopy takes the pod of another replica, which is Ready. It runs on the thread that
-   *     asks for the decision, after all other checks have passed, and may block. An exception
-   *     reaches that caller
+   * @param hasCopy tests the Ready pod of another replica. It runs on the thread that requests the
+   *     decision, after all other checks have passed, and may block. An exception propagates to
+   *     that caller
    */
   public ReplacementPolicy withCopies(Predicate<Pod> hasCopy) {
     return new ReplacementPolicy(minAge, statuses, replicaOwners, Optional.of(hasCopy), waivers);

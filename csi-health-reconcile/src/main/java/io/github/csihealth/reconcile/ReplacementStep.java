@@ -4,15 +4,16 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What one reconciliation has done to replace the volume of a PVC, or why it has done nothing.
+ * What one reconciliation did to replace the volume of a PersistentVolumeClaim (PVC), or why it did
+ * nothing.
  *
- * @param reason why the replacement waits, is blocked or was abandoned; {@link
- *     Decision.Reason#SAFE} if it goes well
+ * @param reason why the replacement is waiting, is blocked or was abandoned; {@link
+ *     Decision.Reason#SAFE} if it is proceeding
  * @param message an explanation for an Event, a status or a log line
- * @param checkAgain when to reconcile again. If empty, do so when an object changes, or at your
- *     resync interval
- * @param claimUid of the PVC; empty if that is not known
- * @param volumeName of the old PersistentVolume; empty if that was not read
+ * @param checkAgain the delay after which to reconcile again. If it is empty, do so when an object
+ *     changes, or at your resync interval
+ * @param claimUid the UID of the PVC; empty if it is not known
+ * @param volumeName the name of the old PersistentVolume (PV); empty if it was not read
  */
 public record ReplacementStep(
     Kind kind,
@@ -22,12 +23,21 @@ public record ReplacementStep(
     String claimUid,
     String volumeName) {
 
-  /** The kinds of step, first in the order of a replacement. Later versions may add more. */
+  /**
+   * The kinds of step. Those up to {@link #FINISHED} are in the order in which a replacement takes
+   * them. Later versions may add more.
+   */
   public enum Kind {
-    /** The PVC is left alone. For a healthy one, the reason is {@code NOT_FAILED}. */
+    /**
+     * Nothing is changed, because a replacement is not safe or not needed. For a healthy PVC, the
+     * reason is {@code NOT_FAILED}.
+     */
     WAITING,
 
-    /** The replacement begins: the PV is set to {@code Retain}, and records the progress. */
+    /**
+     * The replacement begins: the old PV gets the reclaim policy {@code Retain}, and annotations
+     * that record the progress.
+     */
     RETAINING_VOLUME,
 
     /** The PVC is deleted. From now on, the replacement is not abandoned. */
@@ -36,7 +46,10 @@ public record ReplacementStep(
     /** A pod that uses the PVC is evicted. */
     EVICTING_POD,
 
-    /** The PVC is created again. */
+    /**
+     * The new PVC is created. This step is taken only with {@link
+     * ReplacementEngine#recreatingClaims}.
+     */
     CREATING_CLAIM,
 
     /** There is a new PVC, or for a generic ephemeral volume, the next pod gets one. */
@@ -45,19 +58,27 @@ public record ReplacementStep(
     /** A pod is Ready on the new volume, so the next replacement of the workload may begin. */
     FINISHED,
 
-    /** Between two steps: waiting for the pod to end, for the new PVC, or for a Ready pod. */
+    /**
+     * The replacement is between two steps: it waits for the pod to terminate, for the new PVC, or
+     * for a Ready pod.
+     */
     IN_PROGRESS,
 
     /** The PVC is Terminating, and may stay so until you do what the message says. */
     BLOCKED,
 
-    /** The replacement has ended before it deleted anything. The PV stays {@code Retain}. */
+    /**
+     * The replacement was given up before it deleted anything. The PV keeps the reclaim policy
+     * {@code Retain}.
+     */
     ABANDONED,
 
-    /** Your callback has declined the step that the message describes. */
+    /** Your {@code beforeEachStep} callback declined the step that the message describes. */
     DECLINED,
 
-    /** A request has failed. The next reconciliation finds out whether it had an effect. */
+    /**
+     * A request failed. The next reconciliation finds out whether it took effect, and continues.
+     */
     FAILED
   }
 }

@@ -1,28 +1,71 @@
 /**
- * Decides what to store after a health report. Nothing here does I/O or reads a clock.
+ * The rules for storing volume health and for acting on it. Nothing here does I/O or reads a clock:
+ * you pass in Kubernetes objects, reports and the time, and send the requests that come out.
  *
- * <p>{@link io.github.csihealth.reconcile.ClaimHealthController} is a whole controller: it decides
- * which patches and Events to send, and when. {@link io.github.csihealth.reconcile.Freshness} tells
- * readers whether it still vouches for a PVC.
+ * <p><b>Most users should start with {@code csi-health-runtime}</b>, whose {@code HealthMonitor},
+ * {@code HealthWatcher} and {@code VolumeReplacer} run these rules on a Kubernetes client.
  *
- * <p>{@link io.github.csihealth.reconcile.HealthReconciler} is the rule itself: stored health and a
- * report go in, and the health to store comes out.
+ * <h2>Writing health</h2>
  *
- * <p>{@link io.github.csihealth.reconcile.ClaimHealthWriter} is for controllers that write health
- * to claims. It adds what is easy to forget: it checks the binding, paces writes, and knows what
- * the answers of the API server mean.
+ * <p>To write health to PersistentVolumeClaims (PVCs), take the first of these that fits. Each
+ * leaves more work to you than the one before.
  *
- * <p>{@link io.github.csihealth.reconcile.ProvenHealth} decides which answers of a CSI driver count
- * as proof, above all of a recovery.
+ * <ol>
+ *   <li>If you can poll a storage API or a Container Storage Interface (CSI) driver, use {@code
+ *       HealthMonitor} in {@code csi-health-runtime}. It is a complete controller, with watches and
+ *       leader election.
+ *   <li>If health is pushed to you, or you must share your own informers, use {@link
+ *       ClaimHealthController}. It decides which patches and Events to send, and when.
+ *   <li>If a framework such as the Java Operator SDK schedules the work for each PVC, and you need
+ *       no Events or heartbeat, use {@link ClaimHealthWriter}. It returns a {@link Plan} for one
+ *       PVC at a time.
+ *   <li>If you store health in your own resource, or send and retry patches entirely by yourself,
+ *       use {@link HealthReconciler}. It only computes the next status.
+ * </ol>
  *
- * <p>{@link io.github.csihealth.reconcile.ConditionAges} is for readers of health: it knows since
- * when a claim has been, say, inaccessible. {@link io.github.csihealth.reconcile.ActionGuard}
- * builds on it, and tells a lone failure from an outage. {@link
- * io.github.csihealth.reconcile.ClusterView} adds all other evidence for replacing a volume, and
- * {@link io.github.csihealth.reconcile.ReplacementEngine} has the steps that keep the old one.
+ * <p>To write health to pods and CSINodes from a node agent, use {@link NodeHealthController}.
  *
- * <p>Later versions may add constants to enums and components to records. So write a {@code
- * default} in each {@code switch} over an enum. Record patterns are not supported.
+ * <h2>Acting on health</h2>
+ *
+ * <ul>
+ *   <li>To replace a failed volume, use {@code VolumeReplacer} in {@code csi-health-runtime}, with
+ *       a {@link ReplacementPolicy}. To get only the decision, use {@code
+ *       HealthWatcher.mayReplace}.
+ *   <li>To show the storage health of a workload, use {@code HealthWatcher} in the same module.
+ *   <li>Before an action that touches no data and can be undone, such as scaling up, use {@link
+ *       ActionGuard#checkAge}. It proves only that a failure has lasted long enough.
+ *   <li>To show or log when a failure began, use {@link ConditionAges} for a PVC, or {@link
+ *       PodStorageAges} for a pod. An age alone does not make it safe to delete anything.
+ *   <li>To check that a running monitor still maintains a PVC's health, use {@link Freshness}.
+ * </ul>
+ *
+ * <h2>Values and callbacks</h2>
+ *
+ * <ul>
+ *   <li>Of the writer: {@link Plan}, {@link ClaimWrite} and {@link PatchSender}.
+ *   <li>Of the controllers: {@link ControllerRequest}, {@link RequestSender} and {@link
+ *       ControllerSnapshot}. {@link HealthController} is their base class.
+ *   <li>Of both: {@link ApiAnswer} and {@link HealthChange}.
+ *   <li>For acting on health: {@link Decision}, {@link ReplacementStep}, {@link Heartbeat} and
+ *       {@link PodOwner}.
+ * </ul>
+ *
+ * <h2>Advanced</h2>
+ *
+ * <ul>
+ *   <li>{@link ClusterView}, {@link ClusterSnapshot} and {@link ReplacementEngine} are the rules
+ *       behind {@code HealthWatcher} and {@code VolumeReplacer}, for use with your own I/O.
+ *   <li>{@link ProvenHealth} turns a CSI driver's responses into reports, if you call the driver
+ *       without the {@code HealthPoller} of {@code csi-health-proto}.
+ *   <li>{@link AnnouncedHealth} reads health from Events, for display.
+ *   <li>{@link Disruption} is an older and weaker form of the replica checks in {@link
+ *       ClusterView}. Do not use it in new code.
+ * </ul>
+ *
+ * <h2>Compatibility</h2>
+ *
+ * <p>Later versions may add constants to enums and components to records. Write a {@code default}
+ * in each {@code switch} over an enum, and do not use record patterns.
  */
 @NullMarked
 package io.github.csihealth.reconcile;
