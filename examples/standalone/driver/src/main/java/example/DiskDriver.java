@@ -17,7 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** A driver for disks. Its services know nothing of health, which is added to them. */
+/**
+ * A CSI driver for disks. Its services have no health code: {@link HealthService} adds the RPCs.
+ */
 class DiskDriver {
 
   private final Map<String, VolumeHealthReport> disks;

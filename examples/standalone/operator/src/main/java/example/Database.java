@@ -14,9 +14,10 @@ import java.util.List;
 public class Database extends CustomResource<Database.Spec, Database.Status> implements Namespaced {
 
   /**
-   * What a user asks for.
+   * The desired state of a database.
    *
-   * @param replaceAfterSeconds how long the volume may be inaccessible; null for five minutes
+   * @param replaceAfterSeconds how long the volume may be inaccessible before it is replaced; null
+   *     for five minutes
    */
   public record Spec(@Required String image, Long replaceAfterSeconds) {}
 

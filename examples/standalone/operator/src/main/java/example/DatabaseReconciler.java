@@ -31,7 +31,10 @@ public class DatabaseReconciler implements Reconciler<Database> {
     this.resync = resync;
   }
 
-  /** Takes the namespace of the health monitor. The README explains the environment variables. */
+  /**
+   * Starts the operator. The optional argument is the namespace of the health monitor. The README
+   * explains the environment variables.
+   */
   public static void main(String[] args) throws Exception {
     String namespace = System.getenv("WATCH_NAMESPACE");
     String trustedDriver = System.getenv("TRUSTED_DRIVER");

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.UUID;
 
-/** The objects of a database. Its pod has its name. */
+/** Builds the Kubernetes objects of a database. The pod has the same name as the database. */
 final class Manifests {
   static final String LABEL = "example.com/database";
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** All that this operator does about health. */
+/** All of this operator's volume health logic. */
 class StorageHealth {
   private final HealthWatcher watcher;
   private final VolumeReplacer replacer;
@@ -41,7 +41,7 @@ class StorageHealth {
         database.getStatus().conditions(), "StorageHealthy", metadata.getGeneration(), health);
   }
 
-  /** Takes one step to replace the volume if it has failed. The old one is kept. */
+  /** Takes the next step to replace the volume if it has failed. The old volume is retained. */
   ReplacementStep replaceFailedVolume(Database database) {
     long seconds = Objects.requireNonNullElse(database.getSpec().replaceAfterSeconds(), 300L);
     var policy =

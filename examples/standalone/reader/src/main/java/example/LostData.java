@@ -4,18 +4,17 @@ import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import java.util.List;
 
-/** Finds the claims that need their backup. */
+/** Finds the PersistentVolumeClaims (PVCs) that must be restored from a backup. */
 class LostData {
 
-  /** The names of the claims that have lost data, of all claims in the JSON of the API server. */
+  /** Takes PVCs as JSON from the API server, and returns the names of those that have lost data. */
   static List<String> in(List<String> claims) {
     return claims.stream()
         .map(Claim::parse)
         .filter(
             claim ->
                 claim.health().conditions().stream()
-                    .anyMatch(
-                        condition -> condition.status() == VolumeHealthStatusType.DATA_LOSS))
+                    .anyMatch(condition -> condition.status() == VolumeHealthStatusType.DATA_LOSS))
         .map(claim -> claim.namespace() + "/" + claim.name())
         .toList();
   }

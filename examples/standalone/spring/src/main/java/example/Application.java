@@ -8,11 +8,11 @@ import io.kubernetes.client.openapi.ApiClient;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 
-/** Needs your beans for the Kubernetes client and for your storage API. */
+/** A Spring Boot application. You provide beans for the Kubernetes client and your storage API. */
 @SpringBootApplication
 class Application {
 
-  /** Spring closes it at shutdown. */
+  /** Starts the monitor. Spring closes it at shutdown. */
   @Bean
   HealthMonitor healthMonitor(ApiClient client, VolumeSource vendor) {
     return HealthMonitor.builder(OfficialClient.api(client), "csi.vendor.com")
@@ -21,7 +21,7 @@ class Application {
         .start();
   }
 
-  /** Spring binds it to its meter registry. */
+  /** Exposes the monitor's metrics. Spring binds them to its meter registry. */
   @Bean
   HealthMetrics healthMetrics(HealthMonitor monitor) {
     return new HealthMetrics(monitor);

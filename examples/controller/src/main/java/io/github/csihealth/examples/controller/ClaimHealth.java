@@ -21,7 +21,9 @@ final class ClaimHealth {
   private final ClaimHealthWriter writer;
   private final PatchSender client;
 
-  /** What was logged last of the problems that concern all claims. */
+  /**
+   * The last reason that concerned all PVCs, or STORED. It keeps a problem from being logged twice.
+   */
   private final AtomicReference<Reason> known = new AtomicReference<>(Reason.STORED);
 
   ClaimHealth(String driver, PatchSender client) {
@@ -29,7 +31,9 @@ final class ClaimHealth {
     this.client = client;
   }
 
-  /** Brings a claim up to date. Returns when to look at it again, if that is necessary. */
+  /**
+   * Updates the health of a PVC. Returns the delay after which to requeue it, if that is needed.
+   */
   Optional<Duration> reconcile(
       String claimJson, String volumeJson, Map<String, VolumeHealthReport> reports) {
     Plan plan = writer.plan(claimJson, volumeJson, reports, Instant.now()).sendInline(client);

@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A reconciler of the Java Operator SDK. It writes health, and emits no Events. */
+/** A Java Operator SDK reconciler that writes health to PVCs. It emits no Events. */
 @ControllerConfiguration(generationAwareEventProcessing = false) // Health is in the status.
 final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
 
@@ -71,7 +71,7 @@ final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
     }
   }
 
-  /** A change of a volume is one of the claim that it is bound to. */
+  /** Watches PersistentVolumes, so that a change to one reconciles the PVC that it is bound to. */
   @Override
   public List<EventSource<?, PersistentVolumeClaim>> prepareEventSources(
       EventSourceContext<PersistentVolumeClaim> context) {
@@ -90,7 +90,7 @@ final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
   @Override
   public UpdateControl<PersistentVolumeClaim> reconcile(
       PersistentVolumeClaim claim, Context<PersistentVolumeClaim> context) {
-    // Volumes that were kept after a claim of the same name was deleted name it, too.
+    // A PV that was retained after a PVC of the same name was deleted also references this PVC.
     Duration next =
         context.getSecondaryResources(PersistentVolume.class).stream()
             .filter(

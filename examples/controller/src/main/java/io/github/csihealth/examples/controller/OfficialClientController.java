@@ -7,7 +7,10 @@ import io.kubernetes.client.util.ClientBuilder;
 import java.net.URI;
 import java.time.Duration;
 
-/** The same as {@link Fabric8Controller}, through the official Kubernetes client. */
+/**
+ * Writes health, Events and a heartbeat through the official Kubernetes client. Otherwise it is
+ * identical to {@link Fabric8Controller}.
+ */
 final class OfficialClientController {
 
   private OfficialClientController() {}

@@ -60,7 +60,8 @@ final class SelfMonitoringDriver {
   }
 
   /**
-   * Polling the driver's own socket applies the timeouts and validation of {@link HealthService}.
+   * Starts a monitor that polls the driver's own socket, so that the timeouts and validation of
+   * {@link HealthService} apply.
    */
   static HealthMonitor monitor(
       Channel self, KubernetesClient client, String namespace, Duration interval) {

@@ -23,9 +23,10 @@ final class VendorApi {
   private final URL volumes;
 
   /**
-   * A client of the API.
+   * Creates a client of the API.
    *
-   * @param volumes answers with a list such as {@code [{"id": "vol-1", "state": "offline"}]}
+   * @param volumes the URL that returns a list such as {@code [{"id": "vol-1", "state":
+   *     "offline"}]}
    */
   VendorApi(URL volumes) {
     this.volumes = volumes;

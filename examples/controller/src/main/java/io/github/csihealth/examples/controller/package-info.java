@@ -1,4 +1,4 @@
-/** Three controllers and a driver that bring health from a storage vendor's REST API to PVCs. */
+/** Three controllers and a driver that write health from a storage vendor's REST API to PVCs. */
 @NullMarked
 package io.github.csihealth.examples.controller;
 

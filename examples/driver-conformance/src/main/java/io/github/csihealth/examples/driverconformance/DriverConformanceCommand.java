@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** Tries the conformance rules on a driver in any language. */
+/** Runs the conformance rules against a CSI driver written in any language. */
 @Command(
     name = "driver-conformance",
     subcommands = PreviewCommand.class,
@@ -187,12 +187,12 @@ final class DriverConformanceCommand implements Callable<Integer> {
     return UnixChannel.dial(UnixEndpoint.parse(endpoint));
   }
 
-  /** For each call. */
+  /** Returns the timeout of each call. */
   Duration limit() {
     return Duration.ofSeconds(timeout);
   }
 
-  /** What --secrets gives; none without it. */
+  /** Returns the secrets in the --secrets file; empty if the flag is not set. */
   Map<String, String> secrets() {
     return secrets == null ? Map.of() : SecretsFile.read(secrets);
   }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Makes faults by a shell command. */
+/** Injects and repairs faults by running a shell command. */
 record FaultCommand(String command, Duration timeout) implements FaultInjector {
 
   @Override
@@ -32,7 +32,7 @@ record FaultCommand(String command, Duration timeout) implements FaultInjector {
   }
 
   private void run(String... arguments) throws IOException, InterruptedException {
-    // Volume ids are arguments of the shell, which does not interpret them then.
+    // Volume IDs are passed as positional arguments, so the shell does not interpret them.
     var words = new ArrayList<>(List.of("/bin/sh", "-c", "exec >&2; " + command + " \"$@\"", "sh"));
     words.addAll(List.of(arguments));
     Process process = new ProcessBuilder(words).redirectError(Redirect.INHERIT).start();

@@ -24,10 +24,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds out whether a driver is there, and what it offers to check. */
+/** Checks that a driver is reachable, and finds out which health RPCs it supports. */
 record FirstCalls(UnixChannel channel, Duration limit) {
 
-  /** A call, and the number of the capability by which a driver offers it. */
+  /** An RPC, and the enum number of the capability that advertises it. */
   private record Call(String name, int capability) {}
 
   private static final List<Call> OF_CONTROLLER =
@@ -45,21 +45,24 @@ record FirstCalls(UnixChannel channel, Duration limit) {
           new Call(
               "NodeGetStorageHealth", NodeServiceCapability.RPC.Type.GET_STORAGE_HEALTH_VALUE));
 
-  /** VOLUME_CONDITION of the controller and of the node, which are reserved since CSI v1.13. */
+  /**
+   * The numbers of the controller and node VOLUME_CONDITION capabilities, reserved since CSI v1.13.
+   */
   private static final int CONTROLLER_CONDITION = 11;
 
   private static final int NODE_CONDITION = 4;
 
   /**
-   * A driver that answers.
+   * A reachable driver.
    *
-   * @param name its name; empty if it cannot tell it, which a rule is about
-   * @param calls the health calls that it offers
-   * @param hasConditions whether it reports health as before CSI v1.13
+   * @param name its name; empty if GetPluginInfo fails or returns none, which a conformance rule
+   *     checks
+   * @param calls the health RPCs that it advertises
+   * @param hasConditions whether it reports the legacy VolumeCondition from before CSI v1.13
    */
   record Driver(String name, String version, List<String> calls, boolean hasConditions) {
 
-    /** Says in one line which driver this is and what it offers. */
+    /** Returns one line with the driver's name and the health RPCs that it supports. */
     String introduction(String ifItIsOld, String ifItHasNone) {
       String driver =
           name.isEmpty()
@@ -75,9 +78,9 @@ record FirstCalls(UnixChannel channel, Duration limit) {
   }
 
   /**
-   * Finds out which driver this is.
+   * Requests the driver's identity and capabilities.
    *
-   * @throws IOException if there is no driver; the message says in one line what to do
+   * @throws IOException if no driver responds; the one-line message says what to do
    */
   Driver driver() throws IOException {
     GetPluginInfoResponse info = info();
@@ -116,7 +119,7 @@ record FirstCalls(UnixChannel channel, Duration limit) {
     }
   }
 
-  /** What was seen instead of a driver, and what to do. */
+  /** Describes why no driver responded, and what to do about it. */
   private static String problem(Status status, Throwable cause) {
     if (cause instanceof BindException) { // Java's name for EACCES.
       return cause.getMessage() + ". Run this as a user who may use the socket.";
@@ -154,7 +157,7 @@ record FirstCalls(UnixChannel channel, Duration limit) {
     try {
       return call.get().collect(Collectors.toSet());
     } catch (StatusRuntimeException e) {
-      return Set.of(); // The driver has no such service. Rules are about other failures.
+      return Set.of(); // The driver has no such service. The rules check other failures.
     }
   }
 }

@@ -25,7 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A cluster in memory, with a pod for each volume of a driver. */
+/** An in-memory cluster with a pod for each volume of a driver. */
 final class Preview implements AutoCloseable {
 
   private static final String NAMESPACE = "preview";
@@ -62,7 +62,7 @@ final class Preview implements AutoCloseable {
     }
   }
 
-  /** Asks the driver once, and tells what is stored then. */
+  /** Polls the driver once, and returns lines that describe what the cluster then stores. */
   List<String> lines() {
     var lines = new ArrayList<String>();
     List<Problem> problems = kubelet.poll();
@@ -99,7 +99,10 @@ final class Preview implements AutoCloseable {
     return lines;
   }
 
-  /** Like {@code StorageDegraded/PathLost (ReadWriteOnce, Block): 1 of 2 paths is lost}. */
+  /**
+   * Formats a condition like {@code StorageDegraded/PathLost (ReadWriteOnce, Block): 1 of 2 paths
+   * is lost}.
+   */
   private static String text(StorageHealthCondition condition) {
     AccessMode accessMode = condition.accessMode();
     VolumeMode volumeMode = condition.volumeMode();
@@ -128,9 +131,9 @@ final class Preview implements AutoCloseable {
             .getOrDefault(driver.name(), StorageHealthStatus.ABSENT);
   }
 
-  /** Writes the claim as the health monitor does, and returns why something is missing there. */
+  /** Updates the PVC as the health monitor does, and returns why anything was not stored. */
   private List<String> writeClaim(String volumeId, String claim) {
-    // As if the volume was unhealthy: otherwise its absence from a list would say nothing.
+    // Poll the volume as if it were unhealthy: otherwise its absence from a list means nothing.
     VolumeHealthReport report = poller.poll(List.of(volumeId), List.of(volumeId)).get(volumeId);
     if (report == null) {
       return List.of("nothing changes: " + poller.problem().orElse("the driver reports nothing"));

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
-/** Shows what people will see of the health that a driver reports. */
+/** Shows how the health that a driver reports will appear to Kubernetes users. */
 @Command(
     name = "preview",
     mixinStandardHelpOptions = true,

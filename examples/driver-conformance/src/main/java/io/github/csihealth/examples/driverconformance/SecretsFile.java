@@ -25,10 +25,10 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
- * Reads secrets from a file in YAML or JSON: Secrets as kubectl prints them, the file that
- * csi-sanity takes, or only keys and values. All calls get the same secrets.
+ * Reads secrets from a YAML or JSON file: Secrets as kubectl prints them, a csi-sanity secrets
+ * file, or plain keys and values. All calls get the same secrets.
  *
- * <p>Errors name lines and never quote them.
+ * <p>Error messages give line numbers, but never quote the file.
  */
 final class SecretsFile {
 
@@ -37,15 +37,16 @@ final class SecretsFile {
   private SecretsFile() {}
 
   /**
-   * The secrets in a file.
+   * Reads the secrets in a file.
    *
-   * @throws IllegalArgumentException if it cannot be read; the message is for people
+   * @throws IllegalArgumentException if the file cannot be read; the message is meant for users
    */
   static Map<String, String> read(Path file) {
     var reader = new SecretsFile();
     try {
       var in = new ByteArrayInputStream(Files.readAllBytes(file));
-      // As nodes, since a password such as 0123 or yes is neither a number nor a truth value.
+      // Read YAML nodes, so that a password such as 0123 or yes does not become a number or
+      // boolean.
       for (Node root : new Compose(LoadSettings.builder().build()).composeAllFromInputStream(in)) {
         reader.readDocument(root);
       }
@@ -70,7 +71,7 @@ final class SecretsFile {
     return Map.copyOf(reader.secrets);
   }
 
-  /** Without the cause, which may quote the file. */
+  /** Creates the exception without a cause, because the cause may quote the file. */
   private static IllegalArgumentException problem(Path file, String problem) {
     return new IllegalArgumentException("cannot read secrets from " + file + ": " + problem);
   }

@@ -1,4 +1,4 @@
-/** The driver conformance suite as a program, for drivers in any language. */
+/** The driver conformance suite as a command-line tool, for drivers in any language. */
 @NullMarked
 package io.github.csihealth.examples.driverconformance;
 

@@ -4,12 +4,12 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Callable;
 
-/** Answers calls. */
+/** Sends the responses of unary RPCs. */
 final class Answers {
 
   private Answers() {}
 
-  /** Answers with the result of this work, or with the status that its exception stands for. */
+  /** Runs the work and responds with its result, or with the gRPC status for its exception. */
   static <A> void answer(StreamObserver<A> observer, Callable<A> work) {
     A answer;
     try {

@@ -9,12 +9,12 @@ import java.time.Duration;
 import java.util.concurrent.Executors;
 
 /**
- * A CSI driver whose volumes are folders. Its services know nothing of health, which is added to
- * them here.
+ * A CSI driver whose volumes are folders. Its services have no health code: this class adds the
+ * health RPCs to them.
  */
 public final class FolderDriver {
 
-  /** For calls that run when the driver is stopped. Kubernetes kills it after 30 seconds. */
+  /** How long in-flight calls get at shutdown. Kubernetes kills the driver after 30 seconds. */
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private FolderDriver() {}

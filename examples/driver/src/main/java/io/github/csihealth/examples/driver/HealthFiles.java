@@ -21,14 +21,16 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Health to play with. Each line in the file {@code health} of a volume's folder is a condition:
+ * Reads health from files that you can edit. Each line in the file {@code health} of a volume's
+ * folder is a condition:
  *
  * <pre>
  * echo DEGRADED ReplicaDown 1 of 3 replicas is down &gt; /tmp/volumes/$ID/health
  * </pre>
  *
- * <p>The file {@code health} beside the volumes tells about the storage, such as {@code
- * STORAGE_DEGRADED PathLost 1 of 2 paths is lost}. Without these files, everything is healthy.
+ * <p>The file {@code health} next to the volume folders holds the conditions of the storage
+ * backend, such as {@code STORAGE_DEGRADED PathLost 1 of 2 paths is lost}. Without these files,
+ * everything is healthy.
  */
 final class HealthFiles {
 
@@ -53,7 +55,10 @@ final class HealthFiles {
     return reports;
   }
 
-  /** One file that cannot be read must not hide the health of the other volumes. */
+  /**
+   * Reads a volume's health, or returns unknown: one unreadable file must not hide the health of
+   * the other volumes.
+   */
   private static VolumeHealthReport readIfPossible(Path folder) {
     try {
       return read(folder);

@@ -11,7 +11,7 @@ import io.github.csihealth.examples.driver.csi.ProbeRequest;
 import io.github.csihealth.examples.driver.csi.ProbeResponse;
 import io.grpc.stub.StreamObserver;
 
-/** Tells who the driver is. */
+/** The CSI Identity service: reports the driver's name, version, capabilities and readiness. */
 final class IdentityService extends IdentityGrpc.IdentityImplBase {
 
   @Override

@@ -9,8 +9,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 
 /**
- * Makes a volume appear at a path. A bind mount is what real drivers make, and what the node agent
- * can check. It needs root and mount propagation; otherwise a symbolic link has to do.
+ * Publishes a volume at a target path. It uses a bind mount, which is what real drivers use and
+ * what the node agent can check. That requires root and mount propagation; without them, it falls
+ * back to a symbolic link.
  */
 record Publisher(boolean mayMount) {
 

@@ -13,8 +13,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The volumes. Each has a folder, which is named by the volume id and contains the folder {@code
- * data} for the users of the volume.
+ * Stores the volumes. Each is a folder that is named after the volume ID. Its subfolder {@code
+ * data} is what gets published to pods.
  */
 final class VolumeFolders {
 
@@ -58,7 +58,9 @@ final class VolumeFolders {
     }
   }
 
-  /** The folder of a volume; empty if there is none, or if the id leads to another place. */
+  /**
+   * Returns the folder of a volume; empty if there is none, or if the ID resolves to another path.
+   */
   Optional<Path> find(String volumeId) {
     Path folder = root.resolve(volumeId).normalize();
     return root.equals(folder.getParent()) && Files.isDirectory(folder)
@@ -76,7 +78,7 @@ final class VolumeFolders {
                     .asRuntimeException());
   }
 
-  /** What the users of a volume see. */
+  /** Returns the folder that is published to the pods that use a volume. */
   Path data(String volumeId) {
     Path data = get(volumeId).resolve("data");
     if (!Files.isDirectory(data)) {

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLEngine;
  */
 final class AotTraining {
 
-  /** Images for other processors are built slowly. */
+  /** Generous, because image builds for other CPU architectures are slow. */
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
   private AotTraining() {}
@@ -56,7 +56,10 @@ final class AotTraining {
     System.exit(code);
   }
 
-  /** The fake cluster speaks no TLS, but writing a first message loads most of it. */
+  /**
+   * Loads the TLS classes. The fake cluster does not use TLS, but writing the first handshake
+   * message loads most of them.
+   */
   private static void loadTls() throws GeneralSecurityException, IOException {
     SSLEngine client = SSLContext.getDefault().createSSLEngine();
     client.setUseClientMode(true);

@@ -1,8 +1,11 @@
 /**
- * The health monitor: a sidecar that writes the volume health a CSI driver reports to PVCs.
+ * The health monitor: a sidecar that writes the volume health a CSI driver reports to PVCs, a node
+ * agent, and commands that show health.
  *
- * <p>{@code command} parses the flags and wires the parts. {@code controller} does the work, and
- * {@code status} shows the result. Both use {@code kubernetes}, and all use {@code telemetry}.
+ * <p>{@code command} parses the flags and runs the sidecar, which is built on the SDK's runtime.
+ * {@code node} is the node agent. {@code status} shows health, and reads saved kubectl output
+ * through {@code dump}. {@code kubernetes} connects to the API server, and all packages use {@code
+ * telemetry}.
  */
 @NullMarked
 package io.github.csihealth.examples.monitor;

@@ -32,7 +32,7 @@ record Events(KubernetesClient client, boolean isDryRun) {
   private static final Set<Reason> NOTHING_TO_DO =
       Set.of(Reason.NOT_FAILED, Reason.TOO_EARLY, Reason.NO_CLAIM);
 
-  /** Publishes the Event of a step before it is taken. Returns whether to take it. */
+  /** Emits the Event for a step before it is taken. Returns whether to take the step. */
   boolean announce(String namespace, String claim, ReplacementStep step) {
     String reason = REASONS.get(step.kind());
     if (reason != null && isDryRun) {

@@ -5,10 +5,11 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.util.Set;
 
 /**
- * Which heartbeats count.
+ * Which heartbeat Leases are trusted, and whether one is required.
  *
- * @param trustedNamespaces if empty, a Lease in any namespace can block a replacement
- * @param isRequired whether health without a heartbeat blocks it too
+ * @param trustedNamespaces the namespaces of trusted Leases; if empty, a Lease in any namespace can
+ *     block a replacement
+ * @param isRequired whether a missing heartbeat also blocks a replacement
  */
 record HeartbeatPolicy(Set<String> trustedNamespaces, boolean isRequired) {
 

@@ -8,10 +8,10 @@ import io.github.csihealth.runtime.HealthWatcher;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Decides whether the volume of a PVC is replaced, by the policy that its annotations ask for. */
+/** Decides whether to replace the volume of a PVC, using the policy in the PVC's annotations. */
 record Preflight(HealthWatcher health, Events events, boolean requiresHeartbeat) {
 
-  /** The decision about this version of the PVC. */
+  /** Returns the decision for this resourceVersion of the PVC. */
   Decision check(Claim claim) {
     Optional<Consent> consent = consent(claim);
     if (consent.isEmpty()) {
@@ -45,8 +45,8 @@ record Preflight(HealthWatcher health, Events events, boolean requiresHeartbeat)
     policy = requiresHeartbeat ? policy : policy.allowingMissingHeartbeat();
     Decision decision =
         health.mayReplace(claim.namespace(), claim.name(), policy.withReplicaOwners(kind -> true));
-    // An unknown owner may have replicas that are only stopped, so its last pod is no single
-    // replica.
+    // An unknown owner may have other replicas that are merely stopped, so its last pod does not
+    // count as a single-replica workload.
     return decision.reason() == Reason.ONLY_COPY || decision.reason() == Reason.UNKNOWN_WORKLOAD
         ? health.mayReplace(claim.namespace(), claim.name(), policy.allowingOnlyCopy())
         : decision;

@@ -36,19 +36,21 @@ import org.slf4j.LoggerFactory;
 @ControllerConfiguration(generationAwareEventProcessing = false) // Health is in the status.
 final class Remediator implements Reconciler<PersistentVolume> {
 
-  /** On a claim: replace its volume after this time without access, such as {@code 5m}. */
+  /**
+   * PVC annotation: replace the volume once it is inaccessible for this long, such as {@code 5m}.
+   */
   static final String REPLACE_AFTER = "csihealth.github.io/replace-after";
 
   /**
-   * On a claim: replace its volume for this status too, such as {@code Degraded}. Without it, only
-   * {@code Inaccessible} counts.
+   * PVC annotation: also replace the volume for this status, such as {@code Degraded}. Without it,
+   * only {@code Inaccessible} counts.
    */
   static final String REPLACE_ON = "csihealth.github.io/replace-on";
 
-  /** On a PV that is being replaced: the PVC to create again. */
+  /** Annotation on a PV that is being replaced: the PVC to recreate. */
   static final String CLAIM = "csihealth.github.io/claim";
 
-  /** On a replaced PV, until a pod is Ready on its successor. */
+  /** Annotation on a replaced PV, until a pod is Ready on the new volume. */
   private static final String AWAITING_READY = "csihealth.github.io/awaiting-ready";
 
   private static final Logger LOG = LoggerFactory.getLogger(Remediator.class);
@@ -60,9 +62,9 @@ final class Remediator implements Reconciler<PersistentVolume> {
   private final Duration pause;
 
   /**
-   * A reconciler that acts on the decisions of a {@link Preflight}.
+   * Creates a reconciler that acts on the decisions of a {@link Preflight}.
    *
-   * @param pause between two looks at a volume
+   * @param pause the longest interval between two reconciliations of a volume
    */
   Remediator(
       HealthWatcher health, Function<Claim, Decision> preflight, Events events, Duration pause) {
@@ -79,7 +81,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
     return new Remediator(health, preflight::check, events, pause);
   }
 
-  /** Starts a dry run, or the real thing with the argument {@code --act}. */
+  /** Starts the operator. It does a dry run unless you pass {@code --act}. */
   public static void main(String[] args) throws ApiException, InterruptedException {
     Flags flags = Flags.parseOrExit(args);
     LOG.info(
@@ -120,7 +122,10 @@ final class Remediator implements Reconciler<PersistentVolume> {
         .rescheduleAfter(Comparators.min(delay, pause));
   }
 
-  /** Other operators record their replacements in the same annotations, and are left to them. */
+  /**
+   * Whether this operator is responsible for the PV. Other operators record their replacements in
+   * the same annotations, and those PVs are left to them.
+   */
   private boolean hasOptedIn(PersistentVolume volume) {
     ObjectReference bound = volume.getSpec().getClaimRef();
     Map<String, String> annotations = volume.getMetadata().getAnnotations();

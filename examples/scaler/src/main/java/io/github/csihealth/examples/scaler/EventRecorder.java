@@ -15,12 +15,15 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Emits Events on StatefulSets. One that fails is retried, and never blocks scaling. */
+/** Emits Events on StatefulSets. A failed Event is retried, and never blocks scaling. */
 final class EventRecorder {
 
   private static final Logger LOG = LoggerFactory.getLogger(EventRecorder.class);
 
-  /** Without the permission to create Events, the oldest are dropped beyond this. */
+  /**
+   * The queue limit, beyond which the oldest Events are dropped, as when RBAC forbids creating
+   * them.
+   */
   private static final int MAX_PENDING = 10_000;
 
   private static final Set<String> NORMAL = Set.of("ScaledUp", "ScalingResumed", "SpecChanged");
@@ -33,7 +36,8 @@ final class EventRecorder {
   }
 
   /**
-   * Queues an Event. A repeated decision has the same name, so it is stored once until it expires.
+   * Queues an Event. A repeated decision gets the same Event name, so it is stored only once until
+   * the Event expires.
    */
   void record(StatefulSet set, String reason, String message, Instant now) {
     var metadata = set.getMetadata();

@@ -23,19 +23,27 @@ import java.util.Set;
 /** Decides what to do about one StatefulSet. It does no I/O. */
 record ScalePlanner(StatefulSet set, SetClaims.Index allClaims) {
 
-  /** On a stopped StatefulSet: the replicas that it had. */
+  /** Annotation on a stopped StatefulSet: its replica count before it was stopped. */
   static final String REPLICAS = "scaler.example.com/replicas";
 
-  /** On a stopped StatefulSet: the last generation at which no user had scaled it. */
+  /** Annotation on a stopped StatefulSet: the last generation at which no user had scaled it. */
   private static final String GENERATION = "scaler.example.com/generation";
 
-  /** On a stopped StatefulSet: its PVCs that had no volume, and so no data to lose. */
+  /**
+   * Annotation on a stopped StatefulSet: its PVCs that were unbound, and so had no data to lose.
+   */
   private static final String UNBOUND = "scaler.example.com/unbound-claims";
 
-  /** On a stopped StatefulSet that lacked a PVC: the PVCs that it had. Otherwise it had all. */
+  /**
+   * Annotation on a stopped StatefulSet that lacked a PVC: the PVCs that existed. Without the
+   * annotation, all of them existed.
+   */
   private static final String EXISTING = "scaler.example.com/existing-claims";
 
-  /** On a StatefulSet that a user started during a failure, until its PVCs are accessible. */
+  /**
+   * Annotation on a StatefulSet that a user started during a failure, until its PVCs are
+   * accessible.
+   */
   private static final String OVERRIDDEN = "scaler.example.com/overridden";
 
   private static final Duration MIN_AGE = Duration.ofMinutes(10);
@@ -122,7 +130,7 @@ record ScalePlanner(StatefulSet set, SetClaims.Index allClaims) {
     if (replicas == null || replicas <= 0) {
       return block("NotScalingUp", "The annotation " + REPLICAS + " must be a positive number");
     }
-    // Scaling up and back to zero takes two changes of the spec, so a single one is something else.
+    // Scaling up and back to zero takes two spec changes, so a single change was not scaling.
     long changes =
         generation()
             - Objects.requireNonNullElse(Longs.tryParse(annotation(GENERATION)), generation());

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Scales a StatefulSet to zero when one of its claims has been inaccessible for ten minutes, and up
- * again when all of them are accessible.
+ * Scales a StatefulSet to zero when one of its PersistentVolumeClaims (PVCs) has been inaccessible
+ * for ten minutes, and back up when all of them are accessible.
  */
 final class Scaler {
 
@@ -61,13 +61,16 @@ final class Scaler {
         isDryRun);
   }
 
-  /** Looks at the cluster twice a minute, until the scheduler is shut down. */
+  /** Polls the cluster every 30 seconds, until the scheduler is shut down. */
   static void start(
       KubernetesClient client, InstantSource clock, ScheduledExecutorService scheduler) {
     start(client, clock, scheduler, false);
   }
 
-  /** The same, optionally as a dry run that only emits Events. */
+  /**
+   * Polls the cluster every 30 seconds, until the scheduler is shut down. A dry run only emits
+   * Events.
+   */
   static void start(
       KubernetesClient client,
       InstantSource clock,
@@ -79,7 +82,10 @@ final class Scaler {
             () -> scaler.attempt("look at the cluster", scaler::look), 0, 30, TimeUnit.SECONDS);
   }
 
-  /** What fails is tried again with the next look. A scheduler would not repeat it. */
+  /**
+   * Runs an action and logs its failure, so that the next poll retries it. An uncaught exception
+   * would cancel the scheduled task.
+   */
   private void attempt(String what, Runnable action) {
     try {
       action.run();

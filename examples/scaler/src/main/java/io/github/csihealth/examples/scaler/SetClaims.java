@@ -21,10 +21,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The PVCs of a StatefulSet's replicas, also those that they share. Those left over from an earlier
+ * The PVCs of a StatefulSet's replicas, including shared ones. PVCs left over from an earlier
  * scale-down do not count.
  *
- * @param missing how many do not exist
+ * @param missing how many of the PVCs do not exist
  */
 record SetClaims(List<Entry> entries, long missing) {
 
@@ -38,7 +38,8 @@ record SetClaims(List<Entry> entries, long missing) {
   /**
    * All PVCs of the cluster.
    *
-   * @param podsByNamespace for those with a Terminating PVC, as far as RBAC allows
+   * @param podsByNamespace the pods of each namespace with a Terminating PVC, if RBAC allows
+   *     listing them
    */
   record Index(
       ListMultimap<String, Entry> byPrefix,
@@ -61,7 +62,10 @@ record SetClaims(List<Entry> entries, long missing) {
           .findFirst();
     }
 
-    /** A Terminating PVC that a pod of the set may keep, although the template does not name it. */
+    /**
+     * Finds a Terminating PVC that a pod of the StatefulSet may still be using, although the
+     * template does not name it.
+     */
     Optional<String> terminatingInPodOf(StatefulSet set) {
       String namespace = set.getMetadata().getNamespace();
       List<Pod> pods = podsByNamespace.get(namespace);
@@ -81,7 +85,10 @@ record SetClaims(List<Entry> entries, long missing) {
           .findFirst();
     }
 
-    /** A PVC that is deleted with a pod of the set, which may run an older template. */
+    /**
+     * Finds a PVC that would be deleted with a pod of the StatefulSet. The pod may run an older
+     * template.
+     */
     Optional<String> ownedByPodOf(StatefulSet set) {
       return byPodOwnerSet
           .get(set.getMetadata().getNamespace() + "/" + set.getMetadata().getName())
@@ -107,7 +114,7 @@ record SetClaims(List<Entry> entries, long missing) {
             .flatMap(prefix -> index.byPrefix.get(prefix).stream())
             .filter(entry -> ordinal(entry) >= first && ordinal(entry) < first + replicas)
             .toList();
-    // A claim template replaces the volume of the same name.
+    // A volumeClaimTemplate overrides the pod template's volume of the same name.
     Set<String> replaced =
         templates.stream().map(each -> each.getMetadata().getName()).collect(toSet());
     List<String> shared =
@@ -160,7 +167,10 @@ record SetClaims(List<Entry> entries, long missing) {
     return entries.stream().map(Entry::claim);
   }
 
-  /** A volume of unknown health may still be inaccessible. */
+  /**
+   * Whether no PVC is Inaccessible or Unknown. A volume of unknown health may still be
+   * inaccessible.
+   */
   boolean areAccessible() {
     return claims()
         .noneMatch(claim -> claim.health().has(INACCESSIBLE) || claim.health().has(UNKNOWN));

@@ -35,7 +35,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Tells a story of two volumes, with the real monitor between a fake driver and a fake cluster. */
+/**
+ * Runs a scripted demo with two volumes: the real monitor between a fake driver and a fake cluster.
+ */
 @Command(
     name = "demo",
     mixinStandardHelpOptions = true,
@@ -50,7 +52,7 @@ final class DemoCommand implements Callable<Integer> {
 
   private static final Duration BETWEEN_POLLS = Duration.ofMillis(50);
 
-  /** It only limits how long a failing demo takes. */
+  /** The timeout of each step. It only limits how long a failing demo takes. */
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
   @Option(
@@ -138,12 +140,12 @@ final class DemoCommand implements Callable<Integer> {
     return isToday ? LIST_VOLUMES : LIST_VOLUME_HEALTH;
   }
 
-  /** What a claim stores of a condition. */
+  /** Returns a condition in the form in which a PVC stores it. */
   private String stored(String status, String details) {
     return isToday ? VolumeHealthCondition.abnormal(details).toString() : status + "/" + details;
   }
 
-  /** Says what happened, and prints what it changes. Both claims should store this health then. */
+  /** Prints a step, waits until the two PVCs store the given health, and prints what changed. */
   private void tell(String event, String orders, String media) {
     Map<String, String> before = health();
     Map<String, String> expected = Map.of("orders", orders, "media", media);
@@ -166,7 +168,7 @@ final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  /** What the claims store, by name. */
+  /** Returns the stored health of each PVC, by name. */
   private Map<String, String> health() {
     return server.list("persistentvolumeclaims").stream()
         .map(Claim::parse)

@@ -31,12 +31,12 @@ final class Driver {
   private static final Logger LOG = LoggerFactory.getLogger(Driver.class);
   private static final Duration BETWEEN_PROBES = Duration.ofMillis(200);
 
-  /** How calls fail while a driver starts. */
+  /** The status codes with which calls fail while a driver is starting. */
   private static final Set<Status.Code> OF_A_DRIVER_THAT_STARTS =
       Set.of(
           Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.FAILED_PRECONDITION);
 
-  /** The number of a capability from before CSI v1.13, which has no name any more. */
+  /** The enum number of a capability from before CSI v1.13, whose name has been removed. */
   private static final int VOLUME_CONDITION = 11;
 
   private final UnixChannel socket;
@@ -44,9 +44,9 @@ final class Driver {
   private final String name;
 
   /**
-   * Waits for the driver to be ready, and finds out what it is.
+   * Waits until the driver is ready, then reads its name and checks its capabilities.
    *
-   * @param timeout of the wait, and of each call
+   * @param timeout the timeout of the wait, and of each call
    */
   Driver(UnixChannel socket, Duration timeout) throws ExitException, InterruptedException {
     this.socket = socket;
@@ -57,18 +57,19 @@ final class Driver {
       checkCapabilities();
     } catch (StatusRuntimeException e) {
       if (Thread.interrupted()) {
-        throw new InterruptedException(); // This is how gRPC tells it.
+        throw new InterruptedException(); // gRPC reports an interrupt as a failed call.
       }
       throw unusable(e);
     }
   }
 
   /**
-   * Waits for a driver that may take any time to start.
+   * Waits indefinitely for a driver to start.
    *
-   * @param timeout of each call
-   * @param waiting is told again and again why the driver cannot be used yet
-   * @throws ExitException if that will not change
+   * @param timeout the timeout of each call
+   * @param waiting called after each failed attempt with the reason why the driver is not usable
+   *     yet
+   * @throws ExitException if the failure is permanent
    */
   static Driver await(UnixChannel socket, Duration timeout, Consumer<String> waiting)
       throws ExitException, InterruptedException {
@@ -156,7 +157,7 @@ final class Driver {
 
   private ExitException unusable(StatusRuntimeException failure) {
     try (var probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-      probe.configureBlocking(false); // It may accept nobody.
+      probe.configureBlocking(false); // The server may never accept the connection.
       probe.connect(UnixDomainSocketAddress.of(socket.endpoint().path()));
     } catch (IOException e) {
       return new ExitException(Code.NO_DRIVER, unreachable(e), failure);

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.TypeConversionException;
 
-/** Flags in the forms of Go programs, where they differ from those of picocli. */
+/** Parses flags in Go syntax, where it differs from picocli's. */
 final class GoFlags {
 
   private static final Pattern ONE_DASH =
@@ -17,12 +17,12 @@ final class GoFlags {
 
   private GoFlags() {}
 
-  /** One dash is as good as two. */
+  /** Rewrites {@code -flag} to {@code --flag}, because Go accepts both. */
   static String withTwoDashes(String argument) {
     return ONE_DASH.matcher(argument).matches() ? "-" + argument : argument;
   }
 
-  /** A duration of more than zero. */
+  /** Parses a Go duration, which must be greater than zero. */
   static Duration toDuration(String text) {
     Matcher part = PART.matcher(text);
     double nanos = 0;
@@ -38,7 +38,9 @@ final class GoFlags {
     return Duration.ofNanos((long) nanos);
   }
 
-  /** As in kubectl, it may be zero, and a number without a unit means seconds. */
+  /**
+   * Parses a timeout as kubectl does: it may be zero, and a number without a unit means seconds.
+   */
   static RequestTimeout toRequestTimeout(String text) {
     String withUnit = text.matches("\\d+") ? text + "s" : text;
     return new RequestTimeout(

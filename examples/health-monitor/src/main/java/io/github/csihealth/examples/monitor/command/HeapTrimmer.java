@@ -9,10 +9,15 @@ import java.time.Duration;
  */
 final class HeapTrimmer {
 
-  /** jvm.options sets it beside the serial collector. */
+  /**
+   * The system property that enables trimming. jvm.options sets it along with the serial collector.
+   */
   private static final String PROPERTY = "health-monitor.trimHeap";
 
-  /** More than the young generation, whose use comes and goes. */
+  /**
+   * The least growth that triggers a collection. It exceeds the young generation, whose usage
+   * fluctuates.
+   */
   private static final long MIN_GROWTH = 24 << 20;
 
   private static final Duration INTERVAL = Duration.ofSeconds(5);

@@ -28,7 +28,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The program and its commands. */
+/** The top-level command and its subcommands. */
 @Command(
     name = "health-monitor",
     mixinStandardHelpOptions = true,
@@ -46,14 +46,14 @@ public final class MainCommand {
 
   private MainCommand() {}
 
-  /** Runs a command to its end on the standard streams, and returns the exit code. */
+  /** Runs a command to completion on the standard streams, and returns the exit code. */
   public static int execute(Map<String, String> environment, String... args) {
     return execute(environment, System.out, System.err, args);
   }
 
   /**
-   * Runs a command to its end, and returns the exit code. Logs do not go to these streams: {@code
-   * run}, {@code node} and {@code demo} configure logging for the whole JVM.
+   * Runs a command to completion, and returns the exit code. Logs do not go to these streams:
+   * {@code run}, {@code node} and {@code demo} configure logging for the whole JVM.
    */
   public static int execute(
       Map<String, String> environment, OutputStream out, OutputStream err, String... args) {
@@ -81,7 +81,7 @@ public final class MainCommand {
   }
 
   private static int execute(CommandLine program, Map<String, String> environment, String[] args) {
-    program.setOverwrittenOptionsAllowed(true); // The last one counts.
+    program.setOverwrittenOptionsAllowed(true); // The last value wins.
     program.registerConverter(Boolean.class, GoFlags::toBoolean);
     program.registerConverter(Duration.class, GoFlags::toDuration);
     program.registerConverter(RequestTimeout.class, GoFlags::toRequestTimeout);

@@ -180,7 +180,7 @@ final class NodeCommand implements Callable<Integer> {
         Strings.nullToEmpty(System.getenv("POD_UID")));
   }
 
-  @SuppressWarnings("try") // The pages are served until they are closed.
+  @SuppressWarnings("try") // The HTTP server only needs to stay open.
   private void run(NodeAgent.Settings settings) throws Exception {
     try (KubernetesClient client = Cluster.client(kubeconfig);
         var agent = new NodeAgent(client, settings, Optional.of(leaseFor(client)));

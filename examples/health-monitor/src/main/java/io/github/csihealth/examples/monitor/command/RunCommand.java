@@ -47,7 +47,7 @@ final class RunCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(RunCommand.class);
   private static final String DEFAULT = " Default: ${DEFAULT-VALUE}.";
 
-  /** Flags of the upstream sidecar, in any version, that mean nothing here. */
+  /** Flags of any version of the upstream sidecar that are accepted but have no effect. */
   static final List<String> IGNORED =
       Splitter.on(CharMatcher.whitespace())
           .omitEmptyStrings()
@@ -340,19 +340,19 @@ final class RunCommand implements Callable<Integer> {
     }
   }
 
-  /** Whether a flag is given by this name. */
+  /** Whether the command line has a flag under exactly this name, rather than an alias. */
   private boolean isGiven(String name) {
     return spec.commandLine().getParseResult().originalArgs().stream()
         .anyMatch(argument -> argument.equals(name) || argument.startsWith(name + "="));
   }
 
-  /** Whether a flag is given, or set by its variable. */
+  /** Whether a flag is set on the command line or by its environment variable. */
   boolean isSet(String flag) throws Exception {
     return spec.commandLine().getParseResult().hasMatchedOption(flag)
         || spec.defaultValueProvider().defaultValue(spec.findOption(flag)) != null;
   }
 
-  /** A monitor with all options except its Leases. */
+  /** Returns a monitor builder with all options applied except those for Leases. */
   HealthMonitor.Builder monitor(KubernetesApi api, String driver, Channel channel) {
     // As in client-go, 0 means the default, and a negative rate means no limit.
     double qps = kubeApiQps == 0 ? 5 : kubeApiQps < 0 ? Double.POSITIVE_INFINITY : kubeApiQps;
@@ -384,7 +384,7 @@ final class RunCommand implements Callable<Integer> {
     return useVolumeSecrets ? source.withVolumeSecrets() : source;
   }
 
-  /** Prints why the program ends, in the form of the log. */
+  /** Prints the error with which the process exits, in the configured log format. */
   void printError(String message) {
     if (loggingFormat == Logs.Format.json) {
       LOG.error("{}", message);

@@ -42,8 +42,8 @@ final class Sidecar {
     this.flags = flags;
   }
 
-  /** Works until its thread is interrupted. */
-  @SuppressWarnings("try") // The pages are of use by being there.
+  /** Runs until its thread is interrupted. */
+  @SuppressWarnings("try") // The HTTP server only needs to stay open.
   void run() throws Exception {
     Metrics metrics = flags.httpEndpoint.isEmpty() ? null : new Metrics();
     try (KubernetesClient client = Cluster.client(flags.kubeconfig);
@@ -141,7 +141,7 @@ final class Sidecar {
     return name;
   }
 
-  /** At once, and without any cleaning up: another replica may lead soon. */
+  /** Exits immediately and without cleanup, because another replica may soon become leader. */
   private void leaseLost(String namespace, String name) {
     flags.printError(
         "Lease %s/%s was lost: exiting; restart the monitor to rejoin the election"

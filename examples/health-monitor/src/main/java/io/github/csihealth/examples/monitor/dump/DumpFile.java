@@ -7,11 +7,11 @@ import java.util.Optional;
 /** Reads the sections of one text file, and decides how much its unread parts matter. */
 final class DumpFile {
 
-  /** What a file should hold. */
+  /** What a file is expected to contain. */
   enum Expectation {
-    /** The user named it. */
+    /** Kubernetes objects, because the user passed the file explicitly. */
     OBJECTS,
-    /** It is in a folder or archive, and its name says JSON or YAML. */
+    /** JSON or YAML, going by the name of a file in a folder or archive. */
     DATA,
     NONE
   }
@@ -109,7 +109,7 @@ final class DumpFile {
     return true;
   }
 
-  /** Only the first line of a text is reported. */
+  /** Skips a line of plain text. Only the first of consecutive lines is reported. */
   private void skipText(int line, String cause) {
     if (!isInText) {
       unreadable(line, cause);

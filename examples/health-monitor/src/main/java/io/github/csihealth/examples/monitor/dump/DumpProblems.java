@@ -5,18 +5,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What was not read of a dump: one line for each cause, which names the first places. */
+/**
+ * The parts of a dump that were not read: one line for each cause, with its first few locations.
+ */
 public final class DumpProblems {
 
   private static final int MAX_NAMED = 10;
 
   /** How much an omission matters. */
   public enum Level {
-    /** It holds no health, such as a log. */
+    /** The omitted part holds no health, such as a log. */
     SKIPPED,
     /** The dump was collected incompletely. */
     GAP,
-    /** It may hold health. */
+    /** The omitted part may hold health. */
     UNREADABLE
   }
 

@@ -25,7 +25,10 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.zip.ZipArchiveInputStream;
 import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 
-/** Walks files, folders and archives, which it tells apart by content. Nothing is extracted. */
+/**
+ * Walks files, folders and archives, and detects their format from their content. Nothing is
+ * extracted.
+ */
 public final class Dumps {
 
   private static final Pattern DATA_NAME =
@@ -94,7 +97,7 @@ public final class Dumps {
     }
   }
 
-  /** Links are followed, but no folder is read twice. */
+  /** Reads a folder recursively. Links are followed, but no folder is read twice. */
   private void readFolder(Path folder) throws IOException {
     if (!folders.add(folder.toRealPath())) {
       return;
@@ -107,7 +110,10 @@ public final class Dumps {
     }
   }
 
-  /** Logs can be JSON too, and are most of a support bundle. */
+  /**
+   * Whether to skip a file because of its name. Logs can be JSON too, and are most of a support
+   * bundle.
+   */
   private boolean skips(String name) {
     limits.objects.add(1);
     boolean isLog = LOG_NAME.matcher(name).find();
@@ -126,7 +132,9 @@ public final class Dumps {
     return expectation == Expectation.NONE ? Level.SKIPPED : Level.UNREADABLE;
   }
 
-  /** Leaves the source open, because it may be an archive. */
+  /**
+   * Reads a file or archive. It leaves the source open, because that may be an enclosing archive.
+   */
   private void readStream(String name, InputStream source, Expectation expectation, int depth) {
     try (var bytes = new BufferedInputStream(limits.archives.counting(source))) {
       bytes.mark(SIGNATURE_LENGTH);

@@ -6,7 +6,10 @@ import java.io.InputStream;
 /** Counts what is read of all files together, so that a decompression bomb is rejected early. */
 final class Limits {
 
-  /** In characters. etcd stores 1.5 MiB, and indentation multiplies that. */
+  /**
+   * The size limit of one object, in characters. etcd stores 1.5 MiB, and indentation multiplies
+   * that.
+   */
   static final int MAX_OBJECT_SIZE = 16 << 20;
 
   static final int MAX_DEPTH = 200;
@@ -40,7 +43,7 @@ final class Limits {
     return new UnreadableException("a value is nested deeper than " + MAX_DEPTH + " levels");
   }
 
-  /** Ends the reading of all files. */
+  /** Aborts the reading of all files. */
   static final class ExceededException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

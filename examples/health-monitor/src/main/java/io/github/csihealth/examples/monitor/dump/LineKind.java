@@ -28,7 +28,7 @@ enum LineKind {
     this.start = Pattern.compile(start);
   }
 
-  /** Takes the text from the start of the line on, which may include later lines. */
+  /** Classifies a line. The text begins at the start of that line, and may include later lines. */
   static LineKind of(CharSequence text) {
     for (LineKind kind : ALL) {
       if (kind.start.matcher(text).lookingAt()) {
@@ -38,7 +38,7 @@ enum LineKind {
     return OTHER;
   }
 
-  /** Whether a document of this kind goes on with a line that is not indented. */
+  /** Whether a document of this kind continues with this unindented line. */
   boolean continuesWith(CharSequence text) {
     char first = text.charAt(0);
     if (this == JSON && "{}[]\",".indexOf(first) >= 0) {

@@ -32,7 +32,7 @@ final class ObjectScanner {
     scanAll(values, "", 0);
   }
 
-  /** An empty list counts too. */
+  /** Whether the file has any object. An empty list counts too. */
   boolean hasObjects() {
     return hasObjects;
   }

@@ -90,7 +90,10 @@ final class Sections extends Reader {
     }
   }
 
-  /** Stops at the end mark. A log without a final line break has that in its last line. */
+  /**
+   * Skips container logs up to their end marker, which shares the last line of a log that has no
+   * final line break.
+   */
   void skipLogs() throws IOException {
     while (hasMore()
         && !(buffer[position] == '=' && lookahead().toString().startsWith(END_OF_LOGS))) {
@@ -129,7 +132,7 @@ final class Sections extends Reader {
     return CharBuffer.wrap(buffer, position, Math.min(LOOKAHEAD, limit - position));
   }
 
-  /** The owner of the bytes closes them. */
+  /** Does nothing: the caller closes the underlying stream. */
   @Override
   public void close() {}
 }

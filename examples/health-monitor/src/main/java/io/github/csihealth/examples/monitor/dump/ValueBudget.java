@@ -14,7 +14,10 @@ final class ValueBudget {
 
   static final int MAX_VALUES = 200_000;
 
-  /** The limit for annotations, some of which are parsed again. No longer text holds health. */
+  /**
+   * The length limit of a string: that of annotations, some of which are parsed again. Longer
+   * strings never hold health.
+   */
   private static final int MAX_TEXT = 256 << 10;
 
   private int kept;
@@ -56,7 +59,7 @@ final class ValueBudget {
       this.container = container;
     }
 
-    /** An array ignores the name. */
+    /** Adds a field or an element. For an array, the name is ignored. */
     void add(String name, JsonNode value) {
       if (isDropped || ++kept > MAX_VALUES) {
         container.removeAll();

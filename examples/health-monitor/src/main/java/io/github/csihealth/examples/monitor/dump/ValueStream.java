@@ -9,9 +9,9 @@ interface ValueStream {
   enum Token {
     OBJECT,
     ARRAY,
-    /** Also the name of a field. */
+    /** A scalar value, or the name of a field. */
     SCALAR,
-    /** Of an object, an array or the input. */
+    /** The end of an object, an array or the input. */
     END
   }
 

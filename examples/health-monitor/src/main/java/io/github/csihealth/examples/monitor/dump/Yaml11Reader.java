@@ -9,7 +9,7 @@ import java.io.Reader;
  */
 final class Yaml11Reader extends Reader {
 
-  /** No emitter writes these spellings, so they can be told from the text. */
+  /** No emitter writes these escapes, so they can be distinguished from the original text. */
   private static final String LINE = "U00002028";
 
   private static final String PARAGRAPH = "U00002029";
@@ -28,7 +28,9 @@ final class Yaml11Reader extends Reader {
     return character == 0x2028 || character == 0x2029;
   }
 
-  /** Undoes the rewrite for a scalar without double quotes, in which a backslash is no escape. */
+  /**
+   * Undoes the rewrite for a scalar without double quotes, in which a backslash is not an escape.
+   */
   static String restore(String scalar) {
     return scalar.indexOf('\\') < 0
         ? scalar
@@ -63,7 +65,7 @@ final class Yaml11Reader extends Reader {
     return count > 0;
   }
 
-  /** The owner of the source closes it. */
+  /** Does nothing: the caller closes the source. */
   @Override
   public void close() {}
 }

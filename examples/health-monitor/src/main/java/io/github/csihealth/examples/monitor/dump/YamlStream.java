@@ -37,13 +37,13 @@ final class YamlStream implements ValueStream {
   private final ValueBudget budget;
   private int line;
 
-  /** What the anchors of this document hold on to. */
+  /** The total size of the values that the anchors of this document retain. */
   private long anchoredSize;
 
   /** The greatest depth in the value that is being read, with its aliases expanded. */
   private int deepest;
 
-  /** Of the value that is being read, with its aliases expanded. */
+  /** The size of the value that is being read, with its aliases expanded. */
   private long size;
 
   YamlStream(Reader text, ValueBudget budget) {
@@ -89,7 +89,7 @@ final class YamlStream implements ValueStream {
         marked.getProblemMark().ifPresent(mark -> line = mark.getLine());
       }
       throw invalid();
-    } catch (IllegalArgumentException e) { // Such as an escape of no code point.
+    } catch (IllegalArgumentException e) { // Such as an escape with an invalid code point.
       throw invalid();
     }
   }

@@ -18,7 +18,7 @@ final class ZipEntries extends ZipArchiveInputStream {
           ZipMethod.ENHANCED_DEFLATED.getCode(),
           ZipMethod.BZIP2.getCode());
 
-  /** The library reads these, but trusts their content. */
+  /** Compression methods that the library reads without validating the data. */
   private static final Set<Integer> OLD_METHODS =
       Set.of(ZipMethod.UNSHRINKING.getCode(), ZipMethod.IMPLODING.getCode());
 

@@ -24,8 +24,8 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs fabric8's interceptors for credentials, impersonation and the user agent inside of OkHttp,
- * so that they apply to both raw and typed requests.
+ * Runs fabric8's interceptors for credentials, impersonation and the user agent inside OkHttp,
+ * because the monitor's requests bypass fabric8 and call OkHttp directly.
  */
 final class Authentication implements okhttp3.Interceptor, RequestTags {
 
@@ -42,7 +42,7 @@ final class Authentication implements okhttp3.Interceptor, RequestTags {
     }
   }
 
-  /** Keeps fabric8 from running them too. */
+  /** Removes the interceptors from fabric8's client, so that they do not run twice. */
   static void removeFrom(HttpClient.Builder builder, Config config) {
     interceptors(config).keySet().forEach(name -> builder.addOrReplaceInterceptor(name, null));
   }
@@ -77,7 +77,10 @@ final class Authentication implements okhttp3.Interceptor, RequestTags {
     return chain.proceed(headers.applyTo(chain.request()));
   }
 
-  /** A network interceptor. A connection keeps the client certificate that it began with. */
+  /**
+   * A network interceptor that closes the connection after a 401, because a connection keeps the
+   * client certificate of its handshake.
+   */
   static Response disconnectOn401(Chain chain) throws IOException {
     Response response = chain.proceed(chain.request());
     if (response.code() != 401) {
@@ -94,9 +97,15 @@ final class Authentication implements okhttp3.Interceptor, RequestTags {
     }
   }
 
-  /** fabric8's own builder would draw a secure random ID for each request. */
+  /**
+   * Collects request headers. fabric8's own builder would generate a secure random ID for each
+   * request.
+   */
   private record HeaderBuilder(Headers.Builder all) implements BasicBuilder {
-    /** As with kubectl, the name of a user or group can be any text without control characters. */
+    /**
+     * Adds a header. As with kubectl, a user or group name can be any text without control
+     * characters.
+     */
     @Override
     public BasicBuilder header(String name, String value) {
       if (CharMatcher.javaIsoControl().matchesAnyOf(value)) {

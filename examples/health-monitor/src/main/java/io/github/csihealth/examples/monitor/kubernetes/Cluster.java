@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.ObjectMapper;
 
-/** The connection to the API server, and what can be wrong with it. */
+/** Creates clients of the API server, and turns their failures into exit codes and messages. */
 public final class Cluster {
 
   public static final String SIDECAR_RBAC = "deploy/sidecar/rbac.yaml";
@@ -34,9 +34,9 @@ public final class Cluster {
   private Cluster() {}
 
   /**
-   * A client of the API server that a kubeconfig names. Nothing is sent yet.
+   * Creates a client of the API server in a kubeconfig. It sends no request yet.
    *
-   * @param kubeconfig null for the cluster that the environment names
+   * @param kubeconfig null to find the cluster from the environment
    */
   public static KubernetesClient client(@Nullable Path kubeconfig) throws ExitException {
     var flags = new ConnectionFlags();
@@ -44,7 +44,9 @@ public final class Cluster {
     return client(kubeconfig, flags);
   }
 
-  /** The same, with kubectl's connection flags applied. */
+  /**
+   * Creates a client of the API server in a kubeconfig, with kubectl's connection flags applied.
+   */
   public static KubernetesClient client(@Nullable Path kubeconfig, ConnectionFlags flags)
       throws ExitException {
     if (kubeconfig != null && !Files.isReadable(kubeconfig)) {
@@ -100,8 +102,9 @@ public final class Cluster {
 
   private static KubernetesClient client(
       Config config, Optional<HttpProxy> proxy, Optional<Duration> timeout) {
-    config.setRequestRetryBackoffLimit(0); // What fails is tried again with newer content.
-    // A connection keeps its client certificate, and one of HTTP/2 is never idle to be replaced.
+    config.setRequestRetryBackoffLimit(0); // Callers retry with up-to-date content.
+    // A connection keeps its client certificate, and an HTTP/2 connection is never idle, so it
+    // would never be replaced.
     config.setHttp2Disable(
         config.isHttp2Disable() || Credentials.withCertificate(config).isPresent());
     var builder =
@@ -121,7 +124,7 @@ public final class Cluster {
     try {
       return builder.build();
     } catch (RuntimeException e) {
-      config.setClientKeyAlgo("EC"); // A key of PKCS #8 does not say what it is, and RSA is tried.
+      config.setClientKeyAlgo("EC"); // RSA was tried: a PKCS #8 header names no algorithm.
       return builder.build();
     }
   }
@@ -142,12 +145,15 @@ public final class Cluster {
         : Optional.empty();
   }
 
-  /** A failed request as the end of the program. */
+  /** Converts a failed request to an exit code and message. A 403 points to the sidecar's RBAC. */
   public static ExitException failure(KubernetesClient client, ApiException error) {
     return failure(client, error, SIDECAR_RBAC);
   }
 
-  /** The same for a program whose RBAC is in this file or folder. */
+  /**
+   * Converts a failed request to an exit code and message. A 403 points to the given RBAC file or
+   * directory.
+   */
   public static ExitException failure(KubernetesClient client, ApiException error, String rbac) {
     if (error.getCause() instanceof IllegalArgumentException) {
       return new ExitException(
@@ -163,7 +169,10 @@ public final class Cluster {
     return failureWithHint(client, error, hint);
   }
 
-  /** A failed list whose label selector came from this flag. */
+  /**
+   * Converts a failed list request to an exit code and message. A 400 points to the flag that set
+   * the label selector.
+   */
   public static ExitException selectorFailure(
       KubernetesClient client, ApiException error, String flag) {
     return error.status() == 400
@@ -188,8 +197,8 @@ public final class Cluster {
   }
 
   /**
-   * By default, fabric8 loads the classes of all 600 kinds. Those of typed requests register
-   * themselves.
+   * Creates a serialization that registers only Status. By default, fabric8 loads the classes of
+   * all 600 kinds, which the monitor does not need: it makes no typed requests.
    */
   private static KubernetesSerialization serialization() {
     var json = new KubernetesSerialization(new ObjectMapper(), false);
@@ -197,7 +206,9 @@ public final class Cluster {
     return json;
   }
 
-  /** The namespace for Leases: that of a flag, of the pod, or of the kubeconfig. */
+  /**
+   * Returns the namespace for Leases: from the flag, else from the pod, else from the kubeconfig.
+   */
   public static String namespace(KubernetesClient client, @Nullable String flag) {
     return Stream.of(flag, System.getenv("POD_NAMESPACE"), client.getNamespace())
         .filter(name -> !Strings.isNullOrEmpty(name))

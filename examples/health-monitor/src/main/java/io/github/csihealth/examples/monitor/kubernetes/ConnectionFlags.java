@@ -59,7 +59,10 @@ public final class ConnectionFlags {
               + " watches, 1m for a plugin, otherwise 10s.")
   @Nullable RequestTimeout requestTimeout;
 
-  /** Whether the kubeconfig is that of a person, who also uses it with kubectl. */
+  /**
+   * Whether the kubeconfig belongs to a user who also uses it with kubectl, rather than to a
+   * service.
+   */
   boolean isPersonal = true;
 
   /** Applies the flags to a {@code context} entry of a kubeconfig. */

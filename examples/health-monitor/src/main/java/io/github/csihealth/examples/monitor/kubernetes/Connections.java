@@ -17,7 +17,7 @@ import okhttp3.OkHttpClient;
 /** Adjusts the HTTP client that fabric8 builds from a config. */
 final class Connections extends OkHttpClientFactory {
 
-  /** More than the controller has requests in flight, so that HTTP/1.1 needs no new handshakes. */
+  /** Exceeds the controller's concurrent requests, so that HTTP/1.1 needs no new handshakes. */
   private static final int MAX_IDLE = 32;
 
   /** An HTTP/2 connection that misses a ping is replaced. All requests share it. */
@@ -53,8 +53,8 @@ final class Connections extends OkHttpClientFactory {
   }
 
   /**
-   * The monitor runs with the first JIT compiler only, which has no machine instructions for AES:
-   * that takes four times the CPU. All other ciphers remain usable.
+   * Prefers ChaCha20 ciphers. The monitor runs with the C1 JIT compiler only, which has no AES
+   * intrinsics, so AES takes four times the CPU. All other ciphers remain usable.
    */
   private static ConnectionSpec preferChaCha20(OkHttpClient client) {
     String[] ciphers = client.sslSocketFactory().getDefaultCipherSuites();

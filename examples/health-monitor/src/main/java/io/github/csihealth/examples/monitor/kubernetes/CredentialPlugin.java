@@ -119,7 +119,10 @@ final class CredentialPlugin {
     return !mode.equals("Never") && HAS_TERMINAL.get();
   }
 
-  /** {@link System#console} alone is null when only standard output is redirected. */
+  /**
+   * Whether standard input is a terminal. {@link System#console} is not enough: it is null even if
+   * only standard output is redirected.
+   */
   @SuppressWarnings("SystemConsoleNull") // Only the fallback, for systems without test(1).
   private static boolean isStdinATerminal() {
     try {
@@ -167,7 +170,7 @@ final class CredentialPlugin {
     return info;
   }
 
-  /** Returns when the process has exited. */
+  /** Reads the standard output of the process, and waits for it to exit. */
   private static String readOutput(Process process) throws IOException, InterruptedException {
     process.getOutputStream().close();
     try (var stdout = process.getInputStream()) {

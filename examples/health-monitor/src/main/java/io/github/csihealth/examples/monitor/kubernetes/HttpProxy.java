@@ -79,7 +79,7 @@ final class HttpProxy implements Interceptor {
     return isDirect ? Optional.empty() : Optional.of(parse(variable, url));
   }
 
-  /** The upper-case variable wins, unless it is empty. */
+  /** Returns the name of the variable to read: the upper-case one, unless that is empty. */
   private static String spelling(String variable, Map<String, String> environment) {
     return environment.getOrDefault(variable, "").isEmpty()
         ? Ascii.toLowerCase(variable)
@@ -134,7 +134,7 @@ final class HttpProxy implements Interceptor {
     return InetAddresses.isInetAddress(host) ? InetAddresses.forString(host) : null;
   }
 
-  /** Errors do not quote the URL, which may contain a password. */
+  /** Parses a proxy URL. Errors do not quote the URL, which may contain a password. */
   private static HttpProxy parse(String source, String url) throws ExitException {
     Matcher parts = URL.matcher(url.strip());
     try {
@@ -177,7 +177,10 @@ final class HttpProxy implements Interceptor {
     builder.tag(this);
   }
 
-  /** OkHttp reports a rejected tunnel without its status. */
+  /**
+   * Reports failed proxy authentication as a 407. OkHttp reports a rejected tunnel without its
+   * status.
+   */
   @Override
   public Response intercept(Chain chain) throws IOException {
     try {
@@ -190,7 +193,7 @@ final class HttpProxy implements Interceptor {
     }
   }
 
-  /** Without the credentials. */
+  /** Describes the proxy without its credentials. */
   @Override
   public String toString() {
     return address + " from " + source;

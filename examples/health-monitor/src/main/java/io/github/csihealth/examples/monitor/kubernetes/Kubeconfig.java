@@ -25,8 +25,9 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
- * Kubeconfig files, as kubectl reads them: the first that has a context, cluster or user of a name
- * decides. fabric8 uses what it understands of these three. The rest is done here.
+ * Reads kubeconfig files as kubectl does: the first file that defines a context, cluster or user
+ * name wins. fabric8 gets the fields of these three that it supports, and this class handles the
+ * rest.
  */
 final class Kubeconfig {
 
@@ -34,7 +35,7 @@ final class Kubeconfig {
 
   private static final JsonMapper JSON = new JsonMapper();
 
-  /** What may be relative to the folder of its file. */
+  /** The fields whose paths may be relative to the directory of their kubeconfig file. */
   private static final List<String> PATHS =
       List.of("certificate-authority", "client-certificate", "client-key", "tokenFile");
 
@@ -50,7 +51,7 @@ final class Kubeconfig {
    * The connection to the server of the selected context, as its user. The {@code proxy-url} is
    * left to {@link #proxyUrl}.
    *
-   * @throws ExitException if something is missing, or cannot be done here
+   * @throws ExitException if something is missing, or is not supported
    * @throws RuntimeException if a file is not a kubeconfig. Its message may quote credentials
    */
   Config connection() throws ExitException {
@@ -112,7 +113,10 @@ final class Kubeconfig {
         file.isEmpty() ? user.path("token").asText() : readToken(Path.of(file)));
   }
 
-  /** As in kubectl, any other credentials take precedence over a plugin. */
+  /**
+   * Whether the user authenticates with a plugin. As in kubectl, any other credentials take
+   * precedence.
+   */
   private static boolean usesPlugin(JsonNode user) {
     return user.has("exec")
         && Stream.of(
@@ -154,7 +158,7 @@ final class Kubeconfig {
     throw wrong("has no current-context: set one with kubectl config use-context");
   }
 
-  /** The user as it is now. One without a name has no credentials. */
+  /** Rereads a user's entry. An empty name means no credentials. */
   private ObjectNode user(String name) throws ExitException {
     return name.isEmpty() ? JsonNodeFactory.instance.objectNode() : get("user", name);
   }

@@ -73,7 +73,7 @@ record OidcLogin(Path file, String user) {
         && expiry(settings.getOrDefault(ID_TOKEN, "")).isBefore(Instant.now());
   }
 
-  /** Long ago for what is not a JWT. */
+  /** Returns when a token expires, or the epoch if it is not a JWT. */
   private static Instant expiry(String token) {
     try {
       byte[] claims = BaseEncoding.base64Url().decode(Splitter.on('.').splitToList(token).get(1));
@@ -84,7 +84,10 @@ record OidcLogin(Path file, String user) {
     }
   }
 
-  /** Changes only the two tokens in the text, so that comments and formatting stay. */
+  /**
+   * Refreshes the tokens in the file. It replaces only these two values, to preserve comments and
+   * formatting.
+   */
   private Map<String, String> refreshInFile() throws IOException, ExitException {
     try (var channel = FileChannel.open(file, READ, WRITE)) {
       var unused = channel.lock(); // Another process may be refreshing the same token.
@@ -143,7 +146,7 @@ record OidcLogin(Path file, String user) {
     return tokens;
   }
 
-  /** In Base64; empty for the system's authorities. */
+  /** Reads the CA certificate file as Base64. Returns an empty string for the system's CAs. */
   private String authorityFromFile(String path) throws IOException {
     return path.isEmpty()
         ? ""

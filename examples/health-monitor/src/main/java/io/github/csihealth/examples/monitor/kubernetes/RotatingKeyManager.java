@@ -25,7 +25,7 @@ final class RotatingKeyManager extends X509ExtendedKeyManager {
     current = first;
   }
 
-  /** A TLS context that follows the credentials. */
+  /** Creates a TLS context that picks up each new certificate of the credentials. */
   static SSLContext sslContext(TrustManager trust, Credentials credentials) {
     var keys = new RotatingKeyManager(load(credentials.current()));
     SSLContext context = SSLUtils.sslContext(new KeyManager[] {keys}, new TrustManager[] {trust});
@@ -37,7 +37,7 @@ final class RotatingKeyManager extends X509ExtendedKeyManager {
     return context;
   }
 
-  /** A resumed session would keep the old certificate. */
+  /** Invalidates all TLS sessions, because a resumed session would keep the old certificate. */
   private static void invalidate(SSLSessionContext sessions) {
     for (byte[] id : Collections.list(sessions.getIds())) {
       SSLSession session = sessions.getSession(id);

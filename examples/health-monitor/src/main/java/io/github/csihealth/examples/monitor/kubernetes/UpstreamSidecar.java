@@ -3,7 +3,9 @@ package io.github.csihealth.examples.monitor.kubernetes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Streams;
 
-/** What csi-external-health-monitor-controller leaves in a cluster. */
+/**
+ * Detects the upstream sidecar, csi-external-health-monitor-controller, from a cluster's objects.
+ */
 public final class UpstreamSidecar {
 
   /** The name of its image, and of its field manager. */
@@ -13,7 +15,10 @@ public final class UpstreamSidecar {
 
   private UpstreamSidecar() {}
 
-  /** Whether it has written the health that this PVC has. A recovery leaves no such trace. */
+  /**
+   * Whether the upstream sidecar wrote the current health of this PVC. This cannot be detected
+   * after a recovery.
+   */
   public static boolean hasWritten(JsonNode claim) {
     return Streams.stream(claim.at("/metadata/managedFields"))
         .anyMatch(
@@ -22,13 +27,16 @@ public final class UpstreamSidecar {
                     && entry.at("/fieldsV1/f:status").has("f:healthStatus"));
   }
 
-  /** Whether a container of this pod has its image, also from a mirror. */
+  /** Whether a container of this pod runs the upstream sidecar's image, from any registry. */
   public static boolean runsIn(JsonNode pod) {
     return Streams.stream(pod.at("/spec/containers"))
         .anyMatch(container -> container.path("image").asText().contains(NAME));
   }
 
-  /** Its Lease. It keeps upper-case letters, so for some drivers it is not a valid object name. */
+  /**
+   * Returns the name of the upstream sidecar's Lease. Upper-case letters are kept, so for some
+   * drivers it is not a valid object name.
+   */
   public static String leaseName(String driver) {
     String name = LEASE_PREFIX + driver.replaceAll("[^a-zA-Z0-9]", "-");
     return name.endsWith("-") ? name + "X" : name;

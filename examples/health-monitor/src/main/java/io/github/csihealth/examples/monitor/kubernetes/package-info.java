@@ -1,4 +1,4 @@
-/** Access to the API server: connections, credentials, watches and leader election. */
+/** Access to the API server: kubeconfigs, connections, proxies and credentials. */
 @NullMarked
 package io.github.csihealth.examples.monitor.kubernetes;
 

@@ -11,7 +11,7 @@ public enum AgentReason {
   HOST_MOUNT_MISSING("HostMountMissing"),
   /** A sandboxed runtime has mounted the volume where the agent cannot see it. */
   IN_GUEST("MountedInGuest"),
-  /** A FUSE mount waits for its daemon, which is a container of the pod. */
+  /** A FUSE mount is waiting for its daemon, which is a container of the pod. */
   STARTING("MountStarting"),
   /** The pod should have terminated long ago, and the volume is still mounted. */
   UNMOUNT_STUCK("UnmountStuck"),

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ClaimCache {
 
-  /** After this, a round goes on with the PVCs that it has. */
+  /** The time limit for reads in one round. After it, the round continues with the cached PVCs. */
   private static final Duration TIME_PER_ROUND = Duration.ofSeconds(10);
 
   private static final Duration LABEL_AGE = Duration.ofMinutes(5);
@@ -35,15 +35,20 @@ final class ClaimCache {
   private static final Logger LOG = LoggerFactory.getLogger(ClaimCache.class);
   private static final JsonMapper JSON = new JsonMapper();
 
-  /** After the API server has rejected reading a PV, as with the RBAC of earlier releases. */
+  /** The delay before reading PVs again after a 403, as with the RBAC of earlier releases. */
   private static final Duration AFTER_REJECTION = Duration.ofMinutes(5);
 
   /**
-   * @param isReadOnly whether it asks for no access mode that writes
+   * A cached PVC.
+   *
+   * @param isReadOnly whether it requests no writable access mode
    */
   record Entry(String volumeName, boolean isReadOnly, Map<String, String> labels, Stopwatch age) {}
 
-  /** Its message omits the object's name, so that one cause is logged and published once. */
+  /**
+   * A rejected read. The message omits the object's name, so that each cause is logged and
+   * published only once.
+   */
   private static final class RejectedException extends IOException {
     private static final long serialVersionUID = 1L;
     final int status;
@@ -56,10 +61,10 @@ final class ClaimCache {
 
   private final KubernetesApi api;
 
-  /** By pod UID and name: a new pod may have a new PVC with the old name. */
+  /** The PVCs by pod UID and PVC name, because a new pod may have a new PVC with the old name. */
   private final Map<String, Map<String, Entry>> entries = new HashMap<>();
 
-  /** By the name of the PV, for those that could be read. */
+  /** The access that each PV specifies, by PV name, for those that could be read. */
   private final Map<String, VolumeAccess> accessByVolume = new HashMap<>();
 
   private final Stopwatch sinceRejection = Stopwatch.createUnstarted();
@@ -81,7 +86,10 @@ final class ClaimCache {
     round.reset().start();
   }
 
-  /** The binding of a PVC never changes, so it is read again only while its labels matter. */
+  /**
+   * Returns a PVC of a pod. Its binding never changes, so it is reread only while its labels
+   * matter.
+   */
   Entry get(Pod pod, String name, Predicate<Entry> labelsMatter)
       throws IOException, InterruptedException {
     Map<String, Entry> ofPod = entries.computeIfAbsent(pod.uid(), uid -> new HashMap<>());
@@ -101,7 +109,10 @@ final class ClaimCache {
     return entry;
   }
 
-  /** What a PVC and its PV ask for. While the PV cannot be read, the mount's options decide. */
+  /**
+   * Returns the access that a PVC and its PV specify. While the PV cannot be read, the mount
+   * options decide.
+   */
   VolumeAccess accessOf(Entry claim) throws InterruptedException {
     if (claim.isReadOnly) {
       return VolumeAccess.READ_ONLY;

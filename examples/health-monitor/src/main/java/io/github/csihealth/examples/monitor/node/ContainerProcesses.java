@@ -43,7 +43,7 @@ final class ContainerProcesses {
   private final Path proc;
   private boolean hasWarned;
 
-  /** Empty for a container that was searched in vain. */
+  /** The process of each container; empty if the search found none. */
   private final Map<Instance, Optional<ProcessMounts>> processes = new HashMap<>();
 
   private Map<Container, Optional<List<MountEntry>>> ofThisRound = Map.of();
@@ -52,7 +52,9 @@ final class ContainerProcesses {
     this.proc = proc;
   }
 
-  /** Searches the containers that are new, forgets those that are gone, and reads the tables. */
+  /**
+   * Finds the processes of new containers, forgets removed containers, and reads the mount tables.
+   */
   void startRound(Map<Container, Instance> byContainer) {
     Set<Instance> running = Set.copyOf(byContainer.values());
     processes.keySet().retainAll(running);
@@ -69,12 +71,15 @@ final class ContainerProcesses {
     ofThisRound = Map.copyOf(Maps.transformValues(byContainer, this::readOrSearch));
   }
 
-  /** Whether the processes of any container are visible, which shows that this works here. */
+  /**
+   * Whether the processes of any container are visible, which shows that the search works on this
+   * node.
+   */
   boolean seesAny() {
     return ofThisRound.values().stream().anyMatch(Optional::isPresent);
   }
 
-  /** Empty if no process of the container is visible. */
+  /** Returns the mount table of a container; empty if none of its processes is visible. */
   Optional<List<MountEntry>> mountsOf(Container container) {
     return ofThisRound.getOrDefault(container, Optional.empty());
   }
@@ -107,7 +112,7 @@ final class ContainerProcesses {
     }
   }
 
-  /** The oldest first, since that is usually the main process of its container. */
+  /** Lists all processes, oldest first, since that is usually the main process of its container. */
   private List<Path> all() {
     return Stream.of(Objects.requireNonNullElse(proc.toFile().list(), new String[0]))
         .map(Ints::tryParse)
@@ -117,7 +122,10 @@ final class ContainerProcesses {
         .toList();
   }
 
-  /** Mount IDs are unique on a node, so this names a table without reading all of it. */
+  /**
+   * Reads the start of a mount table. Mount IDs are unique on a node, so this identifies the table
+   * without reading all of it.
+   */
   private static String firstMountOf(Path process) {
     try (InputStream table = Files.newInputStream(process.resolve("mountinfo"))) {
       return new String(table.readNBytes(64), StandardCharsets.ISO_8859_1);

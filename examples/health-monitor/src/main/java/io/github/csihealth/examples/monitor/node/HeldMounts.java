@@ -45,10 +45,11 @@ final class HeldMounts {
   }
 
   /**
-   * Call this after the checks, so that a new mount cannot vouch for the one that it replaced.
+   * Combines the mount checks with what the containers hold. Call this after the checks, so that a
+   * new mount cannot make the one that it replaced look healthy.
    *
-   * @param checks of the {@link NodeVolume#paths}
-   * @param health what is known of a volume so far
+   * @param checks the results for the {@link NodeVolume#paths}
+   * @param health returns the last known health of a volume
    * @return a report for each volume, by its path
    */
   Map<Path, VolumeHealthReport> judge(
@@ -85,9 +86,10 @@ final class HeldMounts {
     boolean isMissing = !isMounted && MountFault.MISSING.isIn(ofHost);
     boolean isOnHost = presumed.wasMounted(volume, isMounted);
     var tables = new LinkedHashMap<Use, List<MountEntry>>();
-    // A volume that is neither is a symbolic link, which no mount table shows, or a lost device.
+    // A volume that is neither mounted nor missing is a symbolic link, which no mount table shows,
+    // or a lost device.
     for (Use use : running(volume).filter(any -> isMounted || isMissing).toList()) {
-      // A raw block volume is a device file in the container, and no mount.
+      // A raw block volume is a device file in the container, not a mount.
       Optional<List<MountEntry>> seen =
           processes.mountsOf(use.container()).filter(table -> !use.mountPath().isEmpty());
       isOnHost |= seen.isPresent();
@@ -112,7 +114,10 @@ final class HeldMounts {
         .orElseGet(new PodView(volume, host, checks, known, tables)::report);
   }
 
-  /** Whether the health from before a restart shows that the host no longer has its mount. */
+  /**
+   * Whether the health from before a restart shows that the host no longer has the mount that the
+   * container holds.
+   */
   private static boolean hasOutlivedItsMount(
       Use use,
       VolumeHealthStatus known,

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The mounts in the kubelet's directory at one time. */
+/** A snapshot of the mounts in the kubelet's directory. */
 final class HostMounts {
 
   private final Path kubelet;
@@ -31,7 +31,10 @@ final class HostMounts {
     return Streams.findLast(stackAt(path).stream());
   }
 
-  /** Whether a mount is of the file system that is now at this path, or of one below it. */
+  /**
+   * Whether a mount belongs to the file system that is now mounted at this path, or to one below
+   * it.
+   */
   boolean isPartOf(MountEntry mount, Path path) {
     if (topAt(path).filter(top -> top.fileSystem().equals(mount.fileSystem())).isPresent()) {
       return true;

@@ -29,7 +29,7 @@ final class KubeletDirectory {
   private static final String PLUGIN = "plugins/kubernetes.io/csi";
 
   /**
-   * Where a volume of a pod is.
+   * The location of a pod's volume on the node.
    *
    * @param subPaths has a directory for each container, with a mount for each of its subPaths
    */
@@ -44,7 +44,10 @@ final class KubeletDirectory {
     this.root = root;
   }
 
-  /** Without propagation, new volumes would look unmounted, and old ones would be held open. */
+  /**
+   * Fails without mount propagation: new volumes would look unmounted, and old ones would be held
+   * open.
+   */
   void requirePropagation(MountHealth mounts) throws ExitException {
     for (Path directory : List.of(root.resolve("pods"), root.resolve(PLUGIN))) {
       try {
@@ -85,9 +88,9 @@ final class KubeletDirectory {
   }
 
   /**
-   * Empty if the volume is not of a CSI driver, or no container uses it.
+   * Locates a volume. Returns empty if it is not a CSI volume, or no container uses it.
    *
-   * @param name of the PV, or of an inline volume
+   * @param name the name of the PV, or of an inline volume
    */
   Optional<Location> find(Pod pod, Pod.Volume volume, String name) throws IOException {
     Path directory = of(pod).resolve(FILE_SYSTEMS).resolve(name);

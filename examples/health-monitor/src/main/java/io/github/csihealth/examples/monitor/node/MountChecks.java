@@ -32,8 +32,8 @@ final class MountChecks {
   }
 
   /**
-   * Checks a new fault again after the settle time, because the kubelet unmounts the volumes of a
-   * completed pod before the API server shows that it has completed.
+   * Checks the mounts, and rechecks each new fault after the settle time, because the kubelet
+   * unmounts the volumes of a completed pod before the API server shows that it has completed.
    */
   Map<Path, VolumeHealthReport> check(Map<Path, VolumeAccess> volumes)
       throws ExitException, InterruptedException {
@@ -57,7 +57,10 @@ final class MountChecks {
     return reports;
   }
 
-  /** A thread in a hung call keeps the mount busy, on the host too. Only exiting ends the call. */
+  /**
+   * Exits if a check is stuck in a mount that is no longer in use. A thread in a hung call keeps
+   * the mount busy, on the host too, and only exiting ends the call.
+   */
   private void releaseHungMounts(Set<Path> inUse) throws ExitException {
     Set<Path> unhealthy =
         Maps.filterValues(last, report -> !report.conditions().isEmpty()).keySet();
@@ -84,7 +87,10 @@ final class MountChecks {
                 : report);
   }
 
-  /** Unlike lstat, readlink does not enter a mounted file system. */
+  /**
+   * Whether a path is a dangling symbolic link. Unlike lstat, readlink does not enter a mounted
+   * file system.
+   */
   private static boolean isDanglingLink(Path path) {
     try {
       return Files.notExists(path.resolveSibling(Files.readSymbolicLink(path)));

@@ -46,8 +46,8 @@ public final class NodeAgent implements AutoCloseable {
   /**
    * What is checked, and how.
    *
-   * @param sockets by driver name
-   * @param timeout of each call to a driver
+   * @param sockets the sockets of node plugins, by driver name
+   * @param timeout the timeout of each call to a driver
    */
   public record Settings(
       String node,
@@ -78,7 +78,7 @@ public final class NodeAgent implements AutoCloseable {
 
   private int roundsWithBacklog;
 
-  /** By {@link System#nanoTime}; null between two rounds. */
+  /** When the current round started, by {@link System#nanoTime}; null between rounds. */
   private volatile @Nullable Long roundStarted;
 
   /** An agent that publishes no {@link NodeReport}. */
@@ -144,7 +144,8 @@ public final class NodeAgent implements AutoCloseable {
       NodeReport report = round();
       roundStarted = null;
       dispatcher.wake();
-      // Without its watch, the agent would vouch for containers that it does not know.
+      // Without its watch, the agent would report volumes as checked for containers that it does
+      // not know.
       if (publisher.isPresent() && pods.isWatched(WATCH_GRACE)) {
         publisher.get().publish(report);
       }
@@ -180,7 +181,7 @@ public final class NodeAgent implements AutoCloseable {
     return metrics.registry();
   }
 
-  /** The text of /healthz. */
+  /** Returns the response body of /healthz. */
   public String liveness() {
     Long start = roundStarted;
     if (start != null && System.nanoTime() - start > STUCK.toNanos()) {
@@ -190,7 +191,7 @@ public final class NodeAgent implements AutoCloseable {
     return (sending.isOk() ? pods.liveness() : sending).message();
   }
 
-  /** The text of /readyz. */
+  /** Returns the response body of /readyz. */
   public String readiness() {
     return pods.isWatched(WATCH_GRACE) ? state : "waiting to watch the pods of the node";
   }

@@ -40,7 +40,7 @@ final class NodePlugin implements AutoCloseable {
   private final Duration timeout;
   private volatile NodeHealthPoller.Result last = unreachable("not polled yet");
 
-  /** Whether the node has ever shown its socket or one of its volumes. */
+  /** Whether the driver's socket or one of its volumes has ever been seen on this node. */
   private volatile boolean belongsHere;
 
   NodePlugin(String name, UnixEndpoint endpoint, Duration timeout) {
@@ -83,7 +83,10 @@ final class NodePlugin implements AutoCloseable {
                 LOG.warn("polling driver {} failed; keeping its last reports: {}", name, problem));
   }
 
-  /** With a wrong name, no volume would be polled, and that would look healthy. */
+  /**
+   * Verifies the driver's name, then polls it. With a wrong name, no volume would be polled, and
+   * that would look healthy.
+   */
   private NodeHealthPoller.Result connect(List<NodeHealthPoller.Volume> volumes) {
     try {
       socket.channel().resetConnectBackoff();
@@ -110,7 +113,8 @@ final class NodePlugin implements AutoCloseable {
   }
 
   /**
-   * The last report; unknown if the call failed, and without conditions if there is no such call.
+   * Returns the driver's last report for a volume: unknown if the call failed, and without
+   * conditions if the driver does not support the call.
    */
   VolumeHealthReport report(NodeVolume volume) {
     NodeHealthPoller.Result result = last;
@@ -137,7 +141,9 @@ final class NodePlugin implements AutoCloseable {
         "polling driver " + name + " failed; see the agent's log");
   }
 
-  /** False for a driver that skips this node, as many skip the control plane. */
+  /**
+   * Whether the driver runs on this node. Many drivers skip some nodes, such as the control plane.
+   */
   boolean belongsHere() {
     return belongsHere;
   }

@@ -32,7 +32,10 @@ import java.util.StringJoiner;
 public record NodeReport(
     String checked, List<Finding> findings, Map<String, List<StorageHealthCondition>> backends) {
 
-  /** The node's name follows. An admission policy lets an agent write no other Lease. */
+  /**
+   * The prefix of the Lease name, which ends with the node name. An admission policy lets an agent
+   * write no other Lease.
+   */
   public static final String LEASE_PREFIX = "csi-health-node.";
 
   static final String ANNOTATION = "csihealth.github.io/node-report";
@@ -55,7 +58,10 @@ public record NodeReport(
     backends = ImmutableMap.copyOf(Maps.transformValues(backends, List::copyOf));
   }
 
-  /** Empty for other Leases. A damaged report vouches for nothing. */
+  /**
+   * Reads the report in a Lease; empty if it is not an agent's Lease. In a malformed report, no
+   * volume counts as checked.
+   */
   public static Optional<NodeReport> in(JsonNode lease) {
     JsonNode text = lease.at("/metadata/annotations").path(ANNOTATION);
     if (!text.isTextual() || !lease.at("/metadata/name").asText().startsWith(LEASE_PREFIX)) {
@@ -95,7 +101,7 @@ public record NodeReport(
         .substring(0, 8);
   }
 
-  /** Collects one round. */
+  /** Collects the results of one round. */
   static final class Builder {
 
     private static final int MAX_FINDINGS = 50;
@@ -109,7 +115,10 @@ public record NodeReport(
     private final StringJoiner checked = new StringJoiner(" ");
     private final Map<VolumeHealthCondition, StringJoiner> findings = new LinkedHashMap<>();
 
-    /** Faults lose their messages, which Events have, and which could change in every round. */
+    /**
+     * Adds a volume. The messages of faults are dropped: Events have them, and they could change in
+     * every round.
+     */
     void add(Pod pod, String volume, List<VolumeHealthCondition> conditions) {
       String key = keyOf(pod, volume);
       if (conditions.stream().allMatch(VolumeHealthCondition::isKnown)) {

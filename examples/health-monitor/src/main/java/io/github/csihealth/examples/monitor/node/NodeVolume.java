@@ -13,7 +13,7 @@ import java.util.Set;
 /**
  * A CSI volume that the kubelet has published for a pod.
  *
- * @param ofClaim what its PVC and PV ask for
+ * @param ofClaim the access that its PVC and PV specify
  */
 record NodeVolume(
     Pod pod,
@@ -23,7 +23,8 @@ record NodeVolume(
     VolumeAccess ofClaim) {
 
   /**
-   * Their mounts may name only a bucket, so the mount checks cannot tell that a write is an upload.
+   * Drivers of object stores. Their mounts may name only a bucket, so the mount checks cannot
+   * detect that a write is an upload.
    */
   private static final Set<String> OBJECT_STORE_DRIVERS =
       Set.of("gcsfuse.csi.storage.gke.io", "s3.csi.aws.com");
@@ -51,7 +52,7 @@ record NodeVolume(
         : path();
   }
 
-  /** Its mounts on the host, and what each is meant for. */
+  /** Returns the volume's mounts on the host, and the intended access of each. */
   Map<Path, VolumeAccess> paths() {
     VolumeAccess access =
         OBJECT_STORE_DRIVERS.contains(driver())

@@ -20,11 +20,12 @@ import java.util.stream.Stream;
 /**
  * How the containers of a pod use its volumes.
  *
- * @param uses by the containers that run, or will
- * @param completedUses by those that have completed, as init containers do
- * @param firstStarts by container; {@link Instant#MAX} for one that has never started
+ * @param uses the mounts of the containers that are running or will run
+ * @param completedUses the mounts of completed containers, such as init containers
+ * @param firstStarts when each container first started; {@link Instant#MAX} for one that has never
+ *     started
  * @param gracePeriodEnd present if the pod is terminating
- * @param readOnlySources the volumes whose source in the pod says {@code readOnly}
+ * @param readOnlySources the volumes whose source in the pod sets {@code readOnly}
  */
 record PodMounts(
     List<Use> uses,
@@ -34,12 +35,17 @@ record PodMounts(
     Set<String> readOnlySources,
     String runtimeClass) {
 
-  /** A class can have any name, so only these are known not to be sandboxes. */
+  /**
+   * RuntimeClass names that are known not to be sandboxes. A class can have any name, so any other
+   * may be one.
+   */
   private static final Pattern ON_HOST = Pattern.compile("(?!.*kata).*(runc|crun|nvidia).*");
 
   /**
-   * @param id of its running instance; empty if there is none
-   * @param terminationLog where the kubelet mounts a file that names the container
+   * A container of a pod.
+   *
+   * @param id the ID of its running instance; empty if there is none
+   * @param terminationLog where the kubelet mounts a file that identifies the container
    */
   record Container(
       String podUid, String name, String id, Instant startedAt, String terminationLog) {
@@ -112,7 +118,7 @@ record PodMounts(
         spec.path("terminationMessagePath").asText("/dev/termination-log"));
   }
 
-  /** The epoch if that was before its current state. */
+  /** Returns when a container first started, or the epoch if that was before its current state. */
   private static Instant firstStartOf(JsonNode status) {
     JsonNode state = status.path("state");
     if (status.path("restartCount").asInt() > 0
@@ -152,7 +158,10 @@ record PodMounts(
     return uses.stream().filter(use -> use.volume.equals(volume));
   }
 
-  /** What the pod needs of a volume whose PVC and PV ask for this. */
+  /**
+   * Returns the access that the pod needs to a volume, given the access that its PVC and PV
+   * specify.
+   */
   VolumeAccess accessTo(String volume, VolumeAccess ofClaim) {
     if (readOnlySources.contains(volume)) {
       return VolumeAccess.READ_ONLY;
@@ -167,7 +176,7 @@ record PodMounts(
     return usesOf(volume).allMatch(Use::isReadOnly) ? VolumeAccess.READ_ONLY : ofClaim;
   }
 
-  /** The containers that have not started, or did so for the first time after this. */
+  /** Returns the containers that have not started, or that first started after this time. */
   Set<String> startingAfter(Instant time) {
     return Maps.filterValues(firstStarts, time::isBefore).keySet();
   }
@@ -177,10 +186,10 @@ record PodMounts(
   }
 
   /**
-   * Whether a pod whose volume is not mounted on the host may have it in a guest.
+   * Whether a pod whose volume is not mounted on the host may have it mounted in a sandbox guest.
    *
-   * @param isHidden whether it runs, but the host shows the processes only of other containers.
-   *     Otherwise only the name of its class is left to go by
+   * @param isHidden whether the pod is running, but only the processes of other containers are
+   *     visible on the host. Otherwise only the name of its RuntimeClass decides
    */
   boolean mayRunInAGuest(boolean isHidden) {
     return !runtimeClass.isEmpty() && (isHidden || !ON_HOST.matcher(runtimeClass).matches());

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 /**
  * One volume as the containers of its pod see it.
  *
- * @param checks of the {@link NodeVolume#paths}
- * @param known its health so far
+ * @param checks the results for the {@link NodeVolume#paths}
+ * @param known its last known health
  * @param tables the mount table of each running container that uses it
  */
 record PodView(
@@ -49,13 +49,13 @@ record PodView(
 
   /** What a container has at a mount path, the worst last. */
   private enum Hold {
-    /** What the host has. */
+    /** The host's current mount. */
     CURRENT,
     /** A mount that the host no longer has, and that worked when it was last seen. */
     EARLIER,
-    /** Such a mount that has failed. */
+    /** A mount that the host no longer has, and that has failed. */
     BROKEN,
-    /** The directory on the node's disk, because nothing was mounted when it started. */
+    /** The directory on the node's disk, because nothing was mounted when the container started. */
     BARE
   }
 
@@ -112,7 +112,10 @@ record PodView(
     return VolumeHealthReport.combine(List.of(ofHost(), VolumeHealthReport.of(restart)));
   }
 
-  /** The kubelet mounts a subPath when its container starts, and again if it has changed. */
+  /**
+   * Adds the conditions of subPath mounts. The kubelet mounts a subPath when its container starts,
+   * and again if it has changed.
+   */
   private VolumeHealthReport withSubPaths(VolumeHealthReport report) {
     var all = new ArrayList<>(List.of(report));
     for (Use use : volume.uses()) {
@@ -124,7 +127,7 @@ record PodView(
             .filter(
                 found ->
                     report.conditions().stream().noneMatch(other -> other.compareTo(found) == 0))
-            // It has been mounted only since its check.
+            // The subPath was mounted after it was checked.
             .filter(found -> !found.reason().equals(MountFault.MISSING.reason()))
             .forEach(
                 found ->
@@ -136,7 +139,10 @@ record PodView(
     return all.size() == 1 ? report : VolumeHealthReport.combine(all);
   }
 
-  /** The flag belongs to one mount: a runtime may clear it, and a remount does not propagate. */
+  /**
+   * Whether the containers can write although the host's mount is read-only. The flag belongs to
+   * one mount: a runtime may clear it, and a remount does not propagate.
+   */
   private boolean isWritableDespiteTheHost() {
     return host.topAt(volume.path()).filter(MountEntry::isReadOnly).isPresent()
         && !tables.isEmpty()

@@ -40,7 +40,8 @@ final class PresumedMounts {
   /**
    * What a container has at one mount path.
    *
-   * @param isOutdated whether it is known to hold another mount than the host, if it is new here
+   * @param isOutdated whether a container seen for the first time is known to hold a different
+   *     mount than the host
    */
   List<MountEntry> mountsOf(NodeVolume volume, Use use, HostMounts host, boolean isOutdated) {
     Path path = volume.pathOf(use);

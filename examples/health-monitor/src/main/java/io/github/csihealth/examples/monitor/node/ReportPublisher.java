@@ -23,7 +23,10 @@ public final class ReportPublisher {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReportPublisher.class);
 
-  /** Just under two default rounds. The kubelet renews its own Lease six times as often. */
+  /**
+   * The renewal interval: just under two default rounds. The kubelet renews its own Lease six times
+   * as often.
+   */
   private static final Duration RENEWAL = Duration.ofSeconds(55);
 
   private static final Duration MIN_VALIDITY = Duration.ofMinutes(3);
@@ -33,9 +36,10 @@ public final class ReportPublisher {
           .withZone(ZoneOffset.UTC);
 
   /**
-   * Where the Lease is.
+   * The namespace and owner of the Lease.
    *
-   * @param podName with the UID, the agent's pod, with which the Lease is deleted; may be empty
+   * @param podName the name of the agent's pod, which owns the Lease so that both are deleted
+   *     together; may be empty
    */
   public record Place(String namespace, String podName, String podUid) {}
 
@@ -82,7 +86,9 @@ public final class ReportPublisher {
     }
   }
 
-  /** Stops vouching now, instead of when the Lease expires. */
+  /**
+   * Releases the Lease, so that the report stops counting now instead of when the Lease expires.
+   */
   void release() {
     try {
       if (published != null) {
@@ -96,8 +102,9 @@ public final class ReportPublisher {
   }
 
   /**
-   * Where changing an owner needs the permission to delete, as on OpenShift, the Lease of an
-   * earlier pod keeps its owner. It is created again once the garbage collector has deleted it.
+   * Patches or creates the Lease. Where changing an owner requires the delete permission, as on
+   * OpenShift, the Lease of an earlier pod keeps its owner. It is recreated once the garbage
+   * collector has deleted it.
    */
   private void write(NodeReport report) throws IOException, InterruptedException {
     ApiAnswer response = patch(lease(report, node, mayChangeOwner));

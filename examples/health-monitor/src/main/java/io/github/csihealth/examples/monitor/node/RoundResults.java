@@ -30,7 +30,7 @@ final class RoundResults {
   }
 
   /**
-   * Call this once the controller has the volume's report.
+   * Records a monitored volume. Call this once the controller has the volume's report.
    *
    * @param unknown why a check did not run
    */

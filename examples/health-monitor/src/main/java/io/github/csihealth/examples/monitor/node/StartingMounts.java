@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Recognizes a FUSE mount whose daemon is a container of the pod, and has not started. Until then,
- * every call on the mount waits.
+ * Recognizes a FUSE mount whose daemon is a container of the pod that has not started yet. Until it
+ * starts, every call on the mount blocks.
  */
 final class StartingMounts {
 

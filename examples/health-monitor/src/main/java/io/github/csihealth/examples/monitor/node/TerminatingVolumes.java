@@ -16,7 +16,10 @@ import java.util.Optional;
  */
 final class TerminatingVolumes {
 
-  /** After the grace period. The kubelet retries a failed unmount at least every two minutes. */
+  /**
+   * How long after the grace period an unmount counts as stuck. The kubelet retries a failed
+   * unmount at least every two minutes.
+   */
   static final Duration PATIENCE = Duration.ofMinutes(5);
 
   private static final VolumeHealthCondition STUCK =
@@ -28,7 +31,7 @@ final class TerminatingVolumes {
   /**
    * The faults that the volume had, for as long as it is mounted; empty once it is not.
    *
-   * @param known its health so far
+   * @param known its last known health
    */
   static Optional<VolumeHealthReport> judge(
       NodeVolume volume, VolumeHealthStatus known, HostMounts host, Instant now) {

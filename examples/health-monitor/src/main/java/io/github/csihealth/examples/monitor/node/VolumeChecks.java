@@ -26,7 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** One round after another: checks the volumes of the node, and reports to the controller. */
+/** Runs the rounds of checks: each checks the node's volumes and reports to the controller. */
 final class VolumeChecks implements AutoCloseable {
 
   static final String MOUNT = "mount";
@@ -161,7 +161,7 @@ final class VolumeChecks implements AutoCloseable {
             : mount.unknownConditions());
   }
 
-  /** A mount that was hung before a restart does not become merely unresponsive. */
+  /** Keeps a mount that was hung before a restart from being downgraded to unresponsive. */
   private VolumeHealthReport continued(NodeVolume volume, VolumeHealthReport report) {
     return lastKnown(volume)
         .get(VolumeHealthStatusType.INACCESSIBLE, MountFault.HUNG.reason())

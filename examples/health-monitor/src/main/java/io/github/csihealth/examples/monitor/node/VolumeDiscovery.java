@@ -36,7 +36,10 @@ final class VolumeDiscovery {
     claims = new ClaimCache(api);
   }
 
-  /** Volumes that are excluded or cannot be found go to the results instead. */
+  /**
+   * Returns the volumes to check. Those that are excluded or cannot be found are added to the
+   * results instead.
+   */
   List<NodeVolume> run(RoundResults results) throws ExitException, InterruptedException {
     List<Pod> pods = controller.podsWithMounts();
     kubelet.startRound(controller.pods());

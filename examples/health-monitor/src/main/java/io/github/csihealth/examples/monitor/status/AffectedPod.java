@@ -25,7 +25,7 @@ record AffectedPod(
     Pod.Volume volume,
     Condition worst) {
 
-  /** The worst first. */
+  /** Returns the affected volumes of the selected pods, worst first. */
   static List<AffectedPod> in(Selection selection, Inventory objects) {
     var affected = new ArrayList<AffectedPod>();
     for (PodEntry entry : selection.unfinishedPods().toList()) {

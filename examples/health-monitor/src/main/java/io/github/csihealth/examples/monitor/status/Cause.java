@@ -3,8 +3,8 @@ package io.github.csihealth.examples.monitor.status;
 import com.google.common.base.CaseFormat;
 
 /**
- * Why something is not known, with the next step. Of several for one volume, the first counts. The
- * text is empty for those whose gaps have their own.
+ * Why health is unknown, with the next step to take. If several causes apply to a volume, the first
+ * one counts. The text is empty for causes whose gaps supply their own.
  */
 enum Cause {
   CHECK_FAILED("The node agent on {nodes} cannot check them ({detail}). Read its log."),
@@ -51,14 +51,14 @@ enum Cause {
   LOST("Lost PVCs are not monitored: %s. Restore their PVs."),
   INVALID(""),
   WATCH_DOWN(""),
-  /** It makes the command fail, and so cannot be accepted. */
+  /** An error that makes the command fail, and so cannot be accepted. */
   ERROR("");
 
   /**
    * A cause as it applies to one volume.
    *
    * @param node empty unless it is about a node agent
-   * @param detail what the agent says
+   * @param detail the agent's message
    */
   record Unverified(Cause cause, String node, String detail) {}
 
@@ -76,7 +76,9 @@ enum Cause {
     return new Unverified(this, node, detail);
   }
 
-  /** Whether an agent should check the volume but fails to. No sidecar makes up for that. */
+  /**
+   * Whether an agent should check the volume but fails to. A sidecar does not compensate for that.
+   */
   boolean isAgentFailure() {
     return this == CHECK_FAILED || this == AGENT_STOPPED || this == NO_AGENT_REPORT;
   }

@@ -55,7 +55,10 @@ record ClaimEntry(
         UpstreamSidecar.hasWritten(json));
   }
 
-  /** One outage gives many PVCs the same reason and message. */
+  /**
+   * Interns the strings of a condition, because one outage gives many PVCs the same reason and
+   * message.
+   */
   private static void shareTexts(JsonNode condition) {
     for (Map.Entry<String, JsonNode> field : condition.properties()) {
       if (field.getValue().isTextual()) {

@@ -31,13 +31,13 @@ final class ClusterSource implements AutoCloseable {
   private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
   private final List<Informer> informers = new ArrayList<>();
 
-  /** What RBAC does not allow listing, and what is lost by that. */
+  /** The resources that RBAC does not allow listing, and what the report lacks as a result. */
   private final Map<String, String> lossByForbidden = new LinkedHashMap<>();
 
   private final List<Gap> gaps = new ArrayList<>();
   private final List<String> errors = new ArrayList<>();
 
-  /** Up to which the Leases are known. */
+  /** The time up to which the cached Leases are known to be current. */
   private Instant time = Instant.EPOCH;
 
   ClusterSource(KubernetesClient client, boolean isWatching) {
@@ -149,8 +149,9 @@ final class ClusterSource implements AutoCloseable {
   }
 
   /**
-   * A Lease also seems to expire when a connection is lost, which may not be noticed yet. So time
-   * passes only if those Leases can be read again.
+   * Advances the snapshot time, and returns whether it could. A Lease also appears to expire when
+   * the connection is lost, which may not have been detected yet. So the time advances only if the
+   * newly expired Leases can be read again.
    */
   private boolean advance() throws InterruptedException {
     if (!informers.stream().allMatch(informer -> informer.isWatched(WATCH_GRACE))) {

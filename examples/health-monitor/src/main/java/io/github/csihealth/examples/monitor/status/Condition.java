@@ -69,7 +69,10 @@ record Condition(
     return all;
   }
 
-  /** Nothing maintains the health of a driver that is no longer registered. */
+  /**
+   * Returns the conditions in a CSINode, except those of drivers that are no longer registered,
+   * which nothing updates.
+   */
   static List<Condition> storedIn(CsiNode node) {
     var all = new ArrayList<Condition>();
     Maps.filterKeys(node.storageHealth(), node.drivers()::contains)
@@ -154,7 +157,10 @@ record Condition(
     return place.equals(EVENT);
   }
 
-  /** Of the conditions of one object, the first of each fault, wherever else it is recorded. */
+  /**
+   * Deduplicates the conditions of one object: keeps the first of each fault that is recorded in
+   * several places.
+   */
   static List<Condition> distinct(Stream<Condition> conditions) {
     var first = new LinkedHashMap<List<?>, Condition>();
     conditions.forEach(condition -> first.putIfAbsent(condition.fault(), condition));

@@ -21,12 +21,14 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds out what vouches for the PVCs of each driver, and why nothing does for the others. */
+/**
+ * Determines which monitors verify the PVCs of each driver, and why the other PVCs are unverified.
+ */
 final class Coverage {
 
   private record Mount(Pod pod, Pod.Volume volume) {}
 
-  /** A PVC or a mount that nothing vouches for. */
+  /** A PVC or a mount that no monitor verifies. */
   private record Open<T>(T subject, Unverified why) {}
 
   private static final Unverified NOT_MOUNTED = Cause.NOT_MOUNTED.alone();
@@ -77,7 +79,7 @@ final class Coverage {
         .collect(Collectors.toSet());
   }
 
-  /** Then its Lease names its driver. */
+  /** Whether the pod holds an upstream sidecar's Lease, whose name then identifies its driver. */
   private boolean holdsLease(Pod pod) {
     return snapshot
         .objects()
@@ -131,7 +133,10 @@ final class Coverage {
     return List.copyOf(Maps.transformEntries(claims, this::of).values());
   }
 
-  /** Only an agent can check an inline volume, and only its failure to do so is a gap. */
+  /**
+   * Returns the gaps of inline volumes. Only a node agent can check these, and only its failure to
+   * do so is a gap.
+   */
   List<Gap> ofInlineVolumes() {
     List<Open<Pod>> open =
         mountsOf(selection.unfinishedPods())
@@ -171,7 +176,7 @@ final class Coverage {
       Optional<Unverified> ofAgents = whyUnchecked(entry);
       fresh += isFresh ? 1 : 0;
       checked += ofAgents.isEmpty() ? 1 : 0;
-      // Sidecars and agents see different faults, so neither makes up for a failure of the other.
+      // Sidecars and agents see different faults, so neither compensates for the other's failure.
       Optional<Unverified> why;
       if (isFresh) {
         why = ofAgents.filter(found -> found.cause().isAgentFailure());
@@ -196,7 +201,7 @@ final class Coverage {
         gaps(open, Gap.Subject::of, count -> unknownOf(count, claims.size())));
   }
 
-  /** Empty if it is up to the node agents. */
+  /** Returns why no sidecar verifies a PVC of this driver; empty if the node agents decide. */
   private Optional<Unverified> causeOf(String driver, Sidecars sidecars) {
     if (driver.equals(DriverCoverage.NOT_CSI)) {
       return Optional.of(Cause.NOT_CSI.alone());
@@ -225,7 +230,9 @@ final class Coverage {
     return Optional.of(Cause.NO_MONITOR.alone());
   }
 
-  /** Empty if it is mounted, and each mount is checked. */
+  /**
+   * Returns why node agents do not check a PVC; empty if it is mounted and each mount is checked.
+   */
   private Optional<Unverified> whyUnchecked(ClaimEntry entry) {
     if (mounts.containsKey(entry)) {
       return mounts.get(entry).stream()
@@ -242,7 +249,7 @@ final class Coverage {
     return agents.whyUnchecked(mount.pod, mount.volume.name());
   }
 
-  /** One for each cause. */
+  /** Groups unverified PVCs or pods into one gap for each cause. */
   private static <T> List<Gap> gaps(
       List<Open<T>> open, Function<T, Gap.Subject> subjectOf, Function<Integer, String> start) {
     return open.stream()

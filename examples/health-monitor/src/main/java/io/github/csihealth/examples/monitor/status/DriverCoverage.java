@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * How well the PVCs of one driver are monitored.
  *
  * @param writer the name of the upstream sidecar, if that writes the health; otherwise empty
- * @param fresh the PVCs that a heartbeat vouches for
+ * @param fresh the PVCs whose health a heartbeat confirms as fresh
  * @param nodeAgent the PVCs whose mounts are all checked by node agents
  * @param storedIn where health was found, such as {@code status} or {@code pod-event}
  * @param gaps one for each cause

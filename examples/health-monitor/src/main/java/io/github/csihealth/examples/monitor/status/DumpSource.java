@@ -86,7 +86,10 @@ final class DumpSource implements ObjectSink {
     return kind.map(objects::of);
   }
 
-  /** The JVM would collect garbage for minutes before it gave up, and then exit without advice. */
+  /**
+   * Fails early if the heap is nearly full. The JVM would collect garbage for minutes before giving
+   * up, and then exit without advice.
+   */
   private static void requireFreeHeap() {
     if (isHeapNearlyFull()) {
       System.gc();
@@ -120,7 +123,10 @@ final class DumpSource implements ObjectSink {
     return new Snapshot(objects, kinds, time(), false, all, errors);
   }
 
-  /** Kubelets and API servers renew their Leases every few seconds, which dates a dump. */
+  /**
+   * Estimates when the dump was taken, from the Leases that kubelets and API servers renew every
+   * few seconds.
+   */
   private Instant time() {
     return objects
         .leases

@@ -8,17 +8,19 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Something that could not be known.
+ * A gap in the report: something that could not be determined.
  *
- * @param text with the first few subjects and the next step
- * @param subjects all objects that it concerns
+ * @param text the message, with the first few subjects and the next step
+ * @param subjects all affected objects
  */
 record Gap(Cause cause, String text, List<Subject> subjects) {
 
   static final int MAX_NAMES = 3;
 
   /**
-   * @param message what is known about this object alone; may be empty
+   * An object that a gap affects.
+   *
+   * @param message details about this object alone; may be empty
    */
   record Subject(Kind kind, String namespace, String name, String message) {
 
@@ -61,7 +63,7 @@ record Gap(Cause cause, String text, List<Subject> subjects) {
                 cause, text.replace("%s", firstOf(Lists.transform(all, Subject::fullName))), all));
   }
 
-  /** Reads like "a, b, c and 7 more". */
+  /** Formats names like "a, b, c and 7 more". */
   static String firstOf(List<String> names) {
     return String.join(", ", Iterables.limit(names, MAX_NAMES))
         + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "");

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** The kinds of objects that {@code status} reads, in the order in which it lists them. */
 enum Kind {
-  /** First, because a heartbeat says nothing about an older copy of a PVC. */
+  /** Listed first, because a heartbeat says nothing about an older copy of a PVC. */
   LEASE("Lease", "coordination.k8s.io", true, "Whether monitors run is unknown"),
   CLAIM("PersistentVolumeClaim", "", true, "The health of PVCs is missing"),
   POD("Pod", "", true, "Affected pods and the health of their mounts are missing"),
@@ -33,7 +33,10 @@ enum Kind {
     return Stream.of(values()).filter(kind -> kind.text.equals(text)).findFirst();
   }
 
-  /** Empty for other kinds, also for a custom resource with the same name. */
+  /**
+   * Returns the kind of an object; empty for other kinds, including a custom resource with the same
+   * name.
+   */
   static Optional<Kind> of(JsonNode object) {
     String text = object.path("kind").asText("");
     if (text.isEmpty()) {
@@ -48,7 +51,10 @@ enum Kind {
                     || (kind == EVENT && apiVersion.startsWith("events.k8s.io/")));
   }
 
-  /** Typed clients, and so many collectors, save objects without their kind. */
+  /**
+   * Whether an object has the fields of this kind. Typed clients, and therefore many collectors,
+   * save objects without their kind.
+   */
   private boolean hasShapeOf(JsonNode object) {
     JsonNode spec = object.path("spec");
     JsonNode status = object.path("status");
@@ -83,7 +89,7 @@ enum Kind {
     return plural() + (group.isEmpty() ? "" : "." + group);
   }
 
-  /** The collection on the API server; with an empty namespace, that of the cluster. */
+  /** Returns the API path of the collection. An empty namespace means all namespaces. */
   String path(String namespace) {
     return (group.isEmpty() ? "/api/v1/" : "/apis/" + group + "/v1/")
         + (isNamespaced && !namespace.isEmpty()

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What paths sit on, as a tree in the style of lsblk. */
+/** The storage layers below each path, as a tree in the style of lsblk. */
 final class LayerTable {
 
   private final List<List<String>> rows = new ArrayList<>();
@@ -15,7 +15,7 @@ final class LayerTable {
     layers.forEach(layer -> add(Errors.oneLine(path), "", "", layer));
   }
 
-  /** None if no path has layers. Otherwise the first line is empty. */
+  /** Returns an empty line followed by the table, or nothing if no path has layers. */
   Stream<String> lines() {
     Stream<List<String>> header = Stream.of(List.of("PATH", "LAYER", "TYPE", "FAULT"));
     return rows.isEmpty()

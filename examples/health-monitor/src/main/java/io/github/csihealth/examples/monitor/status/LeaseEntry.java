@@ -13,7 +13,7 @@ import java.util.Optional;
  * The part of a Lease that {@code status} keeps.
  *
  * @param duration zero if it has no holder
- * @param report present if it is that of a node agent
+ * @param report present if it is a node agent's Lease
  */
 record LeaseEntry(
     String namespace,
@@ -43,7 +43,7 @@ record LeaseEntry(
     return Duration.between(renewTime, now).abs().compareTo(duration) < 0;
   }
 
-  /** Whether it vouches for anything at this time. */
+  /** Whether the Lease has an unexpired node report or heartbeat at this time. */
   boolean vouches(Instant now) {
     return (report.isPresent() && isHeld(now))
         || heartbeats.stream().anyMatch(heartbeat -> !heartbeat.isExpired(now));

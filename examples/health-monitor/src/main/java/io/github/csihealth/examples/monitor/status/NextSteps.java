@@ -42,7 +42,7 @@ final class NextSteps {
 
   private NextSteps() {}
 
-  /** Empty for other reasons. */
+  /** Returns the next step for a reason; empty if this project does not define the reason. */
   static String of(String reason) {
     return BY_REASON.getOrDefault(reason, "");
   }

@@ -14,7 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What the Leases of node agents prove. The name of a Lease says for which node it speaks. */
+/**
+ * The mount checks that the Leases of node agents report. The name of a Lease identifies its node.
+ */
 final class NodeAgents {
 
   private final Instant now;
@@ -50,7 +52,7 @@ final class NodeAgents {
     return leasesByNode.keySet();
   }
 
-  /** Those that have not expired. */
+  /** Returns the reports in the unexpired Leases of a node. */
   Stream<NodeReport> reportsOf(String node) {
     return leasesByNode.get(node).stream()
         .filter(lease -> lease.isHeld(now))
@@ -61,7 +63,10 @@ final class NodeAgents {
     return reportsOf(pod.nodeName()).flatMap(report -> report.conditionsOf(pod, volume).stream());
   }
 
-  /** Empty if the mount is checked. All Leases must agree, so a tenant's hides no stopped agent. */
+  /**
+   * Returns why a mount is not checked; empty if it is. All Leases must agree, so that a tenant's
+   * Lease cannot hide a stopped agent.
+   */
   Optional<Unverified> whyUnchecked(Pod pod, String volume) {
     String node = pod.nodeName();
     List<LeaseEntry> leases = leasesByNode.get(node);

@@ -32,11 +32,11 @@ final class ObjectStore<T> {
   private final Comparator<Version<T>> order;
 
   /**
-   * An empty store.
+   * Creates an empty store.
    *
-   * @param read the part of an object that is kept
-   * @param conditions their number decides between copies of one version, because old clients drop
-   *     health
+   * @param read extracts the part of an object that is kept
+   * @param conditions counts an object's conditions. Among copies of one version, the one with the
+   *     most wins, because old clients drop health
    */
   ObjectStore(Function<JsonNode, Optional<T>> read, ToIntFunction<T> conditions) {
     this.read = read;
@@ -53,7 +53,7 @@ final class ObjectStore<T> {
     put(object, false);
   }
 
-  /** Hides this and older versions, in whatever order they are read. */
+  /** Records a deletion, which hides this and older versions in whatever order they are read. */
   void putDeleted(JsonNode object) {
     put(object, true);
   }

@@ -15,13 +15,13 @@ import java.util.Set;
  * The part of a pod that {@code status} keeps.
  *
  * @param workload such as {@code Deployment/web}; empty for a bare pod
- * @param isFinished whether it has ended and is not terminating, so that nothing maintains its
+ * @param isFinished whether it has completed and is not terminating, so that nothing maintains its
  *     health
  * @param waitingSince present while it is on a node that has yet to mount its volumes; the far
  *     future if the time is not known
  * @param gracePeriodEnd present while it is terminating, until the kubelet has released it
  * @param isNodeAgent whether it is a node agent that is Ready
- * @param runsUpstreamSidecar whether it is running, and has that container
+ * @param runsUpstreamSidecar whether it is running, and has a container with the upstream sidecar
  */
 record PodEntry(
     Pod pod,
@@ -74,7 +74,10 @@ record PodEntry(
     return "";
   }
 
-  /** The kubelet sets the period to 0 when it is done; then only finalizers hold the pod. */
+  /**
+   * Returns when the grace period of a terminating pod ends. The kubelet sets the period to 0 when
+   * it is done; then only finalizers hold the pod.
+   */
   private static Optional<Instant> gracePeriodEndOf(JsonNode json) {
     JsonNode metadata = json.path("metadata");
     if (!metadata.hasNonNull("deletionTimestamp")

@@ -6,12 +6,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the user asked for.
+ * The options that select what {@code status} reports.
  *
  * @param namespace empty for all
  * @param selector null for all
  * @param heartbeatNamespaces where the Leases of monitors are trusted; empty for anywhere
- * @param acceptedCauses those of the gaps that do not make the report incomplete
+ * @param acceptedCauses the causes of gaps that do not make the report incomplete
  */
 record Scope(
     String namespace,

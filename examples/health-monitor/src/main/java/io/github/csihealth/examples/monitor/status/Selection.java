@@ -29,7 +29,7 @@ final class Selection {
   final Backends backends;
   private final boolean showsBackends;
 
-  /** From Events about objects that were not read, and so may still exist. */
+  /** The conditions in Events about objects that were not read, and so may still exist. */
   private final ImmutableListMultimap<ObjectName, Condition> unread;
 
   private final ImmutableListMultimap<ObjectName, AnnouncedHealth> events;
@@ -148,7 +148,7 @@ final class Selection {
             reportedByAgent(pod)));
   }
 
-  /** The faults in the Lease of its node's agent. */
+  /** Returns the pod's faults from the Lease of the agent on its node. */
   private Stream<Condition> reportedByAgent(Pod pod) {
     return pod.volumes().stream()
         .flatMap(

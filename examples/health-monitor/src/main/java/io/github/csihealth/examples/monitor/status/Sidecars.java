@@ -16,7 +16,7 @@ import java.util.Set;
 /**
  * What Leases and PVCs show about the health monitors of one driver.
  *
- * @param namespaces of these Leases
+ * @param namespaces the namespaces of these Leases
  * @param isUpstream whether the monitor is known to be the upstream sidecar
  */
 record Sidecars(
@@ -79,7 +79,10 @@ record Sidecars(
         isUpstream);
   }
 
-  /** Its identity is the host name, which is the name of its pod. */
+  /**
+   * Whether the upstream sidecar holds a Lease. Its holder identity is the host name, which is the
+   * name of its pod.
+   */
   private static boolean isHeldByUpstream(LeaseEntry lease, Snapshot snapshot) {
     return lease.isHeld(snapshot.time())
         && snapshot
@@ -90,7 +93,8 @@ record Sidecars(
   }
 
   /**
-   * Unless the user names namespaces, all must agree, so a tenant's Lease hides no dead monitor.
+   * Whether the heartbeats confirm a PVC's health as fresh. Unless the user names namespaces, all
+   * heartbeats must agree, so that a tenant's Lease cannot hide a dead monitor.
    */
   boolean confirm(Claim claim, PersistentVolume volume, Scope scope, Instant now) {
     return Freshness.of(claim, volume, heartbeats, scope.heartbeatNamespaces(), now)

@@ -7,7 +7,7 @@ import java.util.Set;
 /**
  * What could be read from a cluster or a dump.
  *
- * @param kinds those that were read
+ * @param kinds the kinds that were read
  * @param time when the Leases were read
  * @param isLive whether an absent object of these kinds is known to be deleted
  * @param gaps what is missing, and what to do

@@ -32,7 +32,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Prints the volume health of a cluster or a dump, and what could not be known. */
+/** Prints the volume health of a cluster or a dump, and the gaps in that information. */
 @Command(
     name = "status",
     mixinStandardHelpOptions = true,

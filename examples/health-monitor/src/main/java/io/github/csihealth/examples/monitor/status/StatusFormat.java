@@ -31,7 +31,7 @@ enum StatusFormat {
   /**
    * Prints a report.
    *
-   * @param time present for one of a series
+   * @param time the time of the report; present with --watch
    */
   void print(StatusReport report, Optional<Instant> time, PrintWriter out) throws IOException {
     switch (this) {
@@ -56,7 +56,7 @@ enum StatusFormat {
     fields.put("drivers", report.drivers());
     fields.put("gaps", Lists.transform(report.gaps(), Gap::text));
     fields.put("counts", report.counts());
-    // Jackson takes Guava's iterables for beans.
+    // Jackson would serialize Guava's iterables as beans.
     Iterable<Map<String, String>> details =
         () -> Iterables.concat(Lists.transform(report.gaps(), Gap::details)).iterator();
     fields.put("gapDetails", details);
@@ -99,7 +99,7 @@ enum StatusFormat {
     out.println();
   }
 
-  /** In JSON without line breaks, such characters occur only in strings. */
+  /** Escapes unprintable characters. In JSON without line breaks, they occur only in strings. */
   private static Writer escaping(Writer out) {
     return new Writer() {
       @Override

@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 /**
  * The result of {@code status}.
  *
- * @param items the oldest first
- * @param gaps what could not be known, each with the next step
- * @param acceptedGaps those whose causes the user has accepted
+ * @param items the conditions, oldest first
+ * @param gaps what could not be determined, each with the next step
+ * @param acceptedGaps the gaps whose causes the user has accepted
  * @param counts the selected objects by kind
  */
 record StatusReport(
@@ -68,7 +68,10 @@ record StatusReport(
         counts);
   }
 
-  /** The PVCs that are unverified because input is missing join the gap that says which. */
+  /**
+   * Merges the PVCs that are unverified because of missing input into the gap that names that
+   * input.
+   */
   private static Stream<Gap> withConsequences(List<Gap> ofInput, List<Gap> ofClaims) {
     var all = new ArrayList<>(ofInput);
     int root = Iterables.indexOf(all, gap -> gap.cause() == Cause.INCOMPLETE_INPUT);
@@ -107,7 +110,10 @@ record StatusReport(
                 .formatted(String.join(", ", missing))));
   }
 
-  /** With a selector, those whose successor is selected. */
+  /**
+   * Returns the PVs that replacements have kept. With a selector, only those whose new PVC is
+   * selected.
+   */
   private static List<VolumeEntry.Kept> keptVolumes(
       Selection selection, Inventory objects, Scope scope) {
     return objects
@@ -235,7 +241,10 @@ record StatusReport(
         .collect(Collectors.toSet());
   }
 
-  /** Counts do not matter, because pods come and go all the time. */
+  /**
+   * Whether the reports differ. Object counts are ignored, because pods are created and deleted all
+   * the time.
+   */
   boolean differsFrom(StatusReport other) {
     return !items.equals(other.items)
         || !affectedPods.equals(other.affectedPods)

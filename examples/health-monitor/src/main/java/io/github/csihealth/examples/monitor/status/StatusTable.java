@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /** A report as tables for a terminal. */
 final class StatusTable {
 
-  /** Longer ones would break the lines of a terminal more than once. */
+  /** Longer messages would wrap more than once in a terminal. */
   private static final int MAX_MESSAGE_LENGTH = 80;
 
   private StatusTable() {}
@@ -105,7 +105,7 @@ final class StatusTable {
     return hasVerified ? "All verified volumes are healthy." : "No volume could be verified.";
   }
 
-  /** Reads like "not-mounted (3), not-csi (1)". */
+  /** Formats the accepted causes like "not-mounted (3), not-csi (1)". */
   private static String acceptedCauses(StatusReport report) {
     var counts = new EnumMap<Cause, Integer>(Cause.class);
     report
@@ -187,7 +187,10 @@ final class StatusTable {
         kept.volume(), kept.capacity(), kept.phase(), kept.namespace(), kept.pvc(), kept.since());
   }
 
-  /** A fault of the pod's own mount has its row in the first table. */
+  /**
+   * Returns the row of an affected pod. A fault of the pod's own mount is already in the first
+   * table.
+   */
   private static List<String> row(AffectedPod pod) {
     return pod.fields().entrySet().stream()
         .map(
@@ -209,7 +212,7 @@ final class StatusTable {
         String.join(",", driver.storedIn()));
   }
 
-  /** In the largest unit that is there at least twice, such as 90m or 3d. */
+  /** Formats an age in the largest unit that fits at least twice, such as 90m or 3d. */
   private static String age(Duration age) {
     if (age.toHours() > 1) {
       return age.toDays() > 1 ? age.toDays() + "d" : age.toHours() + "h";

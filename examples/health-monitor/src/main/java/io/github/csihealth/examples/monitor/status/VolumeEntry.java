@@ -10,7 +10,7 @@ record VolumeEntry(PersistentVolume volume, Optional<Kept> kept) {
   /**
    * An old volume that a replacement has kept.
    *
-   * @param namespace with the name, the PVC that it belonged to
+   * @param namespace the namespace of the PVC that it belonged to
    * @param since when the replacement began; may be empty
    */
   record Kept(

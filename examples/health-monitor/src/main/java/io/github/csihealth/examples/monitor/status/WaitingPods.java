@@ -15,7 +15,9 @@ import java.util.stream.Stream;
 /** Finds the pods that cannot start or terminate because of a volume. */
 final class WaitingPods {
 
-  /** Without an Event, a pod that has waited less is merely starting. */
+  /**
+   * Without an Event, a pod that has waited less than this is considered to be starting normally.
+   */
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
   private static final int MAX_MESSAGE = 400;
@@ -26,7 +28,10 @@ final class WaitingPods {
     return Stream.concat(starting(selection, snapshot), terminating(selection, snapshot));
   }
 
-  /** The kubelet emits no Event for an unmount that fails. */
+  /**
+   * Returns a gap for the pods that are overdue to terminate. The kubelet emits no Event for a
+   * failed unmount.
+   */
   private static Stream<Gap> terminating(Selection selection, Snapshot snapshot) {
     Instant overdue = snapshot.time().minus(PATIENCE);
     return Gap.about(

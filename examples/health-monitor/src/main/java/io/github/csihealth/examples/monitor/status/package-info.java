@@ -1,4 +1,7 @@
-/** The {@code status} command, which shows stored health. */
+/**
+ * The {@code status} command, which shows stored health, and the {@code check} command, which
+ * checks local mounts.
+ */
 @NullMarked
 package io.github.csihealth.examples.monitor.status;
 

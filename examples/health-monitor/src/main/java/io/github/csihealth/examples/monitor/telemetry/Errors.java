@@ -4,10 +4,13 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Throwables;
 import io.github.csihealth.runtime.ApiException;
 
-/** Errors for people: one line, without a stack trace. */
+/** Formats errors for users: one line, without a stack trace. */
 public final class Errors {
 
-  /** With these, the text of others could control a terminal, or reorder or begin a line. */
+  /**
+   * Characters with which untrusted text could control a terminal, reorder a line or start a new
+   * one.
+   */
   public static final CharMatcher UNPRINTABLE =
       CharMatcher.javaIsoControl()
           .or(CharMatcher.anyOf("\u061c\u200e\u200f\ufeff\ufffe\uffff"))
@@ -28,7 +31,10 @@ public final class Errors {
     return message == null ? name : oneLine(name + ": " + message);
   }
 
-  /** The text with blanks, line breaks, and control and direction characters made one blank. */
+  /**
+   * Collapses each run of whitespace, line breaks, control and text direction characters to one
+   * space.
+   */
   public static String oneLine(String text) {
     return CharMatcher.whitespace().or(UNPRINTABLE).trimAndCollapseFrom(text, ' ');
   }

@@ -1,31 +1,31 @@
 package io.github.csihealth.examples.monitor.telemetry;
 
-/** Ends the program with a code, and with one line that says what is wrong and what to do. */
+/** Exits the process with a code, and with one line that says what is wrong and what to do. */
 public final class ExitException extends Exception {
 
-  /** How the program can end. Anything unexpected ends it with 1, and bad usage with 2. */
+  /** The exit codes. An unexpected error exits with 1, and invalid usage with 2. */
   public enum Code {
     FAILED(1),
     USAGE(2),
     /** Nothing listens on the driver's socket. */
     NO_DRIVER(3),
-    /** What listens there is not a CSI driver. */
+    /** The server on the driver's socket is not a CSI driver. */
     NOT_CSI(4),
-    /** The driver says that it is not ready. */
+    /** The driver reports that it is not ready. */
     NOT_READY(5),
     /** The driver does not report health. */
     NO_CAPABILITY(6),
     /** The driver offers LIST_VOLUME_HEALTH without GET_VOLUME_HEALTH. */
     LIST_WITHOUT_GET(7),
-    /** The API server cannot be reached, or does not work. */
+    /** The API server is unreachable or failing. */
     NO_API_SERVER(8),
-    /** The API server refuses what the monitor needs. */
+    /** The API server denies a request that the monitor needs. */
     NO_PERMISSION(9),
-    /** A driver of another name answers on the socket now. */
+    /** A driver with a different name now responds on the socket. */
     OTHER_DRIVER(10),
-    /** This replica does not lead any more. */
+    /** This replica has lost leadership. */
     LEASE_LOST(11),
-    /** The address for metrics and health pages cannot be used. */
+    /** The address for metrics and probes cannot be used. */
     HTTP_ADDRESS(12),
     /** A volume is unhealthy. */
     UNHEALTHY(13),

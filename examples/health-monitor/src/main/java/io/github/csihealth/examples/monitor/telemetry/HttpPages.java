@@ -25,12 +25,12 @@ public final class HttpPages implements AutoCloseable {
   private final HttpServer server;
 
   /**
-   * Begins to serve.
+   * Starts the HTTP server.
    *
-   * @param address such as {@code :8080} or {@code localhost:8080}
-   * @param health what /healthz says. A text that starts with "ok" is answered with 200, others
-   *     with 503
-   * @param readiness what /readyz says
+   * @param address the listen address, such as {@code :8080} or {@code localhost:8080}
+   * @param health the response body of /healthz. The status is 200 if it starts with "ok",
+   *     otherwise 503
+   * @param readiness the response body of /readyz
    */
   public HttpPages(
       String address,
@@ -53,7 +53,7 @@ public final class HttpPages implements AutoCloseable {
     LOG.info("metrics are served on {}", server.getAddress());
   }
 
-  /** By path. */
+  /** Returns the HTTP handlers, by path. */
   public static Map<String, HttpHandler> pages(
       String metricsPath,
       PrometheusRegistry metrics,

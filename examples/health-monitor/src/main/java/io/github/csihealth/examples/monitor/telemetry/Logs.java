@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** The log, on standard error. */
+/** Configures logging, which goes to standard error. */
 public final class Logs {
 
-  /** The form of a line. */
+  /** The format of a log line. */
   public enum Format {
     text,
     json
@@ -25,19 +25,19 @@ public final class Logs {
   private Logs() {}
 
   /**
-   * Sets the log up.
+   * Configures logging for the whole JVM.
    *
-   * @param verbosity as for -v of Kubernetes programs: 4 and more add details of the monitor.
-   *     Libraries never say more, since their details may hold credentials
+   * @param verbosity like -v of Kubernetes components: 4 or higher enables the monitor's debug
+   *     logs. Debug logs of libraries stay disabled, because they may contain credentials
    */
   public static void configure(int verbosity, Format format) {
     var context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
     context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.INFO);
     context.getLogger("io.github.csihealth").setLevel(verbosity >= 4 ? Level.DEBUG : Level.INFO);
-    // These print stack traces of what the monitor says in one line.
+    // fabric8 logs stack traces for errors that the monitor logs in one line.
     context.getLogger("io.fabric8").setLevel(Level.OFF);
-    // The same if a Prometheus does not wait for an answer. It tells that by its metric "up".
+    // So does the exporter when a scrape times out, which Prometheus shows in its "up" metric.
     context.getLogger("io.prometheus.metrics.exporter").setLevel(Level.OFF);
     var appender = new ConsoleAppender<ILoggingEvent>();
     appender.setContext(context);
@@ -49,7 +49,7 @@ public final class Logs {
     SLF4JBridgeHandler.install();
   }
 
-  /** For a command that speaks for itself. */
+  /** Disables logging, for a command that prints its own output. */
   public static void silence() {
     var context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.getLogger(Logger.ROOT_LOGGER_NAME).detachAndStopAllAppenders();

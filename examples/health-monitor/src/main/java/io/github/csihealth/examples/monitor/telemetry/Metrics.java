@@ -47,7 +47,9 @@ public final class Metrics {
                 .observe(sample.value()));
   }
 
-  /** The alerts need these from a sidecar that is still waiting for its driver. */
+  /**
+   * Returns the samples that the alerts need from a sidecar that is still waiting for its driver.
+   */
   private static List<Sample> withoutDriver() {
     var idle = new ArrayList<Sample>();
     idle.add(new Sample(Metric.BUILD_INFO, List.of(Version.current()), 1));

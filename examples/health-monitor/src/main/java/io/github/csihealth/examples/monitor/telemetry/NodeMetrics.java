@@ -28,7 +28,7 @@ public final class NodeMetrics implements MultiCollector {
   /**
    * A monitored volume.
    *
-   * @param unknown why its last checks could not tell
+   * @param unknown why its last checks were inconclusive
    */
   public record Volume(
       Pod pod, Pod.Volume spec, String driver, List<VolumeHealthCondition> unknown) {}

@@ -4,7 +4,9 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import java.time.Duration;
 
-/** Keeps the log short: what stays true is told at first, and then once in a while. */
+/**
+ * Throttles logging: a persistent problem is logged when it first occurs, and then periodically.
+ */
 public final class Reminder {
 
   private final Cache<String, Boolean> told;
@@ -13,7 +15,7 @@ public final class Reminder {
     told = CacheBuilder.newBuilder().maximumSize(1000).expireAfterWrite(pause).build();
   }
 
-  /** Whether to tell this now. */
+  /** Whether to log this message now. */
   public boolean isDue(String what) {
     return told.asMap().putIfAbsent(what, true) == null;
   }
