@@ -3,7 +3,7 @@
 FROM docker.io/library/eclipse-temurin:25.0.5.1_2-jre-noble
 ARG VERSION=unknown
 LABEL org.opencontainers.image.title="health-monitor" \
-  org.opencontainers.image.description="Tells the health of a CSI driver's volumes, and writes it to their claims" \
+  org.opencontainers.image.description="Monitors the health of a CSI driver's volumes and writes it to their PersistentVolumeClaims" \
   org.opencontainers.image.version="$VERSION" \
   org.opencontainers.image.licenses="Apache-2.0" \
   org.opencontainers.image.source="https://github.com/csihealth/csi-health-sdk"

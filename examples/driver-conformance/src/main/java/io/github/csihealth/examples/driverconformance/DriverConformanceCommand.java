@@ -63,7 +63,7 @@ final class DriverConformanceCommand implements Callable<Integer> {
   @Option(
       names = "--inject",
       paramLabel = "<command>",
-      description = "Injects and repairs faults. Most rules need it.")
+      description = "Shell command that injects and repairs faults. Most rules require it.")
   private @Nullable String inject;
 
   @Option(
@@ -88,8 +88,8 @@ final class DriverConformanceCommand implements Callable<Integer> {
       scope = ScopeType.INHERIT,
       paramLabel = "<file>",
       description =
-          "Secrets to send with all calls that take them: a Kubernetes Secret, the file of"
-              + " csi-sanity, or lines such as \"key: value\".")
+          "Secrets to send with all RPCs that accept them: a Kubernetes Secret, a"
+              + " csi-sanity secrets file, or lines such as \"key: value\".")
   private @Nullable Path secrets;
 
   @Option(
@@ -136,7 +136,7 @@ final class DriverConformanceCommand implements Callable<Integer> {
                   volumeConditions
                       ? "It is checked against CSI v1.12."
                       : "It is not checked here. Add --volume-conditions to check it.",
-                  "there is hardly anything to check."));
+                  "most rules will be skipped."));
       var results =
           conformance.run(
               result -> {

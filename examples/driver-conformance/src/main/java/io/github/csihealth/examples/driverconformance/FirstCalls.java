@@ -72,7 +72,9 @@ record FirstCalls(UnixChannel channel, Duration limit) {
         return driver + " offers " + String.join(", ", calls) + ".";
       }
       return hasConditions
-          ? driver + " reports health as before CSI v1.13, by VolumeCondition. " + ifItIsOld
+          ? driver
+              + " reports health through the legacy, pre-CSI v1.13 VolumeCondition. "
+              + ifItIsOld
           : driver + " offers no health calls, so " + ifItHasNone;
     }
   }
@@ -122,7 +124,7 @@ record FirstCalls(UnixChannel channel, Duration limit) {
   /** Describes why no driver responded, and what to do about it. */
   private static String problem(Status status, Throwable cause) {
     if (cause instanceof BindException) { // Java's name for EACCES.
-      return cause.getMessage() + ". Run this as a user who may use the socket.";
+      return cause.getMessage() + ". Run this as a user with permission to use the socket.";
     }
     if (cause instanceof SocketException) {
       return cause.getMessage() + ". Start the driver, or correct --endpoint.";

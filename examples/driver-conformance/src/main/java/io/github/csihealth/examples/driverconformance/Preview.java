@@ -150,7 +150,7 @@ final class Preview implements AutoCloseable {
                 Instant.now())
             .sendInline(patch -> send(claim, patch));
     if (plan.reason() == Plan.Reason.PACED) {
-      reasons.add("new messages alone are stored once in 5 minutes");
+      reasons.add("a change to only the message is stored at most once in 5 minutes");
     }
     plan.problem().ifPresent(reasons::add);
     return reasons;

@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
     })
 final class PreviewCommand implements Callable<Integer> {
 
-  @Parameters(paramLabel = "<volume-id>", description = "Volumes of the driver.")
+  @Parameters(paramLabel = "<volume-id>", description = "IDs of the volumes to preview.")
   private List<String> volumeIds = List.of();
 
   @Option(

@@ -62,7 +62,7 @@ final class SecretsFile {
               .map(mark -> "line " + (mark.getLine() + 1) + " cannot be read as YAML")
               .orElse("it cannot be read as YAML"));
     } catch (YamlEngineException e) {
-      throw problem(file, "it has bytes that are no text: save it as UTF-8");
+      throw problem(file, "it is not valid text: save it as UTF-8");
     } catch (IOException e) {
       throw problem(file, "it cannot be opened (" + e.getClass().getSimpleName() + ")");
     } catch (IllegalArgumentException e) {

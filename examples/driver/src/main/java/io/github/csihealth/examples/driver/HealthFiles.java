@@ -63,7 +63,7 @@ final class HealthFiles {
     try {
       return read(folder);
     } catch (IOException | StatusRuntimeException e) {
-      LOGGER.log(Level.WARNING, "no health of " + folder, e);
+      LOGGER.log(Level.WARNING, "cannot read the health of " + folder, e);
       return VolumeHealthReport.UNKNOWN;
     }
   }

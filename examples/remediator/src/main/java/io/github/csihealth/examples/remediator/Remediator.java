@@ -114,7 +114,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
       }
     } catch (KubernetesClientException e) {
       LOG.warn(
-          "volume {} has to wait: {}",
+          "cannot reconcile volume {}, will retry: {}",
           volume.getMetadata().getName(),
           Throwables.getRootCause(e).toString());
     }

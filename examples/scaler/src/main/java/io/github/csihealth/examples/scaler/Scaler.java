@@ -79,7 +79,7 @@ final class Scaler {
     var scaler = new Scaler(client, clock, isDryRun);
     var unused =
         scheduler.scheduleWithFixedDelay(
-            () -> scaler.attempt("look at the cluster", scaler::look), 0, 30, TimeUnit.SECONDS);
+            () -> scaler.attempt("poll the cluster", scaler::look), 0, 30, TimeUnit.SECONDS);
   }
 
   /**

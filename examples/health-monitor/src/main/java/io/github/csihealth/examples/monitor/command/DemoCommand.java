@@ -130,7 +130,7 @@ final class DemoCommand implements Callable<Integer> {
     tell("The replicas of media are rebuilt.", lost, "");
 
     driver.forget("vol-orders");
-    tell("The driver forgets the volume of orders: that does not repair it.", lost, "");
+    tell("The driver no longer knows the volume of orders: that is not a recovery.", lost, "");
 
     driver.healthy("vol-orders");
     tell("The volume of orders is restored from a snapshot.", "", "");

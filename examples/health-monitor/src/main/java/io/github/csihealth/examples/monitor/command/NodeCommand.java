@@ -108,7 +108,7 @@ final class NodeCommand implements Callable<Integer> {
       paramLabel = "NAMESPACE",
       defaultValue = "",
       description =
-          "Namespace of the Lease that tells status what is checked. Default: POD_NAMESPACE, or that of the kubeconfig or service account.")
+          "Namespace of the Lease in which the agent publishes the volumes it checks, for the status command. Default: POD_NAMESPACE, or the namespace of the kubeconfig context or service account.")
   private String leaseNamespace;
 
   @Option(

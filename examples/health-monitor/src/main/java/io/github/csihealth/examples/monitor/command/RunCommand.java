@@ -304,8 +304,8 @@ final class RunCommand implements Callable<Integer> {
     Logs.configure(verbosity, loggingFormat);
     LOG.info("health-monitor {}", Version.current());
     LOG.info(
-        "unlike csi-external-health-monitor-controller, it has no node watcher, and its Events have"
-            + " other names: see docs/compatibility.md");
+        "unlike csi-external-health-monitor-controller, this sidecar has no node watcher, and its Events have"
+            + " different reasons: see docs/compatibility.md");
     List<String> ignored =
         IGNORED.stream().filter(spec.commandLine().getParseResult()::hasMatchedOption).toList();
     if (!ignored.isEmpty()) {

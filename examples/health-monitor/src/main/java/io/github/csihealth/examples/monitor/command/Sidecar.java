@@ -122,7 +122,8 @@ final class Sidecar {
         throw new ExitException(Code.USAGE, e.getMessage() + "; check the --leader-election flags");
       }
       LOG.warn(
-          "no heartbeat Lease, so readers cannot tell that health is fresh: {}", e.getMessage());
+          "no heartbeat Lease, so clients cannot verify that stored health is fresh: {}",
+          e.getMessage());
     }
   }
 

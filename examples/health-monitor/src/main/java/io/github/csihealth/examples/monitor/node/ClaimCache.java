@@ -131,7 +131,7 @@ final class ClaimCache {
         } else if (status == 403) {
           if (!sinceRejection.isRunning()) {
             LOG.info(
-                "without get on persistentvolumes, a volume that is mounted read-only from the start counts as intended");
+                "no RBAC permission to get persistentvolumes, so a volume that is mounted read-only from the start is assumed to be intentionally read-only");
           }
           sinceRejection.reset().start();
         }

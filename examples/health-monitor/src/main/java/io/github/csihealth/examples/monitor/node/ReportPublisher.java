@@ -77,7 +77,7 @@ public final class ReportPublisher {
       isRejected = !failure.isRetryable();
       if (reminder.isDue(String.valueOf(failure.status()))) {
         LOG.warn(
-            "cannot publish which volumes are checked, so status shows a gap: {}{}",
+            "cannot publish which volumes are checked, so the status command shows a gap: {}{}",
             failure.getMessage(),
             failure.status() == 403
                 ? "; grant create and patch on leases in namespace " + place.namespace

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
     versionProvider = Version.class,
     sortOptions = false,
     description = {
-      "Checks mounts and raw block devices on this machine, and shows what each sits on. Requires no cluster.",
+      "Checks mounts and raw block devices on this machine, and shows the storage layers below each. Requires no cluster.",
       "Exits with 0 if all are healthy, 13 if one is unhealthy, or 14 if none is"
           + " unhealthy but a check could not run."
     })

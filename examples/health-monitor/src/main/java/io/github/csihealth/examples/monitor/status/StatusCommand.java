@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Lists unhealthy PVCs, pod volumes and storage backends, the pods that they affect, what monitors each driver, and the gaps in this information.",
-      "Needs RBAC to list persistentvolumeclaims, pods and csinodes; without one of them it shows the rest and exits 9. Access to persistentvolumes, events and leases is optional.",
+      "Requires RBAC permission to list persistentvolumeclaims, pods and csinodes; without one of them it shows the rest and exits 9. Access to persistentvolumes, events and leases is optional.",
       "To collect a dump for --filename:",
       "  " + DumpSource.COMMAND + " > cluster.json"
     })
@@ -58,32 +58,32 @@ public final class StatusCommand implements Callable<Integer> {
   @Option(
       names = {"--namespace", "-n"},
       defaultValue = "",
-      description = "Only the PVCs and pods of this namespace.")
+      description = "Show only the PVCs and pods in this namespace.")
   private String namespace;
 
   @Option(
       names = {"--all-namespaces", "-A"},
-      description = "All namespaces and nodes, even with --namespace. This is the default.")
+      description = "Show all namespaces and nodes, even with --namespace. This is the default.")
   private boolean allNamespaces;
 
   @Option(
       names = {"--selector", "-l"},
       defaultValue = "",
       description =
-          "Only PVCs with these labels and their pods, and pods with these labels and their PVCs.")
+          "Show only PVCs with these labels and their pods, and pods with these labels and their PVCs.")
   private String selector;
 
   @Option(
       names = {"--output", "-o"},
       defaultValue = "table",
       description =
-          "${COMPLETION-CANDIDATES}. wide adds the node, the PVC and the whole message to the table. Default: ${DEFAULT-VALUE}.")
+          "Output format: ${COMPLETION-CANDIDATES}. wide adds the node, the PVC and the whole message to the table. Default: ${DEFAULT-VALUE}.")
   private StatusFormat output;
 
   @Option(
       names = {"--watch", "-w"},
       description =
-          "Print the report again, with the time, whenever it changes. Needs RBAC to watch.")
+          "Print the report again, with the time, whenever it changes. Requires RBAC permission to watch.")
   private boolean watch;
 
   @Option(
@@ -111,12 +111,13 @@ public final class StatusCommand implements Callable<Integer> {
       paramLabel = "NAMESPACE",
       split = ",",
       description =
-          "List and trust the Leases of sidecars and node agents only here. Repeatable. Default: all namespaces.")
+          "List and trust the Leases of sidecars and node agents only in this namespace. Repeatable. Default: all namespaces.")
   private Set<String> heartbeatNamespaces = new LinkedHashSet<>();
 
   @Option(
       names = "--kubeconfig",
-      description = "Default: $KUBECONFIG, ~/.kube/config, or the pod's service account.")
+      description =
+          "Path to a kubeconfig. Default: $KUBECONFIG, ~/.kube/config, or the pod's service account.")
   private @Nullable Path kubeconfig;
 
   @Mixin private ConnectionFlags connection;
@@ -142,7 +143,8 @@ public final class StatusCommand implements Callable<Integer> {
     Optional<VolumeHealthStatusType> threshold = threshold();
     if (!filename.isEmpty()) {
       if (watch) {
-        throw new ExitException(Code.USAGE, "--watch needs a cluster, and no --filename");
+        throw new ExitException(
+            Code.USAGE, "--watch needs a cluster, and cannot be combined with --filename");
       }
       Snapshot dump = DumpSource.read(filename, skipped -> log("note: skipped " + skipped));
       var report = StatusReport.of(dump, scope);
