@@ -45,7 +45,7 @@
  * <h2>When to use the engine directly</h2>
  *
  * <p>This package does the I/O: watches, requests, leader election and lifecycle. All rules about
- * health are in the engine, {@link io.github.csihealth.reconcile}, which does no I/O. Use the
+ * health are in the engine, {@code io.github.csihealth.reconcile}, which does no I/O. Use the
  * engine directly only if the entry points above do not fit.
  *
  * <p>To write health without a {@code HealthMonitor}:
