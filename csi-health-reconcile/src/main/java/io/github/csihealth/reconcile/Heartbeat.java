@@ -65,8 +65,8 @@ public final class Heartbeat {
   /**
    * Returns the name of a driver's heartbeat Lease, for RBAC rules with {@code resourceNames}.
    *
-   * @param shard the controller's {@linkplain ClaimHealthController.Builder#shard shard}; usually
-   *     empty
+   * @param shard the controller's {@linkplain ClaimHealthController.Builder#shard(String) shard};
+   *     usually empty
    */
   public static String leaseName(String driver, String shard) {
     return "volume-health-"

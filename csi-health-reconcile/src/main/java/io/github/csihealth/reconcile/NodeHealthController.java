@@ -159,7 +159,7 @@ public final class NodeHealthController extends HealthController {
   /**
    * Returns the pods whose volumes you should check: those that {@linkplain
    * Pod#hasMountedVolumes(JsonNode) have mounted volumes} and, with {@link
-   * Builder#terminatingPods}, those that are terminating.
+   * Builder#terminatingPods(boolean)}, those that are terminating.
    */
   public synchronized List<Pod> podsWithMounts() {
     return pods.values().stream().filter(TrackedPod::hasMounts).map(TrackedPod::pod).toList();
@@ -245,8 +245,8 @@ public final class NodeHealthController extends HealthController {
 
   /**
    * Records the health of a driver's storage backends. With {@link Builder#status}, it is stored on
-   * the CSINode while the driver is registered there. With {@link Builder#storageEvents}, its
-   * transitions get Events.
+   * the CSINode while the driver is registered there. With {@link Builder#storageEvents(boolean)},
+   * its transitions get Events.
    */
   public synchronized void reportStorage(String driver, StorageHealthReport report, Instant now) {
     time.advance(now);

@@ -67,7 +67,7 @@ public record Plan(
     /**
      * The report is unknown, even if only in part, and there is nothing to write: a check failed,
      * or this version of the library does not recognize the status. Stored adverse conditions stay.
-     * See {@link io.github.csihealth.model.VolumeHealthReport#problems} for details.
+     * See {@link io.github.csihealth.model.VolumeHealthReport#problems()} for details.
      */
     UNKNOWN_STATUS,
 
