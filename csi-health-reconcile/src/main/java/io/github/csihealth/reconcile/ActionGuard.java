@@ -124,7 +124,7 @@ public final class ActionGuard {
     checkArgument(!minAge.isNegative(), "minAge must not be negative: %s", minAge);
     checkArgument(
         !statuses.contains(VolumeHealthStatusType.UNKNOWN),
-        "UNKNOWN is no evidence of a failure; remove it from the statuses");
+        "UNKNOWN is not evidence of a failure; remove it from the statuses");
   }
 
   /**

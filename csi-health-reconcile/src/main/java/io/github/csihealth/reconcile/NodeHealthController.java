@@ -179,7 +179,7 @@ public final class NodeHealthController extends HealthController {
       String podUid, String volume, Map<String, VolumeHealthReport> checks, Instant now) {
     checkArgument(
         !checks.isEmpty(),
-        "there is no check of volume %s; pass UNKNOWN for one that failed",
+        "no checks were passed for volume %s; pass UNKNOWN for one that failed",
         volume);
     time.advance(now);
     if (!hasHadPods) {

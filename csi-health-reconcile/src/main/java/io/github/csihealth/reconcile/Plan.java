@@ -203,7 +203,8 @@ public record Plan(
     } catch (ExecutionException e) {
       return patch.failed(e.getCause() == null ? e : e.getCause());
     } catch (TimeoutException e) {
-      return patch.failed(new TimeoutException("it took more than " + limit.toSeconds() + " s"));
+      return patch.failed(
+          new TimeoutException("the request took more than " + limit.toSeconds() + " s"));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return patch.failed(e);

@@ -64,7 +64,7 @@ final class SetupCheck {
     }
     return reported.isEmpty() || handles.stream().anyMatch(reported::contains)
         ? ""
-        : "no report is about a known volume. Reports have keys such as \"%s\". Unless those volumes have no PV, use the spec.csi.volumeHandle of a PV, such as \"%s\""
+        : "no report matches a known volume. Reports have keys such as \"%s\". Unless those volumes have no PV, use the spec.csi.volumeHandle of a PV, such as \"%s\""
             .formatted(Collections.min(reported), Collections.min(handles));
   }
 }

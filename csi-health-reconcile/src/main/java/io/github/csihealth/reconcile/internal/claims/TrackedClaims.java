@@ -275,7 +275,7 @@ public final class TrackedClaims {
           "dropped",
           "the API server dropped the health status of PVC "
               + claim
-              + ", although it has stored that of others. Look for a mutating admission webhook with older API types, and check that the API server still has its feature gate CSIVolumeHealth enabled");
+              + ", although it has stored the health of other PVCs. Look for a mutating admission webhook with older API types, and check that the API server still has its feature gate CSIVolumeHealth enabled");
     }
     refresh(claim);
   }
@@ -369,7 +369,7 @@ public final class TrackedClaims {
             default ->
                 (report.isUnknown() ? "is incomplete: " : "is not valid: ") + report.problems();
           };
-      log.warn("the report about PVC " + claim + " " + problem);
+      log.warn("the report for PVC " + claim + " " + problem);
     }
     if (report.isUnknown() && !claim.isUnknown()) {
       unknownReports++;

@@ -160,7 +160,7 @@ public final class EventHistory implements RequestQueue.Task {
     if (retry.failures() == 1) {
       queue.log.info(
           (response.isRejection()
-                  ? "cannot list earlier Events, so a recovery during a restart is announced only where health is stored: "
+                  ? "cannot list earlier Events, so a recovery during a restart gets an Event only where health is stored: "
                   : "cannot list earlier Events; retrying with backoff: ")
               + response.problem("list on events"));
       onChange.run();

@@ -40,7 +40,7 @@ public final class TrackedStorage extends NodeObject<TrackedStorage.Copy> {
     byDriver.put(driver, next);
     HealthChange change = change(before, next);
     if (change != HealthChange.NONE && change != HealthChange.MESSAGES) {
-      log.info("the storage of driver " + driver + " is " + report);
+      log.info("the storage health of driver " + driver + " is " + report);
       transitioned();
     }
     refresh();

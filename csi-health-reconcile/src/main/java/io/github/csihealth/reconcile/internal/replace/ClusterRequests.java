@@ -137,7 +137,7 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
     }
     JsonNode json = response.json();
     if (!json.has("metadata")) { // A proxy's page must not read as an empty list.
-      throw new Failure(Response.none("the response is no Kubernetes object"), permission);
+      throw new Failure(Response.none("the response is not a Kubernetes object"), permission);
     }
     return json;
   }
