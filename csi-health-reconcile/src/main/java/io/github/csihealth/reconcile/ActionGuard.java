@@ -43,17 +43,20 @@ public final class ActionGuard {
 
   /** Creates a guard with the {@link #DEFAULT_SETTLE_TIME}. */
   public ActionGuard() {
-    this(DEFAULT_SETTLE_TIME);
+    failures = new ObservedFailures(DEFAULT_SETTLE_TIME);
   }
 
   /**
-   * Creates a guard with a custom settle time, which {@link #checkAge} does not use.
+   * Creates a guard with a custom settle time.
    *
    * @param settleTime how long a driver's other volumes must be stable after an outage. Make it
    *     longer than the longest gap between two recoveries at the end of an outage, including the
    *     health monitor's poll interval
    * @throws IllegalArgumentException if it is negative
+   * @deprecated Only the deprecated {@link #checkLoneFailure} uses the settle time. Use {@link
+   *     #ActionGuard()}, or {@code HealthWatcher.Builder.settleTime} in {@code csi-health-runtime}.
    */
+  @Deprecated
   public ActionGuard(Duration settleTime) {
     failures = new ObservedFailures(settleTime);
   }
@@ -68,8 +71,13 @@ public final class ActionGuard {
 
   /**
    * Records which driver a PersistentVolume belongs to. Until that is known, its PVC counts toward
-   * an outage of any driver. {@link #checkAge} does not need this.
+   * an outage of any driver.
+   *
+   * @deprecated Only the deprecated {@link #checkLoneFailure} needs this. For {@link #checkAge},
+   *     remove the call. For a replacement, use {@code HealthWatcher} in {@code
+   *     csi-health-runtime}, which watches PersistentVolumes itself.
    */
+  @Deprecated
   public synchronized void observe(PersistentVolume volume) {
     failures.observe(volume);
   }
@@ -92,10 +100,13 @@ public final class ActionGuard {
 
   /**
    * Returns whether the health of this PVC is the one that the guard last observed for it. False
-   * for a freshly listed PVC means that the watch is behind, which can hide an outage. True does
-   * not make an irreversible step safe; for that, use {@code HealthWatcher.mayReplace} in {@code
-   * csi-health-runtime}.
+   * for a freshly listed PVC means that the watch is behind, which can hide an outage.
+   *
+   * @deprecated True does not make an irreversible step safe, because it says nothing about other
+   *     PVCs or a dead monitor. Use {@code HealthWatcher.mayReplace} in {@code csi-health-runtime},
+   *     or {@link ClusterView#checkReplacement}.
    */
+  @Deprecated
   public synchronized boolean hasObserved(Claim claim) {
     return failures.hasObserved(claim);
   }
@@ -131,12 +142,12 @@ public final class ActionGuard {
    * Returns a decision that is safe if that of {@link #checkAge} is, the observed PVCs show no
    * outage of the driver, and its other volumes have been stable for the settle time.
    *
-   * <p>This does not suffice for deleting anything, because the guard cannot know whether its view
-   * is complete or current. For that, use {@code HealthWatcher.mayReplace} in {@code
-   * csi-health-runtime}, or {@link ClusterView#checkReplacement}.
-   *
    * @throws IllegalArgumentException if {@code minAge} is negative, or a status is {@code UNKNOWN}
+   * @deprecated The guard cannot know whether its view is complete or current, so the decision can
+   *     be safe during an outage. Use {@code HealthWatcher.mayReplace} in {@code
+   *     csi-health-runtime}, or {@link ClusterView#checkReplacement}.
    */
+  @Deprecated
   public synchronized Decision checkLoneFailure(
       Claim claim, Set<VolumeHealthStatusType> statuses, Duration minAge, Instant now) {
     Decision age = checkAge(claim, statuses, minAge, now);

@@ -14,14 +14,14 @@ import java.util.List;
  * step, because the deletion of a PVC cannot be undone if the eviction of its pod is rejected
  * later.
  *
- * <p><b>This check does not suffice for deleting a PVC.</b> It cannot know whether you passed all
- * replicas, whether their health is fresh, or what their pods and CSINodes report. Use {@code
- * HealthWatcher.mayReplace} in {@code csi-health-runtime} or {@link ClusterView#checkReplacement},
- * which cover that too.
- *
  * @param otherReplicas the replicas of the workload that do not use the PVC
  * @param budgets the PodDisruptionBudgets that select a pod that uses the PVC
+ * @deprecated Its check does not suffice for deleting a PVC. It cannot know whether you passed all
+ *     replicas, whether their health is fresh, or what their pods and CSINodes report. Use {@code
+ *     HealthWatcher.mayReplace} in {@code csi-health-runtime}, or {@link
+ *     ClusterView#checkReplacement}.
  */
+@Deprecated
 public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
 
   /**
@@ -78,7 +78,12 @@ public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
    * Ready, and at least one of them has working volumes to resync from. For a workload without
    * other replicas, only the budgets are checked, so the result can be safe for the only copy of
    * the data.
+   *
+   * @deprecated It trusts that the replicas are complete and that their health is fresh, and can
+   *     allow the deletion of the only copy. Use {@code HealthWatcher.mayReplace} in {@code
+   *     csi-health-runtime}, or {@link ClusterView#checkReplacement}.
    */
+  @Deprecated
   public Decision check() {
     for (Budget budget : budgets) {
       if (!budget.allowsEviction()) {

@@ -148,8 +148,13 @@ public record Plan(
 
   /**
    * Creates a plan whose reason is {@link Reason#WRITE} if it has a patch, and otherwise {@link
-   * Reason#UP_TO_DATE}. This constructor exists for code written before plans had reasons.
+   * Reason#UP_TO_DATE}.
+   *
+   * @deprecated Its reason is {@code UP_TO_DATE} even if there is a problem. Use {@link
+   *     #Plan(Optional, Optional, Optional, Reason)}.
    */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The caller should choose the reason.
   public Plan(Optional<ClaimWrite> write, Optional<Duration> lookAgain, Optional<String> problem) {
     this(write, lookAgain, problem, write.isPresent() ? Reason.WRITE : Reason.UP_TO_DATE);
   }
@@ -175,7 +180,7 @@ public record Plan(
 
   /**
    * Sends the patch, if there is one, on a new thread, waits for the outcome, and reports it to the
-   * writer. Prefer {@link #sendInline}, which starts no thread.
+   * writer.
    *
    * <p>The new thread is interrupted after 30 seconds, or when the caller is interrupted. Like an
    * exception from the sender, that counts as a failed write, and the returned plan says when to
@@ -183,7 +188,10 @@ public record Plan(
    *
    * @return the next plan for the PVC, which has no patch; this plan itself if there was nothing to
    *     send
+   * @deprecated It starts a thread for each patch. Use {@link #sendInline}, with a client timeout
+   *     below 30 seconds.
    */
+  @Deprecated
   public Plan send(PatchSender sender) {
     return send(sender, RequestQueue.TIMEOUT);
   }

@@ -58,8 +58,8 @@
  *   <li>{@link ProvenHealth} turns a CSI driver's responses into reports, if you call the driver
  *       without the {@code HealthPoller} of {@code csi-health-proto}.
  *   <li>{@link AnnouncedHealth} reads health from Events, for display.
- *   <li>{@link Disruption} is an older and weaker form of the replica checks in {@link
- *       ClusterView}. Do not use it in new code.
+ *   <li>{@link Disruption} is a deprecated, weaker form of the replica checks in {@link
+ *       ClusterView}.
  * </ul>
  *
  * <h2>Compatibility</h2>

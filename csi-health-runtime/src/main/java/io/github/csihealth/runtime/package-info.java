@@ -68,9 +68,8 @@
  *       io.github.csihealth.reconcile.ClusterView} and run a {@link
  *       io.github.csihealth.reconcile.ReplacementEngine}.
  *   <li>If your action touches no data, such as scaling, the age of the failure is enough: use
- *       {@link io.github.csihealth.reconcile.ActionGuard}. Neither it nor {@link
- *       io.github.csihealth.reconcile.Disruption} knows whether its input is complete or fresh, so
- *       do not delete anything based on them.
+ *       {@link io.github.csihealth.reconcile.ActionGuard}. It does not know whether its input is
+ *       complete or fresh, so do not delete anything based on it.
  *   <li>If you only need to know how long a condition has lasted, use {@link
  *       io.github.csihealth.reconcile.ConditionAges}.
  * </ul>
