@@ -11,7 +11,7 @@
 
   <artifactId>csi-health-proto</artifactId>
   <name>CSI health: proto</name>
-  <description>The CSI protos and stubs, asking a driver for health, and adding health to a driver</description>
+  <description>The CSI protos and stubs, polling a driver for health, and adding health to a driver</description>
 
   <dependencies>
     <dependency>

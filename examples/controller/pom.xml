@@ -11,7 +11,7 @@
 
   <artifactId>controller</artifactId>
   <name>CSI health: example controllers</name>
-  <description>Bring health from a storage vendor's REST API to claims</description>
+  <description>Bring health from a storage vendor's REST API to PVCs</description>
 
   <dependencies>
     <dependency>

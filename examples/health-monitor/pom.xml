@@ -11,7 +11,7 @@
 
   <artifactId>health-monitor</artifactId>
   <name>CSI health: example health monitor</name>
-  <description>The sidecar that writes a CSI driver's volume health to claims, and a demo of it</description>
+  <description>The sidecar that writes a CSI driver's volume health to PVCs, and a demo of it</description>
 
   <properties>
     <duplicate-classes.phase>package</duplicate-classes.phase>

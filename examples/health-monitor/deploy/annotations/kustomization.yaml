@@ -1,5 +1,5 @@
-# Lets the monitor store health in annotations of claims while the API server does not take it in
-# their status. Use it after the component beside it:
+# Lets the monitor store health in PVC annotations while the CSIVolumeHealth feature gate is
+# disabled. Use it after the component beside it:
 #
 #   components: [<this folder>/../sidecar, <this folder>]
 apiVersion: kustomize.config.k8s.io/v1alpha1

@@ -1,5 +1,5 @@
-# For those who have it already. The component sidecar beside it works with more drivers, and gives
-# each its own roles. Here they share them: if you delete one driver, apply the others again.
+# Superseded by the component sidecar, which works with more drivers, and gives each its own
+# roles. Here they share them: if you delete one driver, apply the others again.
 #
 # Adds the health monitor to the controller Deployment of a CSI driver. In your kustomization.yaml:
 #
