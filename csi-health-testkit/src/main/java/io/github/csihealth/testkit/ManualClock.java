@@ -11,13 +11,13 @@ import java.util.PriorityQueue;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * A clock that stands still until a test moves it. What is scheduled by it runs when its time
- * comes, so no test has to wait. It is safe for use by many threads.
+ * A clock that only moves when the test advances or sets it. Tasks on its {@link #scheduler} run as
+ * the clock advances, so a test never has to sleep. This class is thread-safe.
  *
  * <pre>{@code
  * ManualClock clock = new ManualClock(Instant.parse("2026-01-01T12:00:00Z"));
  * clock.scheduler().scheduleWithFixedDelay(operator::look, 0, 30, SECONDS);
- * clock.advance(Duration.ofMinutes(10)); // The operator has looked 21 times.
+ * clock.advance(Duration.ofMinutes(10)); // The task has run 21 times.
  * }</pre>
  */
 public final class ManualClock extends Clock {
@@ -29,7 +29,7 @@ public final class ManualClock extends Clock {
   /** The time that has passed since the start, whatever the clock was set to. */
   private Duration elapsed = Duration.ZERO;
 
-  /** A clock that shows this time. */
+  /** Creates a clock in UTC that starts at the given time. */
   public ManualClock(Instant start) {
     this.now = start;
   }
@@ -40,10 +40,13 @@ public final class ManualClock extends Clock {
   }
 
   /**
-   * Lets time pass and returns the new time. What gets due runs before this method returns, in this
-   * thread and one after the other. Each task sees the time for which it was scheduled.
+   * Advances the clock and runs the scheduled tasks that become due. They run sequentially on the
+   * calling thread, before this method returns. While a task runs, the clock shows the time for
+   * which it was scheduled.
    *
-   * @param time if it is negative, the clock is set back, and no time passes
+   * @param time how far to advance. A negative duration sets the clock back, as {@link #set} does,
+   *     and runs no tasks
+   * @return the new time
    */
   public Instant advance(Duration time) {
     if (time.isNegative()) {
@@ -76,8 +79,10 @@ public final class ManualClock extends Clock {
   }
 
   /**
-   * Sets the clock to another time, as when somebody corrects it, and returns that. No time passes:
-   * what is scheduled has to wait as long as before.
+   * Sets the clock to the given time, to simulate a correction of the system clock. Unlike {@link
+   * #advance}, this runs no tasks and does not change their remaining delays.
+   *
+   * @return the new time
    */
   public synchronized Instant set(Instant time) {
     now = time;
@@ -85,9 +90,9 @@ public final class ManualClock extends Clock {
   }
 
   /**
-   * Returns a new scheduler that goes by this clock. Nothing runs until the test calls {@link
-   * #advance}; {@code advance(Duration.ZERO)} runs what is due already. A shutdown drops what has
-   * not run.
+   * Returns a new scheduler that is driven by this clock. Its tasks only run during {@link
+   * #advance}; call {@code advance(Duration.ZERO)} to run those that are already due. Shutting the
+   * scheduler down cancels its pending tasks.
    */
   public ScheduledExecutorService scheduler() {
     return new ManualScheduler(this);
@@ -113,7 +118,7 @@ public final class ManualClock extends Clock {
     return ZoneOffset.UTC;
   }
 
-  /** The same clock in another time zone. It moves with this one. */
+  /** Returns a view of this clock in another time zone. The view moves with this clock. */
   @Override
   public Clock withZone(ZoneId zone) {
     InstantSource source = () -> instant();

@@ -1,14 +1,26 @@
 /**
- * What tests of volume health need:
+ * Test support for CSI drivers, health controllers and operators that act on volume health.
+ *
+ * <h2>Where to start</h2>
  *
  * <ul>
- *   <li>{@code driver}: a CSI driver whose health and faults the test sets
- *   <li>{@code apiserver}: a Kubernetes API server in memory
- *   <li>{@code junit}: both as parameters of JUnit tests, with a clock that the test moves
- *   <li>{@code arbitraries}: jqwik generators of health values
- *   <li>{@code assertions}: AssertJ assertions on them
- *   <li>{@code cluster}: random clusters and their histories, for properties with jqwik
- *   <li>{@code conformance}: rules for the health calls of CSI drivers
+ *   <li>To check a controller or a reconcile function against KEP-1432, extend a base class in
+ *       {@link io.github.csihealth.testkit.contract}.
+ *   <li>To check the health RPCs of a CSI driver, use {@link
+ *       io.github.csihealth.testkit.conformance}. To see what Kubernetes stores for its responses,
+ *       use {@link io.github.csihealth.testkit.kubelet.FakeKubelet}.
+ *   <li>To test code that calls a driver, use {@link
+ *       io.github.csihealth.testkit.driver.FakeDriver}.
+ *   <li>To test code that calls Kubernetes, use {@link
+ *       io.github.csihealth.testkit.apiserver.InMemoryApiServer}.
+ *   <li>To control time, use {@link ManualClock}.
+ *   <li>To inject these fakes into JUnit tests, use {@link
+ *       io.github.csihealth.testkit.junit.CsiHealthExtension}.
+ *   <li>To write jqwik properties, use {@link
+ *       io.github.csihealth.testkit.arbitraries.HealthArbitraries} for health values, and {@link
+ *       io.github.csihealth.testkit.cluster} for whole clusters and their histories.
+ *   <li>To assert on health with AssertJ, use {@link
+ *       io.github.csihealth.testkit.assertions.HealthAssertions}.
  * </ul>
  */
 @NullMarked

@@ -8,22 +8,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A request that the server got. What a request does not have, such as the subresource of a plain
- * read, is empty.
+ * An HTTP request that an {@link InMemoryApiServer} has received. Components that do not apply,
+ * such as the subresource of a plain read, are empty strings.
  *
  * @param method the HTTP method, such as {@code PATCH}
- * @param path the path, without the query
- * @param query the query as it was sent, without the question mark
- * @param verb get, list, watch, create, update, patch, delete or deletecollection; for a path that
- *     names no resource, the method in lower case
+ * @param path the URL path, without the query
+ * @param query the raw query string, without the question mark
+ * @param verb the Kubernetes verb: get, list, watch, create, update, patch, delete or
+ *     deletecollection. For a path without a resource, it is the HTTP method in lower case
  * @param group the API group; empty for the core group
- * @param resource the plural of the resource, such as {@code persistentvolumeclaims}
+ * @param resource the plural name of the resource, such as {@code persistentvolumeclaims}
  * @param namespace the namespace in the path
  * @param name the name of the object in the path
- * @param subresource such as {@code status}, or empty for the object itself
+ * @param subresource the subresource, such as {@code status}; empty for the object itself
  * @param contentType the content type, without parameters
- * @param body the body as text
- * @param code the HTTP code of the answer; 0 if there was none, or is none yet
+ * @param body the request body as text
+ * @param code the HTTP status code of the response; 0 if there was no response, or is none yet
+ * @see InMemoryApiServer#requests()
  */
 public record ApiRequest(
     String method,
@@ -39,7 +40,7 @@ public record ApiRequest(
     String body,
     int code) {
 
-  /** Stands for any verb, resource or subresource in {@link #matching}. */
+  /** The wildcard that matches any verb, resource or subresource in {@link #matching}. */
   public static final String ANY = "*";
 
   // The last alternative lets paths that name no resource match without any group.
@@ -52,13 +53,14 @@ public record ApiRequest(
           Pattern.DOTALL);
 
   /**
-   * Selects requests, for {@link InMemoryApiServer#failNext}.
+   * Returns a predicate that selects requests, typically for {@link InMemoryApiServer#failNext}.
    *
-   * @param verb a verb in any case, or {@link #ANY}
-   * @param resource a plural such as {@code persistentvolumeclaims}, with the group if need be
-   *     ({@code jobs.batch}), or {@link #ANY}
-   * @param subresource such as {@code status}, empty for the object itself, or {@link #ANY}
-   * @throws IllegalArgumentException if no request can match, such as with the resource {@code pvc}
+   * @param verb a Kubernetes verb such as {@code patch} (case-insensitive), or {@link #ANY}
+   * @param resource a plural name such as {@code persistentvolumeclaims}, optionally with its API
+   *     group ({@code jobs.batch}), or {@link #ANY}
+   * @param subresource a subresource such as {@code status}, an empty string for the object itself,
+   *     or {@link #ANY}
+   * @throws IllegalArgumentException if no request could match, as with the short name {@code pvc}
    */
   public static Predicate<ApiRequest> matching(String verb, String resource, String subresource) {
     if (!verb.equals(ANY)) {
@@ -130,7 +132,7 @@ public record ApiRequest(
         answeredCode);
   }
 
-  /** One line without the body, such as {@code GET /api/v1/pods -> 200}. */
+  /** Returns a one-line summary without the body, such as {@code GET /api/v1/pods -> 200}. */
   @Override
   public String toString() {
     return method + " " + path + (query.isEmpty() ? "" : "?" + query) + " -> " + code;

@@ -1,11 +1,11 @@
 package io.github.csihealth.testkit.apiserver;
 
 /**
- * A claim that was created bound to a persistent volume.
+ * Identifies a PersistentVolumeClaim (PVC) and the PersistentVolume (PV) that {@link
+ * InMemoryApiServer#boundClaim} has created and bound to each other.
  *
- * @param claimName the name of the claim
- * @param claimUid the uid of the claim, which the volume's {@code claimRef} names
- * @param volumeName the name of the persistent volume, which the claim names
- * @see InMemoryApiServer#boundClaim
+ * @param claimName the name of the PVC
+ * @param claimUid the UID of the PVC, as in the PV's {@code spec.claimRef}
+ * @param volumeName the name of the PV, as in the PVC's {@code spec.volumeName}
  */
 public record BoundClaim(String claimName, String claimUid, String volumeName) {}

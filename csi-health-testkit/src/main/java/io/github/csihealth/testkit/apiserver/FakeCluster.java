@@ -17,21 +17,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of Kubernetes that an operator relies on, for an {@link InMemoryApiServer}. Each is off
- * until you enable it. They react within a moment, on a thread of their own.
+ * Simulates the Kubernetes controllers that an operator relies on, on top of an {@link
+ * InMemoryApiServer}. It can bind PersistentVolumeClaims (PVCs), start pods, run StatefulSets, fail
+ * nodes and run a health monitor. Each of these is disabled until you call its method.
  *
  * <pre>{@code
  * cluster.bindNewClaims().readyNewPods();
  * cluster.monitor().report("shop", "data-db-0", INACCESSIBLE, "DiskFailure");
  * }</pre>
  *
- * <p>Their requests meet no injected faults, and are not among the server's recorded requests.
+ * <p>The controllers run every 50 milliseconds on a background thread; call {@link #sync} to run
+ * them immediately. Their requests bypass injected faults and do not appear in {@link
+ * InMemoryApiServer#requests()}.
  */
 public final class FakeCluster implements AutoCloseable {
   /** The CSI driver of the PersistentVolumes that {@link #bindNewClaims} creates. */
   public static final String DRIVER = "disk.example.com";
 
-  /** Where the heartbeats of {@link #monitor} are. */
+  /** The namespace in which the {@link #monitor()} publishes its heartbeat Leases. */
   public static final String MONITOR_NAMESPACE = "storage";
 
   private static final Duration ROUND = Duration.ofMillis(50);
@@ -59,7 +62,10 @@ public final class FakeCluster implements AutoCloseable {
     }
   }
 
-  /** A cluster around this server, on its clock. Close it before the server. */
+  /**
+   * Creates a cluster that uses the given server and its clock, with all controllers disabled.
+   * Close the cluster before the server.
+   */
   public static FakeCluster on(InMemoryApiServer server) {
     return new FakeCluster(server);
   }
@@ -79,17 +85,21 @@ public final class FakeCluster implements AutoCloseable {
   }
 
   /**
-   * Binds each new PVC to a new PersistentVolume of {@link #DRIVER}. As in Kubernetes, a deleted
-   * PVC then stays Terminating while a pod uses it. When it is gone, its volume is Released, and is
-   * {@linkplain #destroyedVolumes destroyed} unless its reclaim policy was changed from Delete.
+   * Enables dynamic provisioning: each new PVC is bound to a new PersistentVolume (PV) of {@link
+   * #DRIVER}.
+   *
+   * <p>As in Kubernetes, a deleted PVC then stays Terminating while a scheduled pod uses it. Once
+   * the PVC is gone, its PV becomes Released and is {@linkplain #destroyedVolumes destroyed},
+   * unless you have changed its reclaim policy from Delete.
    */
   public FakeCluster bindNewClaims() {
     return enable("claims", volumes::sync);
   }
 
   /**
-   * Like {@link #bindNewClaims}, but a PVC waits for a pod, and its volume is pinned to the node of
-   * that pod.
+   * Enables dynamic provisioning of local volumes. Each new PVC stays unbound until a pod uses it,
+   * and is then bound to a PersistentVolume with node affinity for that pod's node. Deletion works
+   * as described for {@link #bindNewClaims}.
    */
   public FakeCluster bindNewClaimsToLocalVolumes() {
     volumes.areLocal = true;
@@ -97,9 +107,11 @@ public final class FakeCluster implements AutoCloseable {
   }
 
   /**
-   * The PersistentVolumes that were reclaimed or deleted, each with its PVC.
+   * Returns the PersistentVolumes that have been reclaimed or deleted, each in the form {@code
+   * <volume> of PVC <namespace>/<name>}. It calls {@link #sync} first.
    *
-   * @throws IllegalStateException if the cluster reclaims none, because it binds no PVCs
+   * @throws IllegalStateException if {@link #bindNewClaims} is not enabled, because no volumes are
+   *     reclaimed without it
    */
   public List<String> destroyedVolumes() {
     checkState(
@@ -108,34 +120,45 @@ public final class FakeCluster implements AutoCloseable {
     return volumes.destroyed();
   }
 
-  /** Schedules each new pod once its PVCs are Bound, and makes it Running and Ready. */
+  /**
+   * Enables pod startup: once its PVCs are Bound, each new pod is scheduled and becomes Running and
+   * Ready.
+   */
   public FakeCluster readyNewPods() {
     return enable("pods", nodes::startPods);
   }
 
   /**
-   * Makes a node unreachable. Its pods become unready and are deleted after five minutes, but stay
-   * Terminating. The monitor reports its local volumes as Inaccessible.
+   * Makes a node unreachable. Its pods become unready. After five minutes on the server's clock
+   * they are deleted, but stay Terminating. The {@link #monitor()} reports the node's local volumes
+   * as Inaccessible.
    */
   public FakeCluster loseNode(String name) {
     nodes.lose(name);
     return enable("nodes", nodes::disruptPodsOfLostNodes);
   }
 
-  /** Loses a node and removes its pods, as after its Node is deleted or tainted out-of-service. */
+  /**
+   * Makes a node {@linkplain #loseNode unreachable} and removes its pods immediately, as Kubernetes
+   * does after the Node is deleted or tainted out-of-service.
+   */
   public FakeCluster removeNode(String name) {
     nodes.remove(name);
     return loseNode(name);
   }
 
-  /** Creates and deletes the pods of StatefulSets, and creates their PVCs, all at once. */
+  /**
+   * Enables the StatefulSet controller, which creates and deletes pods to match the replica count,
+   * and creates their PVCs. It handles all replicas at once, without waiting for readiness.
+   */
   public FakeCluster runStatefulSets() {
     return enable("sets", new FakeStatefulSets(server)::sync);
   }
 
   /**
-   * Starts a health monitor for all drivers, which reports each volume healthy until told
-   * otherwise.
+   * Starts the health monitor for all drivers, and returns it. Every call returns the same monitor.
+   * It reports each volume as healthy until you call {@link FakeMonitor#report} or lose the node of
+   * a local volume.
    */
   public FakeMonitor monitor() {
     enable("monitor", monitor::poll);
@@ -147,7 +170,10 @@ public final class FakeCluster implements AutoCloseable {
     return sync();
   }
 
-  /** Lets everything react now, so that a test need not wait for that. */
+  /**
+   * Runs each enabled controller once on the calling thread, so that a test need not wait for the
+   * background thread.
+   */
   public FakeCluster sync() {
     server.exclusively(
         () ->
@@ -159,9 +185,9 @@ public final class FakeCluster implements AutoCloseable {
   }
 
   /**
-   * Stops all parts.
+   * Stops all controllers. The API server keeps running.
    *
-   * @throws IllegalStateException if one of them has failed in the background
+   * @throws IllegalStateException if a controller has failed in the background
    */
   @Override
   public void close() {

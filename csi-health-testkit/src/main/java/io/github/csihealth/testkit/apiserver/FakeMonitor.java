@@ -22,11 +22,13 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The health monitor of a {@link FakeCluster}. It stores health on PVCs, and publishes a heartbeat
- * for each driver in {@link FakeCluster#MONITOR_NAMESPACE}, as a real one does. It emits no Events.
+ * The simulated health monitor of a {@link FakeCluster}; get it from {@link FakeCluster#monitor()}.
+ * Like a real monitor, it stores health on PersistentVolumeClaims (PVCs), and publishes a heartbeat
+ * for each driver in {@link FakeCluster#MONITOR_NAMESPACE}. It emits no Events.
  *
- * <p>A report belongs to the volume that the PVC has at that time, so a new PVC of the same name is
- * healthy. Each method returns when its effect is stored.
+ * <p>A report applies to the volume that the PVC is bound to at the time of the call, so a PVC that
+ * is recreated with a new volume is healthy. Each method stores its effect before it returns,
+ * unless the monitor has been {@linkplain #kill killed}.
  */
 public final class FakeMonitor {
   private static final VolumeHealthReport NODE_LOST =
@@ -48,9 +50,11 @@ public final class FakeMonitor {
   }
 
   /**
-   * From now on, the driver reports this condition for the volume of a PVC.
+   * Makes the driver report a single condition, without a message, for the volume of a PVC. It
+   * replaces the previous report.
    *
-   * @throws IllegalArgumentException if there is no such PVC, or it is not Bound
+   * @param claim the name of the PVC
+   * @throws IllegalArgumentException if the PVC does not exist or is not Bound
    */
   public FakeMonitor report(
       String namespace, String claim, VolumeHealthStatusType status, String reason) {
@@ -58,13 +62,23 @@ public final class FakeMonitor {
         namespace, claim, VolumeHealthReport.of(new VolumeHealthCondition(status, reason, "")));
   }
 
-  /** The same for any report, such as {@link VolumeHealthReport#HEALTHY} for a recovery. */
+  /**
+   * Sets what the driver reports for the volume of a PVC from now on. Pass {@link
+   * VolumeHealthReport#HEALTHY} to simulate a recovery.
+   *
+   * @param claim the name of the PVC
+   * @throws IllegalArgumentException if the PVC does not exist or is not Bound
+   */
   public FakeMonitor report(String namespace, String claim, VolumeHealthReport report) {
     return set(namespace, claim, Optional.of(report));
   }
 
   /**
-   * Lets the calls for a volume fail until its next report: its health stays, and becomes stale.
+   * Makes the health RPCs for the volume of a PVC fail until you call {@link #report} for it. The
+   * PVC keeps its stored health, which becomes stale.
+   *
+   * @param claim the name of the PVC
+   * @throws IllegalArgumentException if the PVC does not exist or is not Bound
    */
   public FakeMonitor failCalls(String namespace, String claim) {
     return set(namespace, claim, Optional.empty());
@@ -78,7 +92,10 @@ public final class FakeMonitor {
     return this;
   }
 
-  /** Kills the monitor. Stored health stays, and the heartbeat expires after a minute. */
+  /**
+   * Stops the monitor as if its process had been killed. PVCs keep their stored health, and the
+   * heartbeat expires after a minute.
+   */
   public FakeMonitor kill() {
     server.exclusively(() -> isRunning = false);
     return this;

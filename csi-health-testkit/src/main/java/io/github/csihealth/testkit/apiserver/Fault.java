@@ -3,7 +3,23 @@ package io.github.csihealth.testkit.apiserver;
 import java.time.Duration;
 import java.util.Objects;
 
-/** What the server does to a request instead of answering it as usual. Immutable. */
+/**
+ * A failure that an {@link InMemoryApiServer} injects into a request: an error status, a dropped
+ * connection, a hang, or a lost or delayed response. Pass it to {@link InMemoryApiServer#failNext}.
+ * Instances are immutable.
+ *
+ * <pre>{@code
+ * try (var server = InMemoryApiServer.start()) {
+ *   var statusPatches = ApiRequest.matching("patch", "persistentvolumeclaims", "status");
+ *   server.failNext(2, statusPatches, Fault.status(429, "TooManyRequests").withRetryAfter(1));
+ *   // Run your controller. Its first two status patches are throttled.
+ *   assertEquals(List.of(), server.unusedFaults());
+ * }
+ * }</pre>
+ *
+ * <p>With {@link #answerLost} and {@link #delay(Duration)}, the server executes the request. With
+ * the other faults, it reads and writes nothing.
+ */
 public final class Fault {
   enum Kind {
     STATUS,
@@ -35,10 +51,11 @@ public final class Fault {
   }
 
   /**
-   * Answers with an error; nothing is read or written.
+   * Returns a fault that responds with an HTTP error, without executing the request.
    *
-   * @param code the HTTP code, 400 to 599
-   * @param reason the reason in the body, such as {@code Conflict}
+   * @param code the HTTP status code, from 400 to 599
+   * @param reason the {@code reason} of the Kubernetes Status in the body, such as {@code Conflict}
+   * @throws IllegalArgumentException if the code is out of range
    */
   public static Fault status(int code, String reason) {
     if (code < 400 || code > 599) {
@@ -48,30 +65,43 @@ public final class Fault {
         Kind.STATUS, code, Objects.requireNonNull(reason), "injected fault", 0, Duration.ZERO);
   }
 
-  /** Closes the connection without an answer; nothing is read or written. */
+  /** Returns a fault that closes the connection without executing the request or responding. */
   public static Fault cut() {
     return new Fault(Kind.CUT);
   }
 
-  /** Carries the request out, then closes the connection without an answer. */
+  /**
+   * Returns a fault that executes the request, then closes the connection without responding. Use
+   * it to test a write that succeeds although the client sees an error.
+   */
   public static Fault answerLost() {
     return new Fault(Kind.ANSWER_LOST);
   }
 
-  /** Never answers, until the server closes; nothing is read or written. */
+  /**
+   * Returns a fault that holds the connection open until the server closes, without executing the
+   * request or responding. Use it to test a client's timeout.
+   */
   public static Fault hang() {
     return new Fault(Kind.HANG);
   }
 
-  /** Carries the request out at once, and answers after a time; never once the server closes. */
+  /**
+   * Returns a fault that executes the request immediately, but delays the response. If the server
+   * closes first, no response is sent.
+   *
+   * @param delay the delay in real time, regardless of the server's clock
+   */
   public static Fault delay(Duration delay) {
     return new Fault(Kind.DELAY, 0, "", "", 0, delay);
   }
 
   /**
-   * The same error with a {@code Retry-After} header.
+   * Returns a copy of this {@link #status} fault that also sends a {@code Retry-After} header.
    *
-   * @param seconds at least 1
+   * @param seconds the value of the header, at least 1
+   * @throws IllegalArgumentException if this is not a {@code status} fault, or {@code seconds} is
+   *     less than 1
    */
   public Fault withRetryAfter(int seconds) {
     if (kind != Kind.STATUS) {
@@ -83,7 +113,10 @@ public final class Fault {
     return new Fault(kind, code, reason, message, seconds, delay);
   }
 
-  /** The same error with another message. */
+  /**
+   * Returns a copy of this {@link #status} fault with the given {@code message} in the response
+   * body. The default is "injected fault". Other kinds of fault ignore the message.
+   */
   public Fault withMessage(String text) {
     return new Fault(kind, code, reason, text, retryAfterSeconds, delay);
   }

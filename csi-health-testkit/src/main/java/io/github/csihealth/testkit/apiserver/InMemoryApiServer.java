@@ -28,38 +28,58 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * A Kubernetes API server in memory, reached over HTTP on loopback.
+ * An in-memory Kubernetes API server for tests, which serves HTTP on a loopback port.
  *
  * <pre>{@code
  * try (var server = InMemoryApiServer.start()) {
  *   server.boundClaim("shop", "data", "disk.example.com", "vol-1");
- *   // Let any Kubernetes client at server.url() write health.
+ *   // Point any Kubernetes client at server.url(), and run your controller.
  *   String claim = server.get("persistentvolumeclaims", "shop", "data").orElseThrow();
  * }
  * }</pre>
  *
- * <p>It serves all resources of Kubernetes, and custom ones once their CustomResourceDefinition is
- * created, with watches, pages, selectors, the subresources status, scale and eviction, JSON merge
- * patch, JSON patch, strategic merge patch and a simple server-side apply. It treats health as a
- * kube-apiserver v1.37 does: what it refuses, drops and stores, and the feature gate. For v1.38,
- * use {@link #start(KubernetesVersion)}.
- *
- * <p>Where it is simpler than a real server:
+ * <h2>Writing a test</h2>
  *
  * <ul>
- *   <li>There is no authentication, and no controller runs, unless you add a {@link FakeCluster}.
- *   <li>Validated are health, metadata, Events and leases, and of claims, volumes and StatefulSets
- *       what must be there and must not change. Other content is stored as it is sent, without
- *       defaults.
- *   <li>Server-side apply takes JSON, and never conflicts, as if {@code force} was set.
- *   <li>Strategic merge patches may have lists and directives only for health, and {@code $patch}
- *       and {@code $retainKeys} also for the status that holds it. Others are rejected with 415.
- *   <li>Protobuf and dry runs other than evictions are rejected.
+ *   <li>Create objects with {@link #boundClaim}, {@link #runPod} or {@link #create}, and give them
+ *       health with {@link #setHealth}, {@link #setPodHealth} or {@link #setStorageHealth}.
+ *   <li>Connect the code under test to {@link #url} or {@link #kubeconfig}.
+ *   <li>Inject failures with {@link #failNext}, {@link #closeWatches}, {@link #expireWatches} or
+ *       {@link #setVolumeHealthEnabled}.
+ *   <li>Check the stored objects with {@link #claim}, {@link #pod}, {@link #csiNode} or {@link
+ *       #get}, and the traffic with {@link #requests()} and {@link #rejections()}.
  * </ul>
  *
- * <p>All methods may be called from any thread. Resources are named by their plural ({@code
- * persistentvolumeclaims}), with the group if need be ({@code jobs.batch}), or by their kind
- * ({@code PersistentVolumeClaim}). The namespace of a resource without namespaces is ignored.
+ * <p>The methods that read and write objects access the store directly: they bypass injected faults
+ * and are not recorded as requests. They identify a resource by its plural name ({@code
+ * persistentvolumeclaims}), optionally with its API group ({@code jobs.batch}), or by its kind
+ * ({@code PersistentVolumeClaim}), and throw {@link IllegalArgumentException} for an unknown one.
+ * They ignore the namespace for a cluster-scoped resource.
+ *
+ * <p>This class is thread-safe. In a jqwik property, start a server inside the property method, so
+ * that each try begins with an empty one.
+ *
+ * <h2>Supported API</h2>
+ *
+ * <p>The server serves all built-in resources, and custom resources once their
+ * CustomResourceDefinition is created. It supports watches, pagination, selectors, the status,
+ * scale and eviction subresources, JSON merge patch, JSON patch, strategic merge patch and a
+ * simplified server-side apply. It validates, drops and stores health as kube-apiserver v1.37 does,
+ * including the CSIVolumeHealth feature gate. For v1.38, use {@link #start(KubernetesVersion)}.
+ *
+ * <h2>Differences from a real API server</h2>
+ *
+ * <ul>
+ *   <li>There is no authentication. No controllers run unless you add a {@link FakeCluster}.
+ *   <li>It validates health, metadata, Events and Leases, and the required and immutable fields of
+ *       PersistentVolumeClaims (PVCs), PersistentVolumes and StatefulSets. Other content is stored
+ *       as sent, without defaults.
+ *   <li>Server-side apply accepts JSON and never conflicts, as if {@code force} were set.
+ *   <li>Strategic merge patches may contain lists and directives only for health, plus {@code
+ *       $patch} and {@code $retainKeys} for the enclosing status. Others are rejected with HTTP
+ *       415.
+ *   <li>Protobuf requests are rejected, as are dry runs other than evictions.
+ * </ul>
  */
 public final class InMemoryApiServer implements AutoCloseable {
   private static final Logger LOGGER = System.getLogger(InMemoryApiServer.class.getName());
@@ -113,29 +133,35 @@ public final class InMemoryApiServer implements AutoCloseable {
     return store.list(types.named(resource)).objects();
   }
 
-  /** Starts an empty server on a free port. */
+  /** Starts an empty Kubernetes v1.37 server on a free port, with the system clock. */
   public static InMemoryApiServer start() {
     return start(InstantSource.system());
   }
 
   /**
-   * Starts an empty server on a free port.
+   * Starts an empty Kubernetes v1.37 server on a free port, with the given clock.
    *
-   * @param clock gives the times of creations and deletions
+   * @param clock the source of creation and deletion timestamps
    */
   public static InMemoryApiServer start(InstantSource clock) {
     return start(clock, V1_37);
   }
 
-  /** Starts an empty server with the health API of this Kubernetes version. */
+  /**
+   * Starts an empty server on a free port, with the health API of the given Kubernetes version and
+   * the system clock.
+   */
   public static InMemoryApiServer start(KubernetesVersion version) {
     return start(InstantSource.system(), version);
   }
 
   /**
-   * Starts an empty server with the health API of this Kubernetes version.
+   * Starts an empty server on a free port, with the given clock and the health API of the given
+   * Kubernetes version.
    *
-   * @param clock gives the times of creations, deletions and storage conditions
+   * @param clock the source of creation and deletion timestamps, and of the transition times that
+   *     {@link #setStorageHealth} adds
+   * @throws UncheckedIOException if the server cannot listen on loopback
    */
   public static InMemoryApiServer start(InstantSource clock, KubernetesVersion version) {
     try {
@@ -145,17 +171,20 @@ public final class InMemoryApiServer implements AutoCloseable {
     }
   }
 
-  /** The Kubernetes version that it plays. */
+  /** Returns the Kubernetes version that this server simulates. */
   public KubernetesVersion version() {
     return writes.version();
   }
 
-  /** The address, such as {@code http://127.0.0.1:40123}. */
+  /** Returns the server's base URL, such as {@code http://127.0.0.1:40123}. */
   public String url() {
     return "http://127.0.0.1:" + endpoint.port();
   }
 
-  /** The text of a kubeconfig file for this server. */
+  /**
+   * Returns the contents of a kubeconfig file for this server, with the namespace {@code default}
+   * and no credentials.
+   */
   public String kubeconfig() {
     return """
         apiVersion: v1
@@ -179,33 +208,44 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * Creates an object as it is given, with its status and uid, and returns it as stored.
+   * Creates an object exactly as given, including its status and UID.
    *
-   * <p>Health in it is neither validated nor dropped by the feature gate, so that a test can start
-   * from what another version of the server stored.
+   * <p>Health in the object is neither validated nor dropped by the feature gate, so that a test
+   * can start from data that another Kubernetes version stored.
    *
-   * @param json needs {@code kind} and {@code metadata.name}; the namespace is {@code default}
-   *     unless given
-   * @throws IllegalArgumentException if the object exists, or is not a valid object
+   * @param json the object, which needs {@code kind} and {@code metadata.name}. Its namespace
+   *     defaults to {@code default}
+   * @return the JSON of the stored object
+   * @throws IllegalArgumentException if the object already exists or is invalid
    */
   public String create(String json) {
     return run(() -> Json.write(writes.createAsGiven(Json.parse(json))));
   }
 
-  /** An object as stored; empty if there is none. */
+  /**
+   * Returns the JSON of a stored object, or empty if it does not exist.
+   *
+   * @param resource a plural name such as {@code persistentvolumeclaims}, or a kind
+   * @param namespace the namespace; ignored for a cluster-scoped resource
+   */
   public Optional<String> get(String resource, String namespace, String name) {
     return store.get(key(resource, namespace, name)).map(Json::write);
   }
 
-  /** All objects of a resource, by namespace and name. */
+  /**
+   * Returns the JSON of all objects of a resource, sorted by namespace and name.
+   *
+   * @param resource a plural name such as {@code persistentvolumeclaims}, or a kind
+   */
   public List<String> list(String resource) {
     return store.list(types.named(resource)).objects().stream().map(Json::write).toList();
   }
 
   /**
-   * Deletes an object. As long as it has finalizers, it stays and is marked as being deleted.
+   * Deletes an object. An object with finalizers gets a {@code deletionTimestamp}, and remains
+   * until they are removed.
    *
-   * @return whether there was one
+   * @return whether the object existed
    */
   public boolean delete(String resource, String namespace, String name) {
     ObjectKey key = key(resource, namespace, name);
@@ -220,17 +260,25 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * Changes the status of an object by a JSON merge patch, and returns the object as stored.
+   * Applies a JSON merge patch to the status subresource of an object.
    *
    * @param mergePatch a patch of the whole object, such as {@code {"status":{"phase":"Lost"}}}
-   * @throws IllegalArgumentException if the server refuses the patch
+   * @return the JSON of the stored object
+   * @throws IllegalArgumentException if the object does not exist, or the server rejects the patch
    */
   public String patchStatus(String resource, String namespace, String name, String mergePatch) {
     return patch(
         new WriteTarget(key(resource, namespace, name), WriteTarget.STATUS, "test"), mergePatch);
   }
 
-  /** Like {@link #patchStatus}, for the metadata and spec. */
+  /**
+   * Applies a JSON merge patch to the metadata and spec of an object. To change its status, use
+   * {@link #patchStatus}.
+   *
+   * @param mergePatch a patch of the whole object, such as {@code {"spec":{"replicas":3}}}
+   * @return the JSON of the stored object
+   * @throws IllegalArgumentException if the object does not exist, or the server rejects the patch
+   */
   public String patch(String resource, String namespace, String name, String mergePatch) {
     return patch(new WriteTarget(key(resource, namespace, name), "", "test"), mergePatch);
   }
@@ -241,10 +289,11 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * Creates a claim and a persistent volume that are bound to each other.
+   * Creates a PVC without health and a CSI PersistentVolume, bound to each other.
    *
-   * @param driver the name of the CSI driver
-   * @throws IllegalArgumentException if the claim exists
+   * @param driver the name of the CSI driver, for {@code spec.csi.driver}
+   * @param volumeHandle the driver's ID of the volume, for {@code spec.csi.volumeHandle}
+   * @throws IllegalArgumentException if the PVC already exists
    */
   public BoundClaim boundClaim(
       String namespace, String claimName, String driver, String volumeHandle) {
@@ -257,10 +306,11 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * Creates a pod that runs on a node, and returns it. For each claim it has a volume of the same
-   * name.
+   * Creates a Running pod on the given node, and returns it.
    *
-   * @throws IllegalArgumentException if the pod exists
+   * @param claims the names of the PVCs that the pod mounts. Each becomes a pod volume of the same
+   *     name
+   * @throws IllegalArgumentException if the pod already exists
    */
   public Pod runPod(String namespace, String pod, String node, String... claims) {
     ObjectNode created = Json.object().put("kind", "Pod");
@@ -282,12 +332,15 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * Stores the health of a claim, as the health monitor does, and returns the claim.
+   * Replaces the health in the status of a PVC, as the health monitor does.
    *
-   * @param since when it became so
-   * @param conditions none if the volume is healthy
-   * @throws IllegalArgumentException if there is no such claim, or the conditions are not valid
-   * @throws IllegalStateException if the feature gate CSIVolumeHealth is off
+   * @param claim the name of the PVC
+   * @param since the {@code lastTransitionTime}
+   * @param conditions the conditions; pass none for a healthy volume, which removes the stored
+   *     health
+   * @return the updated PVC
+   * @throws IllegalArgumentException if the PVC does not exist, or the conditions are invalid
+   * @throws IllegalStateException if the CSIVolumeHealth feature gate is disabled
    */
   public Claim setHealth(
       String namespace, String claim, Instant since, VolumeHealthCondition... conditions) {
@@ -296,11 +349,15 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * Stores the health of a volume of a pod, as the kubelet does, and returns the pod. On v1.38, no
-   * conditions are stored as {@code Healthy}.
+   * Replaces the health of one volume in the status of a pod, as the kubelet does.
    *
-   * @param volume the name of the volume in the pod
-   * @see #setHealth
+   * @param volume the name of the volume in the pod's spec
+   * @param since the {@code lastTransitionTime}
+   * @param conditions the conditions; pass none for a healthy volume, which removes the stored
+   *     health on v1.37 and stores {@code Healthy} on v1.38
+   * @return the updated pod
+   * @throws IllegalArgumentException if the pod does not exist, or the conditions are invalid
+   * @throws IllegalStateException if the CSIVolumeHealth feature gate is disabled
    */
   public Pod setPodHealth(
       String namespace,
@@ -313,14 +370,18 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * Stores the health of a driver's storage on a node, as the kubelet does, and returns the
-   * CSINode. On v1.38, no conditions are stored as {@code StorageHealthy}, and a condition without
-   * a time gets the current one.
+   * Replaces the storage health of one driver in the status of a CSINode, as the kubelet does.
    *
-   * <p>If the CSINode is missing, this method creates it and from then on registers each given
-   * driver in it. Any other CSINode keeps its spec, so you can test a deregistered driver.
+   * <p>If the CSINode does not exist, this method creates it, and from then on registers in it each
+   * driver that you pass. A CSINode that was created in any other way keeps its spec, so you can
+   * test a deregistered driver.
    *
-   * @see #setHealth
+   * @param conditions the conditions; pass none for healthy storage, which removes the stored
+   *     health on v1.37 and stores {@code StorageHealthy} on v1.38. On v1.38, a condition without a
+   *     transition time gets the current time
+   * @return the updated CSINode
+   * @throws IllegalArgumentException if the conditions are invalid
+   * @throws IllegalStateException if the CSIVolumeHealth feature gate is disabled
    */
   public CsiNode setStorageHealth(
       String node, String driver, StorageHealthCondition... conditions) {
@@ -329,27 +390,27 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * A claim as stored, with its health.
+   * Returns a stored PVC, including its health.
    *
-   * @throws IllegalArgumentException if there is none
+   * @throws IllegalArgumentException if the PVC does not exist
    */
   public Claim claim(String namespace, String name) {
     return Claim.parse(require(CLAIMS, namespace, name));
   }
 
   /**
-   * A pod as stored, with the health of its volumes.
+   * Returns a stored pod, including the health of its volumes.
    *
-   * @throws IllegalArgumentException if there is none
+   * @throws IllegalArgumentException if the pod does not exist
    */
   public Pod pod(String namespace, String name) {
     return Pod.parse(require(PODS, namespace, name));
   }
 
   /**
-   * A CSINode as stored, with the health of its storage.
+   * Returns a stored CSINode, including the storage health of its drivers.
    *
-   * @throws IllegalArgumentException if there is none
+   * @throws IllegalArgumentException if the CSINode does not exist
    */
   public CsiNode csiNode(String name) {
     return CsiNode.parse(require(CSI_NODES, "", name));
@@ -360,24 +421,27 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * Turns the feature gate CSIVolumeHealth on or off; at the start it is on. While it is off,
-   * writes of health succeed, but the health is dropped unless the object already holds some.
+   * Enables or disables the CSIVolumeHealth feature gate, which is enabled by default. While it is
+   * disabled, a client's writes succeed, but the server drops their health unless the object
+   * already has some.
    */
   public void setVolumeHealthEnabled(boolean enabled) {
     writes.setHealthEnabled(enabled);
   }
 
-  /** Whether the feature gate CSIVolumeHealth is on. */
+  /** Returns whether the CSIVolumeHealth feature gate is enabled. */
   public boolean isVolumeHealthEnabled() {
     return writes.isHealthEnabled();
   }
 
   /**
-   * Makes the next requests of some kind fail. If a request matches several calls of this method,
-   * the earliest counts.
+   * Injects a fault into the next matching HTTP requests. If several pending faults match a
+   * request, the one that was added first applies. Check {@link #unusedFaults} to verify that the
+   * fault was triggered.
    *
-   * @param times how many requests, at least 1
-   * @param matching which requests, such as {@link ApiRequest#matching}
+   * @param times how many requests get the fault
+   * @param matching selects the requests; see {@link ApiRequest#matching}
+   * @throws IllegalArgumentException if {@code times} is less than 1
    */
   public void failNext(int times, Predicate<ApiRequest> matching, Fault fault) {
     String caller =
@@ -389,29 +453,33 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * The faults that no request has met so far, each with the line that called {@link #failNext}. A
-   * test that relies on one of them has tested nothing.
+   * Returns the faults that no request has triggered yet, each with the source line that called
+   * {@link #failNext}. Assert that this is empty, because a fault that is never triggered tests
+   * nothing.
    *
-   * <p>{@link #close} logs them as warnings, not as errors: a fault may also stand for a request
-   * that must not come.
+   * <p>{@link #close} logs unused faults as warnings rather than failing, because a test may also
+   * use a fault to guard against a request that must not be sent.
    */
   public List<String> unusedFaults() {
     return faults.unused();
   }
 
-  /** Forgets all faults that are still to come. */
+  /** Removes all pending faults that were added with {@link #failNext}. */
   public void clearFaults() {
     faults.clear();
   }
 
-  /** Ends all open watches, as a restart does. Clients can continue where they were. */
+  /**
+   * Closes all open watches, as an API server restart does. Clients can resume from their last
+   * resource version.
+   */
   public void closeWatches() {
     store.closeWatches();
   }
 
   /**
-   * Ends all open watches, and makes all resource versions so far too old to watch from: clients
-   * get 410 Gone and must list again.
+   * Closes all open watches and expires the resource versions so far, so that clients that resume
+   * get 410 Gone and must relist.
    */
   public void expireWatches() {
     store.forgetChanges();
@@ -419,9 +487,9 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * Makes it do what a real server may do, but rarely does: a list with a {@code limit} gets an
-   * empty page and then one object per page, and a watch that allows bookmarks gets one after each
-   * change.
+   * Enables or disables read behavior that is valid but rare on a real server. When enabled, a list
+   * with a {@code limit} returns an empty page and then one object per page, and a watch that
+   * allows bookmarks gets one after each change. It is disabled by default.
    */
   public void setUnusualReads(boolean enabled) {
     api.lists.hasShortPages = enabled;
@@ -429,34 +497,40 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * The requests that it has rejected, each with its reason. Injected faults are not among them.
+   * Returns a description of each HTTP request that the server has rejected, with the reason.
+   * Requests with an injected fault are not included.
    */
   public List<String> rejections() {
     return List.copyOf(rejections);
   }
 
   /**
-   * The requests so far in the order of their answers, those that failed included. Whoever sees
-   * what a request changed finds it here.
+   * Returns the HTTP requests so far, including failed ones, in the order in which the server
+   * processed them. A request is recorded before its effect becomes visible.
    */
   public List<ApiRequest> requests() {
     return List.copyOf(requests);
   }
 
-  /** Counts requests; the arguments are those of {@link ApiRequest#matching}. */
+  /**
+   * Returns the number of recorded {@link #requests()} that match. The arguments are those of
+   * {@link ApiRequest#matching}, such as {@code ("patch", "persistentvolumeclaims", "status")}.
+   *
+   * @throws IllegalArgumentException if no request could match
+   */
   public long requestCount(String verb, String resource, String subresource) {
     return requests.stream().filter(ApiRequest.matching(verb, resource, subresource)).count();
   }
 
-  /** Forgets all requests. */
+  /** Clears the recorded {@link #requests()} and {@link #rejections()}. */
   public void clearRequests() {
     requests.clear();
     rejections.clear();
   }
 
   /**
-   * Ends all watches, connections and answers that are held up, and frees the port. Warns of {@link
-   * #unusedFaults}.
+   * Stops the server: closes all watches and connections, including those with a delayed or hanging
+   * response, and frees the port. Logs a warning for each of the {@link #unusedFaults}.
    */
   @Override
   public void close() {

@@ -22,15 +22,53 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
 
 /**
- * jqwik generators for volume and storage health. {@code @ForAll} finds them by type; add {@link
- * Invalid} for invalid values.
+ * jqwik generators for volume and storage health. With the testkit and {@code net.jqwik:jqwik} on
+ * the class path, {@code @ForAll} finds them by parameter type, without any setup. This property
+ * checks that a reconciler is idempotent:
  *
- * <p>Without the annotation values are valid, except that one in six reports and {@link
- * VolumeHealth} messages is made of invalid conditions.
+ * <pre>{@code
+ * @Property
+ * void repeatingAReportChangesNothing(
+ *     @ForAll VolumeHealthStatus stored, @ForAll VolumeHealthReport report) {
+ *   Instant now = Instant.parse("2026-01-01T00:00:00Z");
+ *   // Call your own reconciler here.
+ *   VolumeHealthStatus once = HealthReconciler.reconcile(stored, report, now);
+ *   VolumeHealthStatus twice = HealthReconciler.reconcile(once, report, now.plusSeconds(60));
+ *   assertEquals(once, twice);
+ * }
+ * }</pre>
  *
- * <p>Valid values stay valid while they shrink, and invalid ones stay invalid. Boundary cases, such
- * as 16 conditions or texts at their size limit, are frequent. Transition times are at most about a
- * day before 2026-01-01T00:00:00Z.
+ * <p>Those two parameters are generated independently. Most reconciler bugs only appear when the
+ * report is equal or close to the stored status; to get such pairs, declare a single
+ * {@code @ForAll} {@link VolumeUpdate} parameter instead.
+ *
+ * <h2>Supported parameter types</h2>
+ *
+ * <ul>
+ *   <li>Volume health: {@link VolumeHealthCondition}, {@link VolumeHealthReport}, {@link
+ *       VolumeHealthStatus} and {@link VolumeUpdate}.
+ *   <li>Storage health: {@link StorageHealthCondition}, {@link StorageHealthReport}, {@link
+ *       StorageHealthStatus} and {@link StorageUpdate}.
+ *   <li>Kubernetes objects: {@link Claim}, {@link Pod} and {@link CsiNode}.
+ *   <li>CSI messages: {@link VolumeHealth}, {@link ControllerGetVolumeHealthResponse}, {@link
+ *       ControllerListVolumeHealthResponse}, {@link NodeGetVolumeHealthResponse} and {@link
+ *       NodeGetStorageHealthResponse}.
+ * </ul>
+ *
+ * <p>To customize a generator, call the methods of this class from a jqwik {@code @Provide} method,
+ * and name that method in {@code @ForAll("name")}. For example, {@code
+ * volumeUpdates(volumeStatuses(KubernetesVersion.V1_37))} limits the stored statuses to Kubernetes
+ * v1.37; the default is v1.38.
+ *
+ * <h2>Generated values</h2>
+ *
+ * <p>Annotate a parameter with {@link Invalid} to get invalid values. Without it, values are valid,
+ * except that one in six reports and {@code VolumeHealth} messages is built from invalid
+ * conditions. Valid values stay valid while they shrink, and invalid ones stay invalid.
+ *
+ * <p>Boundary cases, such as 16 conditions or texts at their size limit, are frequent. Transition
+ * times are at most about a day before 2026-01-01T00:00:00Z, so use that time or a later one as the
+ * current time.
  */
 public final class HealthArbitraries {
 
@@ -44,9 +82,12 @@ public final class HealthArbitraries {
   private static final Arbitrary<Step<StorageHealthCondition>> STORAGE_STEPS = Step.any(STORAGE);
 
   /**
-   * Stored volume health and what the driver reports next.
+   * The input of one reconciliation: stored volume health, and the conditions that the driver
+   * reports next. As a {@code @ForAll} parameter, the report is usually equal or close to the
+   * stored status. With {@link Invalid}, the reported conditions are invalid and unrelated to it.
    *
-   * @param reported the conditions in the driver's order
+   * @param stored the status that Kubernetes currently stores
+   * @param reported the reported conditions, in the driver's order
    */
   public record VolumeUpdate(VolumeHealthStatus stored, List<VolumeHealthCondition> reported) {
 
@@ -54,16 +95,19 @@ public final class HealthArbitraries {
       reported = List.copyOf(reported);
     }
 
-    /** The reported conditions as a report, which sorts them. */
+    /** Returns the reported conditions as a report, which sorts them. */
     public VolumeHealthReport report() {
       return VolumeHealthReport.of(reported);
     }
   }
 
   /**
-   * Stored storage health and what the driver reports next.
+   * The input of one reconciliation: stored storage health, and the conditions that the driver
+   * reports next. As a {@code @ForAll} parameter, the report is usually equal or close to the
+   * stored status. With {@link Invalid}, the reported conditions are invalid and unrelated to it.
    *
-   * @param reported the conditions in the driver's order
+   * @param stored the status that Kubernetes currently stores
+   * @param reported the reported conditions, in the driver's order
    */
   public record StorageUpdate(StorageHealthStatus stored, List<StorageHealthCondition> reported) {
 
@@ -71,7 +115,7 @@ public final class HealthArbitraries {
       reported = List.copyOf(reported);
     }
 
-    /** The reported conditions as a report, which sorts them. */
+    /** Returns the reported conditions as a report, which sorts them. */
     public StorageHealthReport report() {
       return StorageHealthReport.of(reported);
     }
@@ -79,243 +123,359 @@ public final class HealthArbitraries {
 
   private HealthArbitraries() {}
 
-  /** Adverse conditions that every API server accepts. */
+  /** Generates adverse volume conditions that every API server accepts. */
   public static Arbitrary<VolumeHealthCondition> volumeConditions() {
     return VOLUME.valid();
   }
 
-  /** Conditions with an invalid reason, an oversized message or an unrecognized status. */
+  /**
+   * Generates volume conditions with an invalid reason, an oversized message or an unrecognized
+   * status.
+   */
   public static Arbitrary<VolumeHealthCondition> invalidVolumeConditions() {
     return VOLUME.invalid();
   }
 
-  /** Up to 16 valid conditions with unique keys, in any order. */
+  /**
+   * Generates lists of up to 16 valid volume conditions, in any order. No two have the same status
+   * and reason.
+   */
   public static Arbitrary<List<VolumeHealthCondition>> volumeConditionLists() {
     return VOLUME.lists();
   }
 
-  /** Lists with an invalid condition, a duplicate key or 17 conditions. */
+  /**
+   * Generates lists of volume conditions with an invalid condition, a duplicate, or 17 conditions.
+   */
   public static Arbitrary<List<VolumeHealthCondition>> invalidVolumeConditionLists() {
     return VOLUME.invalidLists();
   }
 
-  /** Healthy, unhealthy and unknown reports. */
+  /**
+   * Generates healthy, unhealthy and unknown volume reports. The conditions of the unhealthy ones
+   * are valid.
+   */
   public static Arbitrary<VolumeHealthReport> volumeReports() {
     return Arbitraries.frequencyOf(
         Tuple.of(9, VOLUME.lists().map(VolumeHealthReport::of)),
         Tuple.of(1, Arbitraries.just(VolumeHealthReport.UNKNOWN)));
   }
 
-  /** Reports of invalid lists. A report repairs its input, so each has {@code problems()}. */
+  /**
+   * Generates volume reports from {@link #invalidVolumeConditionLists}. A report repairs its input,
+   * and lists what was wrong in {@code problems()}, which is never empty here.
+   */
   public static Arbitrary<VolumeHealthReport> invalidVolumeReports() {
     return VOLUME.invalidLists().map(VolumeHealthReport::of);
   }
 
-  /** Statuses that Kubernetes v1.38 accepts, including explicitly healthy and unknown ones. */
+  /**
+   * Generates volume statuses that Kubernetes v1.38 accepts, including explicitly healthy and
+   * unknown ones.
+   */
   public static Arbitrary<VolumeHealthStatus> volumeStatuses() {
     return volumeStatuses(KubernetesVersion.V1_38);
   }
 
-  /** Statuses that this version accepts. */
+  /** Generates volume statuses that the given Kubernetes version accepts. */
   public static Arbitrary<VolumeHealthStatus> volumeStatuses(KubernetesVersion version) {
     return Statuses.volume(Statuses.accepted(VOLUME, version), version);
   }
 
-  /** Statuses that every API server rejects: one condition is invalid, or there are 17. */
+  /**
+   * Generates volume statuses that every API server rejects, because they have an invalid condition
+   * or 17 conditions.
+   */
   public static Arbitrary<VolumeHealthStatus> invalidVolumeStatuses() {
     return Statuses.volume(Statuses.rejected(VOLUME), KubernetesVersion.V1_38);
   }
 
   /**
-   * What a driver may report next: the recognized stored conditions unchanged, reordered, with one
-   * message or status changed, or with one added or removed; no conditions; or an unrecognized one.
+   * Generates lists of conditions that a driver might report after the given status. Each list is
+   * one of these:
+   *
+   * <ul>
+   *   <li>the recognized stored conditions, unchanged or reordered
+   *   <li>those conditions with one message or status changed, or with one condition added or
+   *       removed
+   *   <li>no conditions
+   *   <li>a single unrecognized condition
+   * </ul>
    */
   public static Arbitrary<List<VolumeHealthCondition>> conditionsNear(VolumeHealthStatus stored) {
     return VOLUME_STEPS.map(step -> step.from(stored.conditions()));
   }
 
-  /** Reports of {@link #conditionsNear(VolumeHealthStatus)}. */
+  /**
+   * Generates reports that a driver might send after the given status, from the lists of {@link
+   * #conditionsNear(VolumeHealthStatus)}.
+   */
   public static Arbitrary<VolumeHealthReport> reportsNear(VolumeHealthStatus stored) {
     return conditionsNear(stored).map(VolumeHealthReport::of);
   }
 
-  /** These statuses, each with a report near it. */
+  /**
+   * Generates pairs of a stored status from the given generator and a report that is {@linkplain
+   * #conditionsNear(VolumeHealthStatus) equal or close} to it.
+   */
   public static Arbitrary<VolumeUpdate> volumeUpdates(Arbitrary<VolumeHealthStatus> statuses) {
     return Combinators.combine(statuses, VOLUME_STEPS)
         .as((stored, step) -> new VolumeUpdate(stored, step.from(stored.conditions())));
   }
 
-  /** Adverse conditions that every API server accepts. */
+  /** Generates adverse storage conditions that every API server accepts. */
   public static Arbitrary<StorageHealthCondition> storageConditions() {
     return STORAGE.valid();
   }
 
-  /** Conditions with an invalid reason, an oversized message or an unrecognized status. */
+  /**
+   * Generates storage conditions with an invalid reason, an oversized message or an unrecognized
+   * status.
+   */
   public static Arbitrary<StorageHealthCondition> invalidStorageConditions() {
     return STORAGE.invalid();
   }
 
-  /** Up to 16 valid conditions with unique keys, in any order. */
+  /**
+   * Generates lists of up to 16 valid storage conditions, in any order. No two have the same
+   * status, reason and modes.
+   */
   public static Arbitrary<List<StorageHealthCondition>> storageConditionLists() {
     return STORAGE.lists();
   }
 
-  /** Lists with an invalid condition, a duplicate key or 17 conditions. */
+  /**
+   * Generates lists of storage conditions with an invalid condition, a duplicate, or 17 conditions.
+   */
   public static Arbitrary<List<StorageHealthCondition>> invalidStorageConditionLists() {
     return STORAGE.invalidLists();
   }
 
-  /** Healthy, unhealthy and unknown reports. */
+  /**
+   * Generates healthy, unhealthy and unknown storage reports. The conditions of the unhealthy ones
+   * are valid.
+   */
   public static Arbitrary<StorageHealthReport> storageReports() {
     return Arbitraries.frequencyOf(
         Tuple.of(9, STORAGE.lists().map(StorageHealthReport::of)),
         Tuple.of(1, Arbitraries.just(StorageHealthReport.UNKNOWN)));
   }
 
-  /** Reports of invalid lists. A report repairs its input, so each has {@code problems()}. */
+  /**
+   * Generates storage reports from {@link #invalidStorageConditionLists}. A report repairs its
+   * input, and lists what was wrong in {@code problems()}, which is never empty here.
+   */
   public static Arbitrary<StorageHealthReport> invalidStorageReports() {
     return STORAGE.invalidLists().map(StorageHealthReport::of);
   }
 
-  /** Statuses that Kubernetes v1.38 accepts, including explicitly healthy and unknown ones. */
+  /**
+   * Generates storage statuses that Kubernetes v1.38 accepts, including explicitly healthy and
+   * unknown ones.
+   */
   public static Arbitrary<StorageHealthStatus> storageStatuses() {
     return storageStatuses(KubernetesVersion.V1_38);
   }
 
-  /** Statuses that this version accepts. */
+  /** Generates storage statuses that the given Kubernetes version accepts. */
   public static Arbitrary<StorageHealthStatus> storageStatuses(KubernetesVersion version) {
     return Statuses.storage(Statuses.accepted(STORAGE, version), version);
   }
 
-  /** Statuses that every API server rejects: one condition is invalid, or there are 17. */
+  /**
+   * Generates storage statuses that every API server rejects, because they have an invalid
+   * condition or 17 conditions.
+   */
   public static Arbitrary<StorageHealthStatus> invalidStorageStatuses() {
     return Statuses.storage(Statuses.rejected(STORAGE), KubernetesVersion.V1_38);
   }
 
-  /** Like {@link #conditionsNear(VolumeHealthStatus)}. The conditions have no times. */
+  /**
+   * Generates lists of conditions that a driver might report after the given status. The conditions
+   * have no transition times. Each list is one of these:
+   *
+   * <ul>
+   *   <li>the recognized stored conditions, unchanged or reordered
+   *   <li>those conditions with one message or status changed, or with one condition added or
+   *       removed
+   *   <li>no conditions
+   *   <li>a single unrecognized condition
+   * </ul>
+   */
   public static Arbitrary<List<StorageHealthCondition>> conditionsNear(StorageHealthStatus stored) {
     return STORAGE_STEPS.map(step -> step.from(withoutTimes(stored)));
   }
 
-  /** Reports of {@link #conditionsNear(StorageHealthStatus)}. */
+  /**
+   * Generates reports that a driver might send after the given status, from the lists of {@link
+   * #conditionsNear(StorageHealthStatus)}.
+   */
   public static Arbitrary<StorageHealthReport> reportsNear(StorageHealthStatus stored) {
     return conditionsNear(stored).map(StorageHealthReport::of);
   }
 
-  /** These statuses, each with a report near it. */
+  /**
+   * Generates pairs of a stored status from the given generator and a report that is {@linkplain
+   * #conditionsNear(StorageHealthStatus) equal or close} to it.
+   */
   public static Arbitrary<StorageUpdate> storageUpdates(Arbitrary<StorageHealthStatus> statuses) {
     return Combinators.combine(statuses, STORAGE_STEPS)
         .as((stored, step) -> new StorageUpdate(stored, step.from(withoutTimes(stored))));
   }
 
-  /** Bound PVCs with these statuses. */
+  /** Generates bound PersistentVolumeClaims (PVCs) whose health comes from the given generator. */
   public static Arbitrary<Claim> claims(Arbitrary<VolumeHealthStatus> statuses) {
     return claimJson(statuses).map(Claim::parse);
   }
 
-  /** The JSON of {@link #claims}, for an API server or a Kubernetes client. */
+  /**
+   * Generates the JSON of bound PVCs whose health comes from the given generator, for an API server
+   * or a Kubernetes client.
+   */
   public static Arbitrary<String> claimJson(Arbitrary<VolumeHealthStatus> statuses) {
     return Combinators.combine(nameSuffixes(), statuses).as(Manifests::claim);
   }
 
-  /** Running pods whose one to three volumes have these statuses. */
+  /**
+   * Generates running pods with one to three volumes, whose health comes from the given generator.
+   */
   public static Arbitrary<Pod> pods(Arbitrary<VolumeHealthStatus> statuses) {
     return podJson(statuses, KubernetesVersion.V1_38).map(Pod::parse);
   }
 
-  /** The JSON of {@link #pods}, for an API server or a Kubernetes client. */
+  /**
+   * Generates the JSON of running pods with one to three volumes, for an API server or a Kubernetes
+   * client.
+   *
+   * @param statuses generates the health of each volume
+   * @param version the Kubernetes version whose status format to use
+   */
   public static Arbitrary<String> podJson(
       Arbitrary<VolumeHealthStatus> statuses, KubernetesVersion version) {
     return Combinators.combine(nameSuffixes(), statuses.list().ofMinSize(1).ofMaxSize(3))
         .as((number, volumes) -> Manifests.pod(number, volumes, version));
   }
 
-  /** CSINodes whose one or two drivers have these statuses. */
+  /**
+   * Generates CSINodes with one or two drivers, whose storage health comes from the given
+   * generator.
+   */
   public static Arbitrary<CsiNode> csiNodes(Arbitrary<StorageHealthStatus> statuses) {
     return csiNodeJson(statuses).map(CsiNode::parse);
   }
 
-  /** The JSON of {@link #csiNodes}, for an API server or a Kubernetes client. */
+  /**
+   * Generates the JSON of CSINodes with one or two drivers, for an API server or a Kubernetes
+   * client.
+   *
+   * @param statuses generates the storage health of each driver
+   */
   public static Arbitrary<String> csiNodeJson(Arbitrary<StorageHealthStatus> statuses) {
     return Combinators.combine(nameSuffixes(), statuses.list().ofMinSize(1).ofMaxSize(2))
         .as(Manifests::csiNode);
   }
 
-  /** CSI messages with exactly these conditions, neither sorted nor repaired. */
+  /**
+   * Generates CSI {@code VolumeHealth} messages with exactly the given conditions, neither sorted
+   * nor repaired.
+   */
   public static Arbitrary<VolumeHealth> volumeHealth(
       Arbitrary<List<VolumeHealthCondition>> conditions) {
     return Responses.volumes(conditions);
   }
 
-  /** Responses within the limits of both CSI and Kubernetes. */
+  /** Generates ControllerGetVolumeHealth responses within the limits of both CSI and Kubernetes. */
   public static Arbitrary<ControllerGetVolumeHealthResponse> controllerGetResponses() {
     return controllerGetResponses(Responses.validVolumes());
   }
 
-  /** Responses about these volumes. */
+  /**
+   * Generates ControllerGetVolumeHealth responses whose {@code volume_health} comes from the given
+   * generator.
+   */
   public static Arbitrary<ControllerGetVolumeHealthResponse> controllerGetResponses(
       Arbitrary<VolumeHealth> volumes) {
     return volumes.map(
         health -> ControllerGetVolumeHealthResponse.newBuilder().setVolumeHealth(health).build());
   }
 
-  /** Responses with no {@code volume_health}, no volume ID, or invalid conditions. */
+  /**
+   * Generates ControllerGetVolumeHealth responses with no {@code volume_health}, no volume ID, or
+   * invalid conditions.
+   */
   public static Arbitrary<ControllerGetVolumeHealthResponse> invalidControllerGetResponses() {
     return Responses.orEmpty(
         controllerGetResponses(Responses.invalidVolumes()),
         ControllerGetVolumeHealthResponse.getDefaultInstance());
   }
 
-  /** Responses within the limits of both CSI and Kubernetes. */
+  /** Generates NodeGetVolumeHealth responses within the limits of both CSI and Kubernetes. */
   public static Arbitrary<NodeGetVolumeHealthResponse> nodeGetResponses() {
     return nodeGetResponses(Responses.validVolumes());
   }
 
-  /** Responses about these volumes. */
+  /**
+   * Generates NodeGetVolumeHealth responses whose {@code volume_health} comes from the given
+   * generator.
+   */
   public static Arbitrary<NodeGetVolumeHealthResponse> nodeGetResponses(
       Arbitrary<VolumeHealth> volumes) {
     return volumes.map(
         health -> NodeGetVolumeHealthResponse.newBuilder().setVolumeHealth(health).build());
   }
 
-  /** Responses with no {@code volume_health}, no volume ID, or invalid conditions. */
+  /**
+   * Generates NodeGetVolumeHealth responses with no {@code volume_health}, no volume ID, or invalid
+   * conditions.
+   */
   public static Arbitrary<NodeGetVolumeHealthResponse> invalidNodeGetResponses() {
     return Responses.orEmpty(
         nodeGetResponses(Responses.invalidVolumes()),
         NodeGetVolumeHealthResponse.getDefaultInstance());
   }
 
-  /** Responses within the limits of both CSI and Kubernetes. */
+  /**
+   * Generates ControllerListVolumeHealth responses within the limits of both CSI and Kubernetes.
+   */
   public static Arbitrary<ControllerListVolumeHealthResponse> controllerListResponses() {
     return controllerListResponses(Responses.validVolumes());
   }
 
-  /** Pages of up to four of these volumes, with or without a next token. */
+  /**
+   * Generates ControllerListVolumeHealth pages with up to four volumes from the given generator,
+   * with or without a {@code next_token}.
+   */
   public static Arbitrary<ControllerListVolumeHealthResponse> controllerListResponses(
       Arbitrary<VolumeHealth> volumes) {
     return Responses.pages(volumes);
   }
 
-  /** Pages in which one entry has no volume ID, or invalid conditions. */
+  /**
+   * Generates ControllerListVolumeHealth pages in which one entry has no volume ID or invalid
+   * conditions.
+   */
   public static Arbitrary<ControllerListVolumeHealthResponse> invalidControllerListResponses() {
     return Responses.invalidPages();
   }
 
-  /** Responses within the limits of both CSI and Kubernetes. */
+  /** Generates NodeGetStorageHealth responses within the limits of both CSI and Kubernetes. */
   public static Arbitrary<NodeGetStorageHealthResponse> nodeStorageResponses() {
     return nodeStorageResponses(Conditions.storage(Limits.CSI).lists());
   }
 
   /**
-   * Responses with these conditions, neither sorted nor repaired. A condition with only one mode
-   * becomes an entry for each value of the other.
+   * Generates NodeGetStorageHealth responses with the given conditions, neither sorted nor
+   * repaired. CSI has both an access mode and a volume mode or neither, so a condition with only
+   * one of them becomes an entry for each value of the other.
    */
   public static Arbitrary<NodeGetStorageHealthResponse> nodeStorageResponses(
       Arbitrary<List<StorageHealthCondition>> conditions) {
     return conditions.map(Responses::storage);
   }
 
-  /** Responses whose conditions break a rule of CSI or Kubernetes. */
+  /**
+   * Generates NodeGetStorageHealth responses whose conditions violate a rule of CSI or Kubernetes.
+   */
   public static Arbitrary<NodeGetStorageHealthResponse> invalidNodeStorageResponses() {
     return nodeStorageResponses(Responses.invalidLists(Conditions::storage));
   }

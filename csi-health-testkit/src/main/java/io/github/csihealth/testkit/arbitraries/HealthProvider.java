@@ -55,7 +55,8 @@ import net.jqwik.api.providers.ArbitraryProvider;
 import net.jqwik.api.providers.TypeUsage;
 
 /**
- * Resolves {@code @ForAll} parameters to {@link HealthArbitraries}. jqwik loads it as a service.
+ * Resolves {@code @ForAll} parameters to the generators of {@link HealthArbitraries}. jqwik loads
+ * this class as a service, so tests do not use it directly.
  */
 public final class HealthProvider implements ArbitraryProvider {
 

@@ -7,7 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Makes a {@code @ForAll} parameter of a type in {@link HealthArbitraries} deliberately invalid.
+ * Makes jqwik generate deliberately invalid values for a {@code @ForAll} parameter, as in
+ * {@code @ForAll @Invalid VolumeHealthStatus stored}. It applies to the types that {@link
+ * HealthArbitraries} lists.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

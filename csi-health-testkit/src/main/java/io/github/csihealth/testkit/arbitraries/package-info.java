@@ -1,4 +1,23 @@
-/** Generators of health values. They need {@code net.jqwik:jqwik}, but not AssertJ. */
+/**
+ * jqwik generators for health values. They need {@code net.jqwik:jqwik}, but not AssertJ.
+ *
+ * <h2>Where to start</h2>
+ *
+ * <ul>
+ *   <li>To write a property, declare a {@code @ForAll} parameter of a type that {@link
+ *       HealthArbitraries} lists. That class has an example, and the methods for custom generators.
+ *   <li>To test how your code handles bad input, add {@link Invalid} to the parameter.
+ * </ul>
+ *
+ * <h2>Values</h2>
+ *
+ * <p>{@link HealthArbitraries.VolumeUpdate} and {@link HealthArbitraries.StorageUpdate} pair a
+ * stored status with the next report, as the input of a reconciler.
+ *
+ * <h2>Advanced</h2>
+ *
+ * <p>{@link HealthProvider} is the service through which jqwik finds the generators.
+ */
 @NullMarked
 package io.github.csihealth.testkit.arbitraries;
 

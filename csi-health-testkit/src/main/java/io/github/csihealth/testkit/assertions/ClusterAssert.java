@@ -4,7 +4,10 @@ import io.github.csihealth.testkit.apiserver.FakeCluster;
 import java.util.List;
 import org.assertj.core.api.AbstractAssert;
 
-/** Assertions on what has happened to the volumes of a {@link FakeCluster}. */
+/**
+ * Assertions on the volumes of a {@link FakeCluster}. Create them with {@link
+ * HealthAssertions#assertThat(FakeCluster)}.
+ */
 public final class ClusterAssert extends AbstractAssert<ClusterAssert, FakeCluster> {
 
   ClusterAssert(FakeCluster actual) {

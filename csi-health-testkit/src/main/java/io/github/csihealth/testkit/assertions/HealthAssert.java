@@ -15,7 +15,8 @@ import java.util.function.Predicate;
 import org.assertj.core.api.AbstractObjectAssert;
 
 /**
- * Assertions on the health of one volume or storage backend.
+ * Assertions on the health of one volume or storage backend. Create them with {@link
+ * HealthAssertions}.
  *
  * @param <A> the type of the object under test
  * @param <S> the type of a condition's status
@@ -36,8 +37,8 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
 
   /**
    * Verifies that nothing is adverse, unknown or unreadable. An object with no stored health
-   * passes, as that is how Kubernetes v1.37 stores a healthy volume; {@link #hasState}
-   * distinguishes the two.
+   * passes, because that is how Kubernetes v1.37 stores a healthy volume. To distinguish it from
+   * explicitly healthy, use {@link #hasState}.
    */
   public HealthAssert<A, S, C> isHealthy() {
     return check(health().isHealthy(), "to be healthy");
@@ -53,7 +54,10 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
     return hasState(HealthState.UNKNOWN);
   }
 
-  /** Verifies the state. An object with unreadable parts and no conditions is unknown. */
+  /**
+   * Verifies that the health has the given state. An object with unreadable parts and no conditions
+   * counts as unknown.
+   */
   public HealthAssert<A, S, C> hasState(HealthState expected) {
     return check(health().state() == expected, "to be " + expected);
   }
@@ -64,22 +68,29 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
   }
 
   /**
-   * Verifies that this condition is present, and selects it for {@link #withMessage} and {@link
-   * #since}. Of storage conditions that differ only in their modes, one must match the whole chain.
+   * Verifies that a condition with this status and reason is present, and selects it for {@link
+   * #withMessage} and {@link #since}. If several storage conditions differ only in their modes, one
+   * of them must satisfy all of the chained assertions.
    */
   public HealthAssert<A, S, C> hasCondition(S status, String reason) {
     selected = find(status, reason);
     return check(!selected.isEmpty(), "to have condition " + status + "/" + reason);
   }
 
-  /** Verifies that this condition is absent. It fails if anything is unknown or unreadable. */
+  /**
+   * Verifies that no condition has this status and reason. It also fails if anything is unknown or
+   * unreadable, because the absence is then uncertain.
+   */
   public HealthAssert<A, S, C> doesNotHaveCondition(S status, String reason) {
     return check(
         health().isCertain() && find(status, reason).isEmpty(),
         "to be known and not to have condition " + status + "/" + reason);
   }
 
-  /** Verifies all conditions with their messages and modes, ignoring order and times. */
+  /**
+   * Verifies that the conditions are exactly the given ones, including their messages and modes,
+   * but ignoring order and transition times. With an empty list, this is {@link #isHealthy}.
+   */
   public HealthAssert<A, S, C> hasExactlyConditions(List<C> expected) {
     if (expected.isEmpty()) {
       return isHealthy();
@@ -104,9 +115,9 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
   }
 
   /**
-   * Verifies the message of the selected condition.
+   * Verifies the message of the condition that {@link #hasCondition} has selected.
    *
-   * @throws IllegalStateException unless it follows {@link #hasCondition}
+   * @throws IllegalStateException if {@code hasCondition} was not called first
    */
   public HealthAssert<A, S, C> withMessage(String expected) {
     Preconditions.checkState(!selected.isEmpty(), "call hasCondition before withMessage");
@@ -114,8 +125,9 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
   }
 
   /**
-   * Verifies the {@code lastTransitionTime}, in whole seconds: that of the selected storage
-   * condition, otherwise that of the status. Reports and responses have none.
+   * Verifies the {@code lastTransitionTime}, truncated to seconds. If {@link #hasCondition} has
+   * selected a storage condition, this checks the time of that condition, and otherwise that of the
+   * status. Reports and CSI responses have no transition time, so it fails for them.
    */
   public HealthAssert<A, S, C> since(Instant expected) {
     Instant time = expected.truncatedTo(ChronoUnit.SECONDS);

@@ -22,7 +22,8 @@ import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.util.List;
 
 /**
- * AssertJ assertions for health. Import {@code assertThat} statically, beside AssertJ's own.
+ * The entry point for AssertJ assertions on health. Import {@code assertThat} statically, alongside
+ * AssertJ's own.
  *
  * <pre>{@code
  * assertThat(claim).hasCondition(INACCESSIBLE, "VolumeNotFound").since(start);
@@ -32,45 +33,48 @@ public final class HealthAssertions {
 
   private HealthAssertions() {}
 
-  /** Asserts on a volume condition. */
+  /** Returns assertions on a volume condition. */
   public static HealthConditionAssert<VolumeHealthStatusType, VolumeHealthCondition> assertThat(
       VolumeHealthCondition actual) {
     return new HealthConditionAssert<>(actual, VolumeHealthCondition::status);
   }
 
-  /** Asserts on a volume report. */
+  /** Returns assertions on a volume health report. */
   public static HealthAssert<VolumeHealthReport, VolumeHealthStatusType, VolumeHealthCondition>
       assertThat(VolumeHealthReport actual) {
     return new HealthAssert<>(actual, Observed::of, VolumeHealthCondition::status);
   }
 
-  /** Asserts on stored volume health. */
+  /** Returns assertions on a stored volume health status. */
   public static HealthAssert<VolumeHealthStatus, VolumeHealthStatusType, VolumeHealthCondition>
       assertThat(VolumeHealthStatus actual) {
     return new HealthAssert<>(
         actual, status -> Observed.of(status, List.of()), VolumeHealthCondition::status);
   }
 
-  /** Asserts on a storage condition. */
+  /** Returns assertions on a storage condition. */
   public static HealthConditionAssert<StorageHealthStatusType, StorageHealthCondition> assertThat(
       StorageHealthCondition actual) {
     return new HealthConditionAssert<>(actual, StorageHealthCondition::status);
   }
 
-  /** Asserts on a storage report. */
+  /** Returns assertions on a storage health report. */
   public static HealthAssert<StorageHealthReport, StorageHealthStatusType, StorageHealthCondition>
       assertThat(StorageHealthReport actual) {
     return new HealthAssert<>(actual, Observed::of, StorageHealthCondition::status);
   }
 
-  /** Asserts on stored storage health. */
+  /** Returns assertions on a stored storage health status. */
   public static HealthAssert<StorageHealthStatus, StorageHealthStatusType, StorageHealthCondition>
       assertThat(StorageHealthStatus actual) {
     return new HealthAssert<>(
         actual, status -> Observed.of(status, List.of()), StorageHealthCondition::status);
   }
 
-  /** Asserts on the {@link Claim#health} of a PVC, which excludes {@link Claim#nodeHealth}. */
+  /**
+   * Returns assertions on the {@link Claim#health} of a PersistentVolumeClaim (PVC). They do not
+   * cover {@link Claim#nodeHealth}.
+   */
   public static HealthAssert<Claim, VolumeHealthStatusType, VolumeHealthCondition> assertThat(
       Claim actual) {
     return new HealthAssert<>(
@@ -79,32 +83,38 @@ public final class HealthAssertions {
         VolumeHealthCondition::status);
   }
 
-  /** Asserts on the volumes of a pod. */
+  /** Returns assertions on the health of a pod's volumes. */
   public static HealthGroupAssert<Pod, VolumeHealthStatusType, VolumeHealthCondition> assertThat(
       Pod actual) {
     return new HealthGroupAssert<>(actual, ObservedGroup::of, VolumeHealthCondition::status);
   }
 
-  /** Asserts on the drivers of a CSINode. */
+  /** Returns assertions on the storage health of a CSINode's drivers. */
   public static HealthGroupAssert<CsiNode, StorageHealthStatusType, StorageHealthCondition>
       assertThat(CsiNode actual) {
     return new HealthGroupAssert<>(actual, ObservedGroup::of, StorageHealthCondition::status);
   }
 
-  /** Asserts on the volumes on one page. */
+  /** Returns assertions on the volumes on one page of a ControllerListVolumeHealth response. */
   public static HealthGroupAssert<
           ControllerListVolumeHealthResponse, VolumeHealthStatusType, VolumeHealthCondition>
       assertThat(ControllerListVolumeHealthResponse actual) {
     return new HealthGroupAssert<>(actual, ObservedGroup::of, VolumeHealthCondition::status);
   }
 
-  /** Asserts on the conditions as the driver sent them. */
+  /**
+   * Returns assertions on the conditions of a CSI {@code VolumeHealth} message, as the driver sent
+   * them.
+   */
   public static HealthAssert<VolumeHealth, VolumeHealthStatusType, VolumeHealthCondition>
       assertThat(VolumeHealth actual) {
     return new HealthAssert<>(actual, Observed::of, VolumeHealthCondition::status);
   }
 
-  /** Asserts on a response, which is unknown without {@code volume_health}. */
+  /**
+   * Returns assertions on a ControllerGetVolumeHealth response. The health is unknown if the
+   * response has no {@code volume_health}.
+   */
   public static HealthAssert<
           ControllerGetVolumeHealthResponse, VolumeHealthStatusType, VolumeHealthCondition>
       assertThat(ControllerGetVolumeHealthResponse actual) {
@@ -112,7 +122,10 @@ public final class HealthAssertions {
         actual, response -> Observed.of(response.getVolumeHealth()), VolumeHealthCondition::status);
   }
 
-  /** Asserts on a response, which is unknown without {@code volume_health}. */
+  /**
+   * Returns assertions on a NodeGetVolumeHealth response. The health is unknown if the response has
+   * no {@code volume_health}.
+   */
   public static HealthAssert<
           NodeGetVolumeHealthResponse, VolumeHealthStatusType, VolumeHealthCondition>
       assertThat(NodeGetVolumeHealthResponse actual) {
@@ -120,24 +133,27 @@ public final class HealthAssertions {
         actual, response -> Observed.of(response.getVolumeHealth()), VolumeHealthCondition::status);
   }
 
-  /** Asserts on the storage conditions as the driver sent them. */
+  /**
+   * Returns assertions on the conditions of a NodeGetStorageHealth response, as the driver sent
+   * them.
+   */
   public static HealthAssert<
           NodeGetStorageHealthResponse, StorageHealthStatusType, StorageHealthCondition>
       assertThat(NodeGetStorageHealthResponse actual) {
     return new HealthAssert<>(actual, Observed::of, StorageHealthCondition::status);
   }
 
-  /** Asserts on the PVCs, Events and deletions in an API server. */
+  /** Returns assertions on the PVCs, Events and deletions in an API server. */
   public static ServerAssert assertThat(InMemoryApiServer actual) {
     return new ServerAssert(actual);
   }
 
-  /** Asserts on the volumes of a fake cluster. */
+  /** Returns assertions on the volumes of a fake cluster. */
   public static ClusterAssert assertThat(FakeCluster actual) {
     return new ClusterAssert(actual);
   }
 
-  /** Asserts on a plan. */
+  /** Returns assertions on a reconciliation {@link Plan}. */
   public static PlanAssert assertThat(Plan actual) {
     return new PlanAssert(actual);
   }

@@ -5,9 +5,10 @@ import java.util.function.Function;
 import org.assertj.core.api.AbstractComparableAssert;
 
 /**
- * Assertions on one condition, in addition to those for any {@link Comparable}.
+ * Assertions on one condition, in addition to those for any {@link Comparable}. Create them with
+ * {@link HealthAssertions}.
  *
- * @param <S> the type of its status
+ * @param <S> the type of the condition's status
  * @param <C> the type of the condition
  */
 public final class HealthConditionAssert<S, C extends HealthCondition<C>>
@@ -20,17 +21,17 @@ public final class HealthConditionAssert<S, C extends HealthCondition<C>>
     this.statusOf = statusOf;
   }
 
-  /** Verifies the status. */
+  /** Verifies that the condition has the given status. */
   public HealthConditionAssert<S, C> hasStatus(S expected) {
     return check("status", statusOf, expected);
   }
 
-  /** Verifies the reason. */
+  /** Verifies that the condition has the given reason. */
   public HealthConditionAssert<S, C> hasReason(String expected) {
     return check("reason", C::reason, expected);
   }
 
-  /** Verifies the message. */
+  /** Verifies that the condition has exactly the given message. */
   public HealthConditionAssert<S, C> hasMessage(String expected) {
     return check("message", C::message, expected);
   }

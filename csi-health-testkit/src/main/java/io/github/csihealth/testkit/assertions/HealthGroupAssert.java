@@ -38,7 +38,12 @@ public final class HealthGroupAssert<A, S, C extends HealthCondition<C>>
     return this;
   }
 
-  /** Verifies that this pod volume, volume ID or driver exists, and continues with its health. */
+  /**
+   * Verifies that a volume or driver exists, and returns assertions on its health.
+   *
+   * @param name the name of a pod's volume, a volume ID in a list response, or the name of a driver
+   *     in a CSINode
+   */
   public HealthAssert<A, S, C> healthOf(String name) {
     Map<String, Observed<C>> members = group().members();
     Observed<C> member = members.get(name);

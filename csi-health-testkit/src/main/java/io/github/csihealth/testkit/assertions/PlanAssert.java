@@ -9,42 +9,48 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.assertj.core.api.AbstractObjectAssert;
 
-/** Assertions on a {@link Plan}. */
+/**
+ * Assertions on a reconciliation {@link Plan}. Create them with {@link
+ * HealthAssertions#assertThat(Plan)}.
+ */
 public final class PlanAssert extends AbstractObjectAssert<PlanAssert, Plan> {
 
   PlanAssert(Plan actual) {
     super(actual, PlanAssert.class);
   }
 
-  /** Verifies why the plan writes or does not. */
+  /** Verifies the plan's reason for writing or not writing. */
   public PlanAssert hasReason(Plan.Reason expected) {
     return check(plan -> plan.reason() == expected, "to have reason " + expected);
   }
 
-  /** Verifies that there is no patch to send. */
+  /** Verifies that the plan has no patch to send. */
   public PlanAssert writesNothing() {
     return check(plan -> plan.write().isEmpty(), "to write nothing");
   }
 
-  /** Verifies that there is a patch, and continues with the health that the PVC gets. */
+  /**
+   * Verifies that the plan has a patch, and returns assertions on the health that it stores on the
+   * PersistentVolumeClaim.
+   */
   public HealthAssert<VolumeHealthStatus, VolumeHealthStatusType, VolumeHealthCondition> writes() {
     check(plan -> plan.write().isPresent(), "to write");
     return HealthAssertions.assertThat(actual.write().orElseThrow().health())
         .as("%s", descriptionText());
   }
 
-  /** Verifies the delay after which to plan again. */
+  /** Verifies that the plan requests a requeue after exactly the given delay. */
   public PlanAssert looksAgainAfter(Duration expected) {
     return check(
         plan -> plan.lookAgain().equals(Optional.of(expected)), "to look again after " + expected);
   }
 
-  /** Verifies that there is no problem to log. */
+  /** Verifies that the plan has no problem to log. */
   public PlanAssert hasNoProblem() {
     return check(plan -> plan.problem().isEmpty(), "to have no problem");
   }
 
-  /** Verifies that the problem to log contains this text. */
+  /** Verifies that the plan has a problem to log, and that it contains the given text. */
   public PlanAssert hasProblemContaining(String text) {
     return check(
         plan -> plan.problem().filter(problem -> problem.contains(text)).isPresent(),

@@ -13,7 +13,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.assertj.core.api.AbstractAssert;
 
-/** Assertions on what an operator has done in an {@link InMemoryApiServer}. */
+/**
+ * Assertions on the PersistentVolumeClaims (PVCs), Events and deletions in an {@link
+ * InMemoryApiServer}. Create them with {@link HealthAssertions#assertThat(InMemoryApiServer)}.
+ */
 public final class ServerAssert extends AbstractAssert<ServerAssert, InMemoryApiServer> {
   private static final JsonMapper JSON = new JsonMapper();
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -24,7 +27,10 @@ public final class ServerAssert extends AbstractAssert<ServerAssert, InMemoryApi
     super(actual, ServerAssert.class);
   }
 
-  /** Gives each following assertion up to 30 seconds to become true. */
+  /**
+   * Makes each following assertion wait up to 30 seconds of real time to pass. An assertion that
+   * already holds returns immediately, so this does not prove that something never happens.
+   */
   public ServerAssert eventually() {
     patience = PATIENCE;
     return this;
@@ -43,9 +49,10 @@ public final class ServerAssert extends AbstractAssert<ServerAssert, InMemoryApi
   }
 
   /**
-   * Verifies that a client has deleted or evicted this object, even if it has been created again.
+   * Verifies that a client has deleted or evicted the object, even if it has since been recreated.
+   * Only the server's {@linkplain InMemoryApiServer#requests() recorded requests} count.
    *
-   * @param resource a plural, such as {@code persistentvolumeclaims} or {@code pods}
+   * @param resource a plural name, such as {@code persistentvolumeclaims} or {@code pods}
    */
   public ServerAssert hasDeleted(String resource, String namespace, String name) {
     var unused = ApiRequest.matching("delete", resource, ""); // It rejects a wrong name.
@@ -56,7 +63,10 @@ public final class ServerAssert extends AbstractAssert<ServerAssert, InMemoryApi
         () -> "deletions: " + deletions());
   }
 
-  /** Verifies that no client has deleted or evicted anything. */
+  /**
+   * Verifies that no client has deleted or evicted anything. Only the server's {@linkplain
+   * InMemoryApiServer#requests() recorded requests} count.
+   */
   public ServerAssert hasDeletedNothing() {
     return check("no deletion", () -> deletions().isEmpty(), () -> "deletions: " + deletions());
   }

@@ -6,8 +6,10 @@ import java.util.function.Function;
 import net.jqwik.api.state.ActionChain;
 
 /**
- * What happens to a cluster, one step after the other: volumes fail and recover, claims are made
- * again, watches break, the clock jumps, the feature gate closes, and the operator restarts.
+ * A random sequence of cluster events, for testing an operator in a jqwik property. In up to 20
+ * steps, volumes fail and recover, PersistentVolumeClaims (PVCs) are recreated, watches close or
+ * expire, requests fail, time passes or the clock jumps, the feature gate is toggled, and the
+ * operator restarts.
  *
  * <pre>{@code
  * @Property
@@ -18,8 +20,9 @@ import net.jqwik.api.state.ActionChain;
  * }
  * }</pre>
  *
- * <p>A minute passes after each step, and the operator can do its work. Then the check has to hold.
- * If it fails, jqwik finds out which few steps matter, and shows them.
+ * <p>After each step, the clock advances by a minute so that the operator can react, and then your
+ * check must pass. If it fails, jqwik shrinks the history to the steps that matter, and prints
+ * them. {@link LiveCluster} describes the initial objects.
  */
 public final class ClusterHistory {
 
@@ -35,17 +38,23 @@ public final class ClusterHistory {
     this(steps, cluster -> {});
   }
 
-  /** The same history of a cluster that is changed first, such as by more objects. */
+  /**
+   * Returns a history with the same steps that first prepares the cluster, for example by creating
+   * more objects.
+   *
+   * @param preparation runs once, before the operator starts and after any earlier preparation
+   */
   public ClusterHistory after(Consumer<LiveCluster> preparation) {
     return new ClusterHistory(steps, this.preparation.andThen(preparation));
   }
 
   /**
-   * Plays the history in a new cluster.
+   * Runs the history in a new cluster, and closes the operator and the cluster afterwards.
    *
-   * @param operator starts the operator. After a restart, the one before is closed
-   * @param check fails if the operator did something wrong. If the operator works in threads of its
-   *     own, such as those of an informer, the check has to wait for them
+   * @param operator starts the operator. For each restart, the previous operator is closed and this
+   *     function is called again
+   * @param check runs after each step, and throws if the operator has misbehaved. If the operator
+   *     has its own threads, such as those of an informer, the check must wait for them
    */
   public void play(
       Function<LiveCluster, ? extends AutoCloseable> operator, Consumer<LiveCluster> check) {
@@ -66,7 +75,7 @@ public final class ClusterHistory {
     }
   }
 
-  /** The steps so far. */
+  /** Returns the steps that have run so far. */
   @Override
   public String toString() {
     return steps.transformations().toString();

@@ -8,7 +8,11 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.providers.ArbitraryProvider;
 import net.jqwik.api.providers.TypeUsage;
 
-/** Tells jqwik how to make clusters and their parts. jqwik finds it on the class path. */
+/**
+ * Resolves {@code @ForAll} parameters of the types {@link TestCluster}, {@link TestCluster.Volume},
+ * {@link TestCluster.Node} and {@link ClusterHistory}. jqwik loads this class as a service, so
+ * tests do not use it directly.
+ */
 public final class ClusterProvider implements ArbitraryProvider {
 
   private static final Arbitrary<TestCluster> CLUSTERS = Clusters.clusters();

@@ -21,10 +21,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster in which an operator works while a {@link ClusterHistory} is played. It has the claims
- * {@code data-db-0} and {@code data-db-1} of a StatefulSet {@code db} in the namespace {@code
- * shop}, {@code data-db-1-0} of a StatefulSet {@code db-1} there, and {@code data-db-0} in {@code
- * bank}. There are no pods and no StatefulSets, unless the test creates them.
+ * The cluster in which your operator runs during {@link ClusterHistory#play}. It starts with four
+ * bound PersistentVolumeClaims (PVCs), named as a StatefulSet would name them:
+ *
+ * <ul>
+ *   <li>{@code data-db-0} and {@code data-db-1} in the namespace {@code shop}, for a StatefulSet
+ *       {@code db}
+ *   <li>{@code data-db-1-0} in {@code shop}, for a StatefulSet {@code db-1}
+ *   <li>{@code data-db-0} in the namespace {@code bank}
+ * </ul>
+ *
+ * <p>There are no pods or StatefulSets unless you create them, for example in {@link
+ * ClusterHistory#after}.
  */
 public final class LiveCluster {
 
@@ -60,17 +68,17 @@ public final class LiveCluster {
     }
   }
 
-  /** The API server, which goes by the clock. */
+  /** Returns the cluster's API server, which uses the cluster's {@link #clock()}. */
   public InMemoryApiServer server() {
     return server;
   }
 
-  /** The time in the cluster, which an operator has to use, too. */
+  /** Returns the cluster's simulated clock. Your operator must use it too. */
   public ManualClock clock() {
     return clock;
   }
 
-  /** The claims as they are now, by namespace and name. */
+  /** Returns the current PVCs, sorted by namespace and name. */
   public List<Claim> claims() {
     return server.list(CLAIMS).stream().map(Claim::parse).toList();
   }
@@ -160,7 +168,7 @@ public final class LiveCluster {
     }
   }
 
-  /** The time, and a line for each claim. */
+  /** Returns the current time, and one line for each PVC. */
   @Override
   public String toString() {
     return claims().stream()

@@ -20,18 +20,22 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A small cluster whose objects belong together: the volumes of a CSI driver, with their claims,
- * their pods and the health that the driver reports.
+ * An immutable snapshot of a small, consistent cluster: the volumes of a CSI driver with their
+ * PersistentVolumeClaims (PVCs) and pods, and the health that the driver reports. To get random
+ * ones, declare a {@code @ForAll TestCluster} parameter in a jqwik property.
  *
- * <p>Most claims are bound, and most reports are like what is stored, with a small change. Some are
- * not: a claim was created anew, a volume is of another driver, a newer server has stored health
- * that is {@code Unknown} here, or a report breaks the rules of CSI.
+ * <p>Most PVCs are bound, and most reports are equal or close to the stored health. The rest are
+ * edge cases: a PVC is Pending or was recreated, a volume belongs to another driver, a newer API
+ * server has stored a status that this library reads as {@code Unknown}, or a report violates the
+ * CSI specification.
  *
  * @param driver the name of the CSI driver
- * @param now a time shortly before or after the stored transitions. An operator has to go by it,
- *     such as by {@code new ManualClock(cluster.now())}
- * @param others the JSON of what is easily mixed up with the volumes: more pods that use the same
- *     claims, and healthy claims of the same names in another namespace
+ * @param now the current time, which can be before or after the stored transition times. The code
+ *     under test must use it, for example through {@code new ManualClock(cluster.now())}
+ * @param volumes the volumes, each with its PVC, pod and reported health
+ * @param nodes the nodes on which the driver runs
+ * @param others the JSON of objects that are easily confused with those of the volumes: more pods
+ *     that use the same PVCs, and healthy PVCs with the same names in another namespace
  */
 public record TestCluster(
     String driver, Instant now, List<Volume> volumes, List<Node> nodes, List<String> others) {
@@ -42,19 +46,19 @@ public record TestCluster(
     others = ImmutableList.copyOf(others);
   }
 
-  /** A cluster without other objects. */
+  /** Creates a cluster with no {@link #others()}. */
   public TestCluster(String driver, Instant now, List<Volume> volumes, List<Node> nodes) {
     this(driver, now, volumes, nodes, List.of());
   }
 
-  /** What the driver reports, by volume handle. */
+  /** Returns the driver's report for each volume, keyed by volume handle. */
   public Map<String, VolumeHealthReport> reports() {
     return volumes.stream()
         .collect(
             ImmutableMap.toImmutableMap(volume -> volume.health().getVolumeId(), Volume::report));
   }
 
-  /** The JSON of all objects, such as for {@code InMemoryApiServer.create}. */
+  /** Returns the JSON of all objects, for example to pass to {@code InMemoryApiServer.create}. */
   public List<String> objects() {
     return Stream.of(
             volumes.stream()
@@ -66,7 +70,7 @@ public record TestCluster(
         .toList();
   }
 
-  /** The driver and the time, and a line for each volume and node. */
+  /** Returns the driver and the time, and one line for each volume and node. */
   @Override
   public String toString() {
     return Stream.of(volumes, nodes)
@@ -76,32 +80,37 @@ public record TestCluster(
   }
 
   /**
-   * A volume and what belongs to it, as the API server sends it.
+   * A volume of a {@link TestCluster}: its Kubernetes objects as the API server returns them, and
+   * its health as the driver reports it.
    *
-   * @param claimJson the claim for the volume
-   * @param volumeJson the persistent volume
-   * @param podJson a pod that uses the claim
-   * @param health what the driver sends about the volume
+   * @param claimJson the JSON of the PVC
+   * @param volumeJson the JSON of the PersistentVolume
+   * @param podJson the JSON of a pod that uses the PVC
+   * @param health the CSI message that the driver sends for the volume
    */
   public record Volume(String claimJson, String volumeJson, String podJson, VolumeHealth health) {
 
+    /** Returns the parsed PVC, including its stored health. */
     public Claim claim() {
       return Claim.parse(claimJson);
     }
 
+    /** Returns the parsed PersistentVolume. */
     public PersistentVolume volume() {
       return PersistentVolume.parse(volumeJson);
     }
 
+    /** Returns the parsed pod. */
     public Pod pod() {
       return Pod.parse(podJson);
     }
 
+    /** Returns the driver's {@link #health()} message as a report. */
     public VolumeHealthReport report() {
       return HealthMapping.toReport(health);
     }
 
-    /** What is stored and what the driver reports, in one line. */
+    /** Returns the stored and the reported health, on one line. */
     @Override
     public String toString() {
       String binding =
@@ -114,22 +123,24 @@ public record TestCluster(
   }
 
   /**
-   * A node on which the driver runs.
+   * A node of a {@link TestCluster}, on which the driver runs.
    *
-   * @param csiNodeJson the CSINode, as the API server sends it
-   * @param health what the driver sends about its storage backends
+   * @param csiNodeJson the JSON of the CSINode, as the API server returns it
+   * @param health the driver's response about its storage backends
    */
   public record Node(String csiNodeJson, NodeGetStorageHealthResponse health) {
 
+    /** Returns the parsed CSINode, including its stored health. */
     public CsiNode csiNode() {
       return CsiNode.parse(csiNodeJson);
     }
 
+    /** Returns the driver's {@link #health()} response as a report. */
     public StorageHealthReport report() {
       return HealthMapping.toReport(health);
     }
 
-    /** What is stored and what the driver reports, in one line. */
+    /** Returns the stored and the reported health, on one line. */
     @Override
     public String toString() {
       List<StorageHealthCondition> stored =

@@ -1,10 +1,10 @@
 /**
- * Random clusters and their histories for tests with jqwik. With {@code net.jqwik:jqwik} on the
- * class path, a property can ask for a {@link io.github.csihealth.testkit.cluster.TestCluster}:
+ * Random clusters and cluster histories for jqwik properties. With {@code net.jqwik:jqwik} on the
+ * class path, declare a {@code @ForAll} parameter:
  *
  * <pre>{@code
  * @Property
- * void anUnboundClaimIsLeftAlone(@ForAll TestCluster cluster) {
+ * void anUnboundPvcIsLeftAlone(@ForAll TestCluster cluster) {
  *   for (TestCluster.Volume volume : cluster.volumes()) {
  *     Plan plan =
  *         writer.plan(volume.claimJson(), volume.volumeJson(), cluster.reports(), cluster.now());
@@ -13,12 +13,24 @@
  * }
  * }</pre>
  *
- * <p>A {@link io.github.csihealth.testkit.cluster.ClusterHistory} tries an operator while things
- * change.
+ * <h2>Where to start</h2>
  *
- * <p>A property can also ask for a single value out of a cluster: a {@code TestCluster.Volume} or a
- * {@code TestCluster.Node}. For other values, see {@link
- * io.github.csihealth.testkit.arbitraries.HealthArbitraries}.
+ * <ul>
+ *   <li>To test a reconciler on a snapshot of a cluster, use {@link TestCluster}.
+ *   <li>To test a running operator while the cluster changes, use {@link ClusterHistory}, which
+ *       passes it a {@link LiveCluster}.
+ *   <li>To generate individual health values, use {@link
+ *       io.github.csihealth.testkit.arbitraries.HealthArbitraries}.
+ * </ul>
+ *
+ * <h2>Values</h2>
+ *
+ * <p>{@link TestCluster.Volume} and {@link TestCluster.Node} are the parts of a snapshot. Each can
+ * also be a {@code @ForAll} parameter.
+ *
+ * <h2>Advanced</h2>
+ *
+ * <p>{@link ClusterProvider} is the service through which jqwik finds the generators.
  */
 @NullMarked
 package io.github.csihealth.testkit.cluster;

@@ -13,15 +13,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries the rules for health on a CSI driver.
+ * Checks the health RPCs of a CSI driver against the conformance rules. To run the rules as JUnit
+ * tests, extend {@link DriverConformanceTest}.
  *
  * <pre>{@code
  * List<RuleResult> results = DriverConformance.of(channel).faults(myFaults).run();
  * }</pre>
  *
- * <p>Most rules need a volume with a fault. If the driver offers CREATE_DELETE_VOLUME, the volumes
- * are created and published for each rule, and deleted afterwards. Nothing else may be wrong with
- * the storage meanwhile.
+ * <p>Most rules need an unhealthy volume, and so a {@link FaultInjector}. If the driver has the
+ * CREATE_DELETE_VOLUME capability, volumes are created and published for each rule, and deleted
+ * afterwards; otherwise, pass existing ones to {@link #volumes(List)}. The storage must have no
+ * other faults during the run.
  */
 public final class DriverConformance {
 
@@ -53,21 +55,27 @@ public final class DriverConformance {
     this.channel = channel;
   }
 
-  /** Tries the driver behind this channel. */
+  /**
+   * Creates a conformance check for the driver on the given channel. Configure it, then call {@link
+   * #run()}.
+   */
   public static DriverConformance of(Channel channel) {
     return new DriverConformance(channel);
   }
 
-  /** Sets what makes faults. Without it, the rules that need one are INCONCLUSIVE. */
+  /**
+   * Sets the injector that makes volumes and storage unhealthy. Without one, the rules that need a
+   * fault are {@link Verdict#INCONCLUSIVE}.
+   */
   public DriverConformance faults(FaultInjector faults) {
     this.faults = faults;
     return this;
   }
 
   /**
-   * Sets existing healthy volumes to use instead of new ones. Three are enough for all rules. The
-   * rules about NodeGetVolumeHealth are INCONCLUSIVE if they are not published on the driver's
-   * node.
+   * Sets existing, healthy volumes to use instead of creating new ones. Three are enough for all
+   * rules. The NodeGetVolumeHealth rules are {@link Verdict#INCONCLUSIVE} unless the volumes are
+   * published on the driver's node.
    */
   public DriverConformance volumes(List<String> volumeIds) {
     this.volumes = List.copyOf(volumeIds);
@@ -75,8 +83,8 @@ public final class DriverConformance {
   }
 
   /**
-   * Sets secrets to send with all calls that take them, the health calls included. No result tells
-   * them, even if the driver repeats them.
+   * Sets the secrets to send with every RPC that accepts them, including the health RPCs. They are
+   * redacted from the results, even if the driver echoes them.
    */
   public DriverConformance secrets(Map<String, String> secrets) {
     this.secrets = Map.copyOf(secrets);
@@ -94,8 +102,8 @@ public final class DriverConformance {
   }
 
   /**
-   * Sets the absolute paths at which existing {@link #volumes} are published, by volume ID. Only
-   * the NodeGetVolumeStats rules of {@link #volumeConditions} use them.
+   * Sets the absolute paths at which existing {@link #volumes(List)} are published, by volume ID.
+   * Only the NodeGetVolumeStats rules of {@link #volumeConditions} use them.
    *
    * @throws IllegalArgumentException if a path is not absolute
    */
@@ -107,18 +115,26 @@ public final class DriverConformance {
     return this;
   }
 
-  /** Sets how long a call may take. The default is 15 seconds. */
+  /** Sets the timeout for each RPC. The default is 15 seconds. */
   public DriverConformance timeout(Duration timeout) {
     this.timeout = timeout;
     return this;
   }
 
-  /** Tries all rules, one after the other. */
+  /**
+   * Checks all rules sequentially, and returns one result for each. A violation is returned as a
+   * result, not thrown.
+   */
   public List<RuleResult> run() {
     return run(result -> {});
   }
 
-  /** Tries all rules, one after the other, and passes on each result at once. */
+  /**
+   * Checks all rules sequentially, and returns one result for each. A violation is returned as a
+   * result, not thrown.
+   *
+   * @param progress receives each result as soon as its rule has been checked
+   */
   public List<RuleResult> run(Consumer<RuleResult> progress) {
     return selectedRules().map(this::check).peek(progress).toList();
   }

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * The rules of {@link DriverConformance} as JUnit tests.
+ * A JUnit base class that runs each rule of {@link DriverConformance} as a test. Extend it, and
+ * implement {@link #driver}:
  *
  * <pre>{@code
  * class MyDriverTest extends DriverConformanceTest {
@@ -21,17 +22,20 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * }
  * }</pre>
  *
- * <p>{@code docs/driver-conformance.md} has a complete one.
+ * <p>See {@code docs/driver-conformance.md} for a complete example.
  *
- * <p>A test fails if the driver breaks its rule, or if the rule could not be checked, as when the
- * driver is unreachable or no RPC shows an injected fault. It is aborted if the driver lacks the
- * capability, or if you left out what the rule needs, such as a {@link FaultInjector} method. A
- * broken optional rule is published as a report entry, and its test passes. The rules share
- * volumes, so they never run concurrently.
+ * <p>A test fails if the driver violates its rule, or if the rule could not be checked, as when the
+ * driver is unreachable or no RPC reports an injected fault. It is aborted if the driver lacks the
+ * capability, or if you did not provide what the rule needs, such as a {@link FaultInjector}
+ * method. A violation of an optional rule is published as a JUnit report entry, and its test
+ * passes. The rules share volumes, so they never run concurrently.
  */
 public abstract class DriverConformanceTest {
 
-  /** The driver to test. It is called once, before the first rule. */
+  /**
+   * Returns the configured conformance check for the driver under test. It is called once, before
+   * the first rule.
+   */
   protected abstract DriverConformance driver() throws Exception;
 
   @TestFactory

@@ -1,30 +1,41 @@
 package io.github.csihealth.testkit.conformance;
 
 /**
- * Makes real faults in the storage behind a driver, since most rules are about unhealthy volumes.
- * Implement the methods for what the driver reports: volumes, storage backends or both.
+ * Injects real faults into the storage behind a driver, because most conformance rules need an
+ * unhealthy volume. Implement the methods for the health that your driver reports: volumes, storage
+ * backends or both. By default, each method throws {@link UnsupportedOperationException}.
  *
- * <p>When a method returns, the driver must know of the change: its next answer has to show it. If
- * a method throws, the rule is {@link Verdict#INCONCLUSIVE}.
+ * <p>A method must not return until the driver's next response will reflect the change. If a method
+ * throws, the rule is {@link Verdict#INCONCLUSIVE}.
  */
 public interface FaultInjector {
 
-  /** Makes a fault that the driver reports for this volume until {@link #recoverVolume}. */
+  /**
+   * Injects a fault that the driver reports for the volume until {@link #recoverVolume} is called.
+   */
   default void degradeVolume(String volumeId) throws Exception {
     throw new UnsupportedOperationException("degradeVolume is not implemented");
   }
 
-  /** Ends the fault of this volume. */
+  /**
+   * Removes the fault that {@link #degradeVolume} injected, so that the volume is healthy again.
+   */
   default void recoverVolume(String volumeId) throws Exception {
     throw new UnsupportedOperationException("recoverVolume is not implemented");
   }
 
-  /** Makes a fault that the driver reports for its storage until {@link #recoverStorage}. */
+  /**
+   * Injects a fault that the driver reports for its storage backend until {@link #recoverStorage}
+   * is called.
+   */
   default void degradeStorage() throws Exception {
     throw new UnsupportedOperationException("degradeStorage is not implemented");
   }
 
-  /** Ends the fault of the storage. */
+  /**
+   * Removes the fault that {@link #degradeStorage} injected, so that the storage backend is healthy
+   * again.
+   */
   default void recoverStorage() throws Exception {
     throw new UnsupportedOperationException("recoverStorage is not implemented");
   }

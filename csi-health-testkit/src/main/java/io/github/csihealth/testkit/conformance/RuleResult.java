@@ -3,17 +3,18 @@ package io.github.csihealth.testkit.conformance;
 import java.time.Duration;
 
 /**
- * How a driver did on one rule.
+ * The result of checking one conformance rule against a driver.
  *
- * @param rule the rule in words
- * @param source where the rule is written
- * @param detail what went wrong; empty if the driver passed
- * @param time how long it took
+ * @param rule the description of the rule
+ * @param source where the rule is specified
+ * @param verdict the outcome of the check
+ * @param detail why the rule did not pass; empty if it did
+ * @param time how long the check took
  */
 public record RuleResult(
     String rule, String source, Verdict verdict, String detail, Duration time) {
 
-  /** The verdict and the rule, and the detail on a second line. */
+  /** Returns the verdict and the rule, followed by any detail on a second line. */
   @Override
   public String toString() {
     String line = "%-12s  %s".formatted(verdict, rule);

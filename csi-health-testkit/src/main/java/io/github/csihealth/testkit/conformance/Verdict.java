@@ -1,18 +1,22 @@
 package io.github.csihealth.testkit.conformance;
 
-/** How a driver did on a rule. */
+/** The outcome of checking one conformance rule against a driver. */
 public enum Verdict {
+  /** The driver satisfies the rule. */
   PASS,
 
-  /** The driver breaks an optional rule, or only another of its RPCs reports the injected fault. */
+  /**
+   * The driver violates an optional rule, or reports the injected fault only through a different
+   * RPC.
+   */
   WARN,
 
-  /** The driver breaks a required rule. */
+  /** The driver violates a required rule. */
   FAIL,
 
-  /** The rule is about something that the driver does not offer. */
+  /** The rule does not apply, because the driver lacks the capability. */
   SKIPPED,
 
-  /** The rule could not be tried, for example because there is no {@link FaultInjector}. */
+  /** The rule could not be checked, for example because there is no {@link FaultInjector}. */
   INCONCLUSIVE
 }

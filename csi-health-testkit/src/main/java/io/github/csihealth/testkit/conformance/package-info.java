@@ -1,9 +1,18 @@
 /**
- * Checks a CSI driver in any language against the rules for its health calls: those of the CSI
+ * Conformance checks for the health RPCs of a CSI driver in any language. The rules cover the CSI
  * specification, and what Kubernetes needs to store the reported health.
  *
- * <p>{@link io.github.csihealth.testkit.conformance.DriverConformanceTest} is a JUnit test class to
- * extend; {@link io.github.csihealth.testkit.conformance.DriverConformance} needs no JUnit.
+ * <h2>Where to start</h2>
+ *
+ * <ul>
+ *   <li>To run the rules as JUnit tests, extend {@link DriverConformanceTest}.
+ *   <li>To run them without JUnit, use {@link DriverConformance}.
+ *   <li>To make volumes unhealthy, as most rules require, implement {@link FaultInjector}.
+ * </ul>
+ *
+ * <h2>Values</h2>
+ *
+ * <p>Each rule produces a {@link RuleResult} with a {@link Verdict}.
  */
 @NullMarked
 package io.github.csihealth.testkit.conformance;

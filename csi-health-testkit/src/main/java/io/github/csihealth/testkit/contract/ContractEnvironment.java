@@ -23,8 +23,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a controller under test connects to: an API server of Kubernetes v1.37, and a CSI driver or
- * a vendor API.
+ * The simulated services to which {@link ControllerContract#start} connects your controller: a
+ * Kubernetes v1.37 API server, a clock, and a source of health. The source is either a CSI driver,
+ * or {@link #vendorHealth} for a controller that polls a vendor API.
  */
 public final class ContractEnvironment {
   private static final int MAX_REJECTIONS = 5;
@@ -50,48 +51,62 @@ public final class ContractEnvironment {
     backend = new Backend(driverName);
   }
 
-  /** Such as {@code http://127.0.0.1:40123}. It needs no credentials. */
+  /**
+   * Returns the URL of the API server, such as {@code http://127.0.0.1:40123}. It needs no
+   * credentials.
+   */
   public String apiServerUrl() {
     return server.url();
   }
 
-  /** A kubeconfig file for the API server. */
+  /** Returns the path of a kubeconfig file for the API server. */
   public Path kubeconfig() {
     return kubeconfig;
   }
 
-  /** The {@code spec.csi.driver} of the PVs to monitor. */
+  /**
+   * Returns the name of the CSI driver, which is the {@code spec.csi.driver} of the
+   * PersistentVolumes to monitor.
+   */
   public String driverName() {
     return backend.driver.name();
   }
 
-  /** The CSI driver's address for a flag such as {@code --csi-address}, as {@code unix:///path}. */
+  /**
+   * Returns the CSI driver's address in the form {@code unix:///path}, for a flag such as {@code
+   * --csi-address}.
+   */
   public String driverAddress() {
     return "unix://" + driverEndpoint().path();
   }
 
-  /** The socket of the CSI driver. */
+  /** Returns the Unix socket on which the CSI driver listens. */
   public UnixEndpoint driverEndpoint() {
     return backend.driver.endpoint();
   }
 
-  /** A channel to the CSI driver. */
+  /** Returns a gRPC channel to the CSI driver. */
   public Channel driverChannel() {
     return backend.driver.channel();
   }
 
   /**
-   * The conditions of every volume by its handle, for a controller without CSI. Call it from your
-   * stub of the vendor API; each call counts as a poll. Serve the status {@code UNKNOWN} as a state
-   * that your controller does not know. Now and then a call omits volumes, as listings do.
+   * Returns the conditions of each volume, keyed by volume handle, for a controller that does not
+   * use CSI. Call it from your stub of the vendor API; each call counts as a poll.
    *
-   * @throws IOException while the vendor API is to fail
+   * <p>Have your stub translate the status {@code UNKNOWN} into a state that your controller does
+   * not recognize. Some calls omit volumes, as real listings do.
+   *
+   * @throws IOException while the contract simulates an outage of the vendor API
    */
   public Map<String, List<VolumeHealthCondition>> vendorHealth() throws IOException {
     return backend.vendorHealth();
   }
 
-  /** A simulated clock for a stepped controller, and the system clock for others. */
+  /**
+   * Returns the clock for your controller. It is simulated for a {@linkplain
+   * ControllerUnderTest#stepped stepped} controller, and follows the system clock for all others.
+   */
   public Clock clock() {
     InstantSource source =
         () -> {

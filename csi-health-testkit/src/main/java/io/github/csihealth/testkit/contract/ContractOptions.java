@@ -13,7 +13,11 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of a contract. An invalid value causes an {@link IllegalArgumentException}. */
+/**
+ * The settings of a contract test. Change them by overriding {@link ControllerContract#configure}
+ * or {@link ReconcilerContract#configure}. The methods throw {@link IllegalArgumentException} for
+ * an invalid value.
+ */
 public final class ContractOptions {
   final Set<ContractRule> rules = EnumSet.allOf(ContractRule.class);
   String driverName = FakeDriver.DEFAULT_NAME;
@@ -32,19 +36,29 @@ public final class ContractOptions {
     rules.removeIf(ContractRule::isOptional);
   }
 
-  /** Also checks these optional rules. */
+  /**
+   * Enables the given {@linkplain ContractRule#isOptional optional} rules. By default, only the
+   * required rules are checked.
+   */
   public ContractOptions enable(ContractRule... optional) {
     rules.addAll(List.of(optional));
     return this;
   }
 
-  /** Tolerates violations of these rules. A test that runs into one is reported as skipped. */
+  /**
+   * Disables the given rules, to tolerate known violations. A {@link ControllerContract} skips
+   * their tests, and any other test that runs into such a violation. A {@link ReconcilerContract}
+   * omits their tests.
+   */
   public ContractOptions disable(ContractRule... known) {
     List.of(known).forEach(rules::remove);
     return this;
   }
 
-  /** Names the driver, if your controller has a fixed name for it. */
+  /**
+   * Sets the name of the CSI driver, for a controller that expects a fixed one. The default is
+   * {@link FakeDriver#DEFAULT_NAME}.
+   */
   public ContractOptions driverName(String name) {
     checkArgument(!name.isBlank(), "the driver name is empty");
     driverName = name;
@@ -52,8 +66,8 @@ public final class ContractOptions {
   }
 
   /**
-   * How long the controller may take to react in real time, 15 seconds by default. It gets four
-   * times as long to start.
+   * Sets how long the controller may take to react, in real time. The default is 15 seconds. A
+   * controller that is not stepped gets four times as long to start.
    */
   public ContractOptions timeout(Duration limit) {
     checkArgument(limit.toMillis() > 0, "the timeout must be positive, not %s", limit);
@@ -61,7 +75,11 @@ public final class ContractOptions {
     return this;
   }
 
-  /** The number of random histories: by default 25 on a simulated clock, and 3 in real time. */
+  /**
+   * Sets the number of random histories, which are sequences of reports and failures. For a {@link
+   * ControllerContract}, the default is 25 on a simulated clock and 3 in real time. For a {@link
+   * ReconcilerContract}, it is 300 per rule.
+   */
   public ContractOptions histories(int count) {
     checkArgument(count > 0, "histories must be positive, not %s", count);
     histories = count;
@@ -69,8 +87,8 @@ public final class ContractOptions {
   }
 
   /**
-   * The seed of the first random history. By default it is the system property {@code
-   * csihealth.seed}, or random.
+   * Sets the seed of the first random history, to reproduce a failure. The default is the system
+   * property {@code csihealth.seed}, or a random seed if that is not set.
    */
   public ContractOptions seed(long first) {
     seed = first;
@@ -78,10 +96,11 @@ public final class ContractOptions {
   }
 
   /**
-   * Limits reports to what your vendor API can express.
+   * Limits the generated reports to what your vendor API can express.
    *
-   * @param perVolume how many conditions a volume can have at once
-   * @param possible at least two, as your controller stores them
+   * @param perVolume the maximum number of conditions that a volume has at once; 3 by default
+   * @param possible 2 to 16 distinct, valid conditions to choose from, as your controller stores
+   *     them
    */
   public ContractOptions conditions(int perVolume, VolumeHealthCondition... possible) {
     var report = VolumeHealthReport.of(possible);

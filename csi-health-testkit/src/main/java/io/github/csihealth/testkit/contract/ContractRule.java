@@ -3,44 +3,64 @@ package io.github.csihealth.testkit.contract;
 import java.util.function.Supplier;
 
 /**
- * A rule of {@link ControllerContract} or {@link ReconcilerContract}. Later versions may add rules.
+ * A rule that {@link ControllerContract} or {@link ReconcilerContract} checks, with one test per
+ * rule. Use {@link ContractOptions} to enable optional rules or disable others. Later versions may
+ * add rules.
+ *
+ * <p>PVC stands for PersistentVolumeClaim, and PV for PersistentVolume.
  */
 public enum ContractRule {
-  /** Reported conditions reach the PVC. */
+  /** The conditions that the driver reports are stored on the PVC. */
   REPORTS_ARE_STORED(Source.RECONCILIATION),
   /** A report replaces the stored list, keyed by status and reason. It is not merged. */
   REPORTS_REPLACE_CONDITIONS(Source.RECONCILIATION),
   /** A healthy report clears the conditions. */
   RECOVERY_CLEARS_CONDITIONS(Source.RECONCILIATION),
-  /** A PVC is written only if the report differs from what it stores. */
+  /** A PVC is written only if the report differs from its stored health. */
   UNCHANGED_HEALTH_IS_NOT_WRITTEN(Source.RECONCILIATION),
-  /** The same conditions in another order are no change. */
+  /** Reporting the same conditions in a different order does not count as a change. */
   ORDER_IS_NO_CHANGE(Source.TYPES),
-  /** When a condition comes or goes, {@code lastTransitionTime} becomes the current time. */
+  /**
+   * When a condition is added or removed, {@code lastTransitionTime} is set to the current time.
+   */
   TRANSITIONS_MOVE_THE_TIME(Source.TYPES),
-  /** Nothing else moves it, not even a new message. */
+  /**
+   * {@code lastTransitionTime} changes only when a condition is added or removed, not when a
+   * message changes.
+   */
   ONLY_TRANSITIONS_MOVE_THE_TIME(Source.TYPES),
 
-  /** An error, also in the middle of a list, leaves the stored conditions in place. */
+  /**
+   * A failed RPC, even in the middle of a paginated list, leaves the stored conditions in place.
+   */
   FAILED_RPCS_CLEAR_NOTHING(Source.RECONCILIATION),
-  /** A list ends only with an empty {@code next_token}, and starts over after ABORTED. */
+  /**
+   * The controller reads a CSI list until {@code next_token} is empty, and restarts it after
+   * ABORTED.
+   */
   ALL_PAGES_ARE_READ(Source.LISTS),
   /**
-   * A recovery needs two consecutive complete lists without the volume, or a healthy Get response.
-   * That also holds for the listing of a vendor API.
+   * A volume counts as recovered only if it is missing from two consecutive complete lists, or a
+   * Get response reports it as healthy. This also applies to the listing of a vendor API.
    */
   ONE_ABSENCE_IS_NO_RECOVERY(Source.RECONCILIATION),
-  /** A driver that only has {@code GET_VOLUME_HEALTH} is called for each volume. */
+  /**
+   * If the driver only has the {@code GET_VOLUME_HEALTH} capability, the controller polls each
+   * volume individually.
+   */
   DRIVERS_WITHOUT_LIST_ARE_POLLED("KEP-1432, Test Plan: list-vs-get fallback"),
-  /** An unrecognized status is not taken for a recovery. */
+  /** An unrecognized status is not treated as a recovery. */
   UNKNOWN_IS_NOT_HEALTHY("KEP-1432, Goals"),
-  /** An unrecognized status does not keep known ones from being stored. */
+  /** An unrecognized status does not prevent the recognized conditions from being stored. */
   UNKNOWN_STATUSES_ARE_TOLERATED("KEP-1432, Goals"),
-  /** A Pending PVC that names the PV gets no health, nor does one of another driver. */
+  /**
+   * Health is stored neither on a Pending PVC that refers to the PV, nor on a PVC of another
+   * driver.
+   */
   ONLY_THE_BOUND_PVC_GETS_HEALTH("Kubernetes API, PersistentVolume spec.claimRef and spec.csi"),
   /**
-   * A PVC that is recreated under its name ends up with the health of its own volume, once the old
-   * PV is Released.
+   * A PVC that is recreated with the same name ends up with the health of its own volume, once the
+   * old PV is Released.
    */
   RECREATED_PVCS_GET_THEIR_OWN_HEALTH("Kubernetes API, metadata.uid"),
   /** Health is stored despite a conflict, throttling, a server error or a lost response. */
@@ -49,16 +69,19 @@ public enum ContractRule {
   FAILURES_BLOCK_NO_OTHER_VOLUME(Source.IMPLIED),
   /** A write does not undo a concurrent change to the rest of the status. */
   OTHER_FIELDS_ARE_KEPT("Kubernetes API conventions, Concurrency Control and Consistency"),
-  /** Reports are compared with the PVC, also after a restart or an edit by hand. */
+  /**
+   * Reports are compared with the health stored on the PVC, even after a restart or a manual edit.
+   */
   STORED_HEALTH_IS_THE_BASELINE(Source.RECONCILIATION),
   /**
    * While the feature gate is disabled, at most every second poll causes a write. Writes resume
-   * afterwards, which is checked only on a simulated clock: others are restarted.
+   * once it is enabled. That is checked only on a simulated clock; other controllers are restarted
+   * instead.
    */
   DROPPED_WRITES_SLOW_DOWN("KEP-1432, Feature gate"),
   /**
-   * Optional, because the KEP is ambiguous: a new message alone is stored. It may be rate-limited,
-   * so a controller is checked only on a simulated clock.
+   * Optional, because the KEP is ambiguous: a report that changes only a message is stored. Such
+   * writes may be rate-limited, so a controller is checked only on a simulated clock.
    */
   NEW_MESSAGES_ARE_STORED(Source.SDK),
   /** Optional: messages that change with each poll cause few writes. */
@@ -71,33 +94,41 @@ public enum ContractRule {
   /** Optional: a write in flight cannot land on a recreated PVC, not even briefly. */
   WRITES_HAVE_A_PRECONDITION(Source.SDK),
 
-  /** PVs without {@code spec.csi} or a claim, and PVCs without a PV, disturb nothing. */
+  /**
+   * The controller tolerates PVs without {@code spec.csi} or without a PVC, and PVCs without a PV.
+   */
   OTHER_OBJECTS_ARE_TOLERATED(
       "Kubernetes API, optional fields of PersistentVolumeSpec and PersistentVolumeClaimSpec"),
 
-  /** PVCs with one name in several namespaces each get their own health. */
+  /** PVCs with the same name in different namespaces each get their own health. */
   NAMESPACES_ARE_DISTINCT("Kubernetes API conventions, Metadata"),
 
-  /** If several PVs have one volume handle, each bound PVC gets its health. */
+  /** If several PVs share a volume handle, the volume's health is stored on each of their PVCs. */
   SHARED_VOLUMES_REACH_EACH_PVC(
       "Kubernetes API validation, which lets PVs share a spec.csi.volumeHandle"),
 
   /** A PVC that was first seen Pending gets health once it is bound. */
   LATE_BINDINGS_ARE_FOLLOWED("Kubernetes documentation, Persistent Volumes: Binding"),
 
-  /** A volume that a list has on two pages is stored once. */
+  /** The conditions of a volume that appears on two pages of a list are stored once. */
   REPEATED_ENTRIES_ARE_TOLERATED(Source.LISTS),
 
-  /** An RPC that hangs ends by its deadline or is abandoned, and clears nothing. */
+  /** A hanging RPC times out or is abandoned, and clears no stored conditions. */
   HUNG_RPCS_TIME_OUT("CSI v1.13, Timeouts"),
 
-  /** A watch that ends is reopened, 410 Gone leads to a new list, and bookmarks are no objects. */
+  /**
+   * The controller reopens a closed watch, relists after 410 Gone, and does not treat bookmarks as
+   * objects.
+   */
   WATCHES_ARE_RESUMED("Kubernetes API concepts, Efficient detection of changes"),
 
-  /** A list with a {@code limit} ends only with an empty {@code continue}, which can expire. */
+  /**
+   * The controller reads a Kubernetes list with a {@code limit} until {@code continue} is empty,
+   * and handles an expired token.
+   */
   ALL_API_PAGES_ARE_READ("Kubernetes API, ListOptions limit and continue"),
 
-  /** Health is stored although a get, list or watch has failed. */
+  /** Health is stored even after a get, list or watch request has failed. */
   FAILED_READS_ARE_RETRIED("Kubernetes API conventions, HTTP Status codes"),
 
   /**
@@ -107,20 +138,20 @@ public enum ContractRule {
   BINDINGS_ARE_MATCHED_BY_UID("Kubernetes API, PersistentVolume spec.claimRef.uid"),
 
   /**
-   * Optional: a list whose {@code next_token} repeats for ever is abandoned within the {@linkplain
-   * ContractOptions#timeout timeout}, and clears nothing.
+   * Optional: a list whose {@code next_token} repeats forever is abandoned within the {@linkplain
+   * ContractOptions#timeout(Duration) timeout}, and clears no stored conditions.
    */
   ENDLESS_LISTS_ARE_ABANDONED(Source.SDK),
 
   /**
-   * Optional: a write that the API server never responds to is sent again within four times the
-   * {@linkplain ContractOptions#timeout timeout}.
+   * Optional: a write that the API server never responds to is retried within four times the
+   * {@linkplain ContractOptions#timeout(Duration) timeout}.
    */
   HUNG_API_REQUESTS_TIME_OUT(Source.SDK),
 
   /**
-   * Optional: a Get response without {@code volume_health} is no recovery. CSI requires that field,
-   * but does not say what to do without it.
+   * Optional: a Get response without {@code volume_health} is not treated as a recovery. CSI
+   * requires that field, but does not specify how to handle its absence.
    */
   EMPTY_RESPONSES_CLEAR_NOTHING(Source.SDK);
 
@@ -138,12 +169,12 @@ public enum ContractRule {
     this.source = source;
   }
 
-  /** Where the rule comes from. */
+  /** Returns the origin of the rule, such as a section of KEP-1432 or of the CSI specification. */
   public String source() {
     return source;
   }
 
-  /** Whether it is only checked after {@link ContractOptions#enable}. */
+  /** Returns whether the rule is checked only if you pass it to {@link ContractOptions#enable}. */
   public boolean isOptional() {
     return source.equals(Source.SDK);
   }

@@ -12,12 +12,9 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * JUnit tests of KEP-1432's reconciliation contract for your controller: one for each {@link
- * ContractRule}, and random histories. They observe only RPCs and API requests.
- *
- * <p>A violation fails the test of the rule that it breaks. Other tests that run into it are
- * skipped, and name that rule. If the rule's own test has already passed or been skipped, a second
- * test of that rule fails at the end.
+ * A JUnit base class that tests your controller against the reconciliation contract of KEP-1432.
+ * Extend it, and implement {@link #start} to connect the controller to a simulated API server and
+ * driver:
  *
  * <pre>{@code
  * class MyControllerTest extends ControllerContract {
@@ -27,20 +24,34 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  *   }
  * }
  * }</pre>
+ *
+ * <p>Your class inherits one test for each required or enabled {@link ContractRule}, and one that
+ * runs random histories: sequences of reports and failures. The tests observe only RPCs and API
+ * requests, so the controller can be written in any language. To test a pure reconcile function,
+ * use {@link ReconcilerContract}.
+ *
+ * <p>A violation fails the test of the violated rule. Other tests that run into the same violation
+ * are skipped, and name that rule. If the rule's own test has already passed or been skipped, an
+ * additional test for it fails at the end.
  */
 public abstract class ControllerContract {
   private @Nullable ContractSession session;
 
-  /** For subclasses. */
+  /** Creates the test. JUnit calls this through your subclass. */
   protected ControllerContract() {}
 
   /**
-   * Starts a new controller, without the state of an earlier one. It is called again for each
-   * restart.
+   * Starts a new controller that is connected to the given environment. The contract calls this
+   * again for each restart, so the controller must not keep the state of an earlier one.
+   *
+   * @return the started controller, wrapped by a factory method of {@link ControllerUnderTest}
    */
   protected abstract ControllerUnderTest start(ContractEnvironment environment) throws Exception;
 
-  /** Override this to change the defaults. */
+  /**
+   * Customizes the contract before its tests run. Override it to enable or disable rules, or to
+   * change other options. By default, it does nothing.
+   */
   protected void configure(ContractOptions options) {}
 
   @TestFactory

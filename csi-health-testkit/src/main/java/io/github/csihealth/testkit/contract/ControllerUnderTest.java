@@ -17,17 +17,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A started controller, and how a {@link ControllerContract} drives and stops it. Unless it is
- * stepped, let it poll about every 50 milliseconds.
+ * A started controller, with the means for a {@link ControllerContract} to drive and stop it.
+ * Return one from {@link ControllerContract#start}:
+ *
+ * <ul>
+ *   <li>{@link #stepped} if the contract can trigger each poll. Only this allows simulated time.
+ *   <li>{@link #running} if the controller has its own threads.
+ *   <li>{@link #loop} if it has a blocking main loop.
+ *   <li>{@link #process} if it is an executable.
+ * </ul>
+ *
+ * <p>Configure a controller that is not stepped to poll about every 50 milliseconds.
  */
 public final class ControllerUnderTest {
   private static final Duration TIME_TO_STOP = Duration.ofSeconds(20);
   private static final int MAX_OUTPUT = 2000;
 
-  /** Code of the controller. */
+  /** A poll or the main loop of a controller, which may throw checked exceptions. */
   @FunctionalInterface
   public interface Action {
-    /** Runs it. */
+    /** Runs the controller's code. */
     void run() throws Exception;
   }
 
@@ -48,26 +57,40 @@ public final class ControllerUnderTest {
   }
 
   /**
-   * A controller that works only when it is called. If it reads {@link ContractEnvironment#clock},
-   * time is simulated.
+   * Wraps a controller that only works when the contract calls it. If the controller reads {@link
+   * ContractEnvironment#clock}, time is simulated.
    *
-   * @param poll polls once and sends what is due. It may throw when an RPC or a request fails
+   * @param poll polls once and sends the requests that are due. It may throw if an RPC or a request
+   *     fails
    */
   public static ControllerUnderTest stepped(Action poll) {
     return stepped(poll, () -> {});
   }
 
-  /** The same, with resources to close when the controller stops. */
+  /**
+   * Wraps a controller that only works when the contract calls it, and that has resources to close.
+   * If the controller reads {@link ContractEnvironment#clock}, time is simulated.
+   *
+   * @param poll polls once and sends the requests that are due. It may throw if an RPC or a request
+   *     fails
+   * @param resources closed when the contract stops the controller
+   */
   public static ControllerUnderTest stepped(Action poll, AutoCloseable resources) {
     return new ControllerUnderTest(poll, resources, Optional::empty);
   }
 
-  /** A controller that runs on its own threads until it is closed. */
+  /**
+   * Wraps a controller that is already running on its own threads. The contract closes it to stop
+   * it.
+   */
   public static ControllerUnderTest running(AutoCloseable controller) {
     return new ControllerUnderTest(null, controller, Optional::empty);
   }
 
-  /** Runs a controller's main loop on a new thread, which is interrupted to stop it. */
+  /**
+   * Runs a controller's main loop on a new thread. The contract interrupts the thread to stop it,
+   * and the loop must then exit within 20 seconds.
+   */
   public static ControllerUnderTest loop(Action main) {
     var end = new AtomicReference<Optional<String>>(Optional.empty());
     var thread =
@@ -95,10 +118,12 @@ public final class ControllerUnderTest {
   }
 
   /**
-   * Starts a controller in any language. A failure shows the end of its output. In the command,
-   * {@code unix:/path} becomes {@code unix:///path}, the form that csi-lib-utils accepts too.
+   * Starts a controller as a child process, so it can be written in any language. Test failures
+   * include the end of its output.
    *
-   * @throws IOException if the command cannot be started
+   * @param command the executable and its arguments. In them, {@code unix:/path} is replaced with
+   *     {@code unix:///path}, the form that csi-lib-utils also accepts
+   * @throws IOException if the process cannot be started
    */
   public static ControllerUnderTest process(String... command) throws IOException {
     Path output = Files.createTempFile("controller", ".log");

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * The rules of {@link ControllerContract} that apply to a pure function, as JUnit tests. Each runs
- * on 300 random histories.
+ * A JUnit base class that tests a pure reconcile function against KEP-1432. Extend it, and
+ * implement {@link #reconcile}:
  *
  * <pre>{@code
  * class MyReconcilerTest extends ReconcilerContract {
@@ -34,6 +34,15 @@ import org.junit.jupiter.api.TestFactory;
  *   }
  * }
  * }</pre>
+ *
+ * <p>Your class inherits one test for each {@link ContractRule} that applies to a pure function.
+ * Each test runs 300 random histories by default. A history is a sequence of reports: it starts
+ * from {@link VolumeHealthStatus#ABSENT}, and passes each result on as the next stored status. A
+ * failure shows the shrunk history and the seed that reproduces it.
+ *
+ * <p>The contract does not need jqwik. To write properties of your own, see {@link
+ * io.github.csihealth.testkit.arbitraries.HealthArbitraries}. To test a whole controller, use
+ * {@link ControllerContract}.
  */
 public abstract class ReconcilerContract {
   static final List<ContractRule> RULES =
@@ -50,16 +59,26 @@ public abstract class ReconcilerContract {
 
   private static final int HISTORIES = 300;
 
-  /** For subclasses. */
+  /** Creates the test. JUnit calls this through your subclass. */
   protected ReconcilerContract() {}
 
   /**
-   * Returns the health to store, or a status equal to {@code stored} if there is nothing to write.
+   * Calls the function under test, which computes the next health of a PersistentVolumeClaim (PVC).
+   *
+   * @param stored the PVC's current health; {@link VolumeHealthStatus#ABSENT} if it has none
+   * @param report the driver's latest report, which may have unrecognized conditions
+   * @param now the current time, to use as the transition time
+   * @return the health to store, or a status equal to {@code stored} if there is nothing to write;
+   *     never null
    */
   protected abstract VolumeHealthStatus reconcile(
       VolumeHealthStatus stored, VolumeHealthReport report, Instant now);
 
-  /** Override this to change the defaults. The driver name and the timeout do not apply. */
+  /**
+   * Customizes the contract before its tests run. Override it to enable or disable rules, or to
+   * change other options. The driver name and the timeout have no effect here. By default, it does
+   * nothing.
+   */
   protected void configure(ContractOptions options) {}
 
   private ContractOptions contractOptions() {

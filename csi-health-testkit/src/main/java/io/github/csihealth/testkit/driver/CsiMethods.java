@@ -27,7 +27,10 @@ import io.github.csihealth.csi.v1.ProbeRequest;
 import io.github.csihealth.csi.v1.ProbeResponse;
 import io.grpc.MethodDescriptor;
 
-/** Short names for the calls that readers of health make. */
+/**
+ * The gRPC method descriptors of the CSI RPCs that health monitoring uses. Pass them to {@link
+ * FakeDriver} to inject faults, stub responses or inspect calls.
+ */
 public final class CsiMethods {
 
   public static final MethodDescriptor<GetPluginInfoRequest, GetPluginInfoResponse>

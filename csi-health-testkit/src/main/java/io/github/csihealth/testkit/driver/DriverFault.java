@@ -7,7 +7,8 @@ import java.io.ByteArrayInputStream;
 import java.util.function.Consumer;
 
 /**
- * What a {@link FakeDriver} does instead of answering a call.
+ * A failure that a {@link FakeDriver} injects into an RPC: an error status, a hang, a dropped
+ * connection or a malformed response.
  *
  * <pre>{@code
  * driver.failNext(LIST_VOLUME_HEALTH, DriverFault.cut());
@@ -23,7 +24,7 @@ public final class DriverFault {
   }
 
   /**
-   * The call fails with this status.
+   * Returns a fault that fails the RPC with the given gRPC status.
    *
    * @throws IllegalArgumentException if the status is OK
    */
@@ -34,29 +35,36 @@ public final class DriverFault {
     return new DriverFault(reply -> reply.fail(status.asException()));
   }
 
-  /** The call is not answered until its caller gives up or the driver stops. */
+  /**
+   * Returns a fault that never responds. The RPC ends when its deadline expires, the client cancels
+   * it, or the driver stops.
+   */
   public static DriverFault hang() {
     return new DriverFault(reply -> {});
   }
 
   /**
-   * The connection breaks, as if the driver had crashed. All calls on it fail with UNAVAILABLE;
-   * other connections are not affected.
+   * Returns a fault that drops the connection, as if the driver had crashed. All RPCs on that
+   * connection fail with UNAVAILABLE; other connections are not affected.
    */
   public static DriverFault cut() {
     return new DriverFault(reply -> reply.cut().run());
   }
 
   /**
-   * The call is answered with these bytes, each from 0 to 255, whether they are a message or not.
-   * {@code garbage(0xff)} is not a message of any type.
+   * Returns a fault that responds with the given bytes, which need not be a valid protobuf message.
+   * For example, {@code garbage(0xff)} cannot be parsed as any message type.
+   *
+   * @param bytes the bytes of the response, each from 0 to 255
    */
   public static DriverFault garbage(int... bytes) {
     byte[] answer = Bytes.toArray(Ints.asList(bytes));
     return new DriverFault(reply -> reply.send(new ByteArrayInputStream(answer)));
   }
 
-  /** A volume health call is answered with a volume id that is not valid UTF-8. */
+  /**
+   * Returns a fault that responds to a volume health RPC with a volume ID that is not valid UTF-8.
+   */
   public static DriverFault invalidUtf8() {
     // Field 1 holds the health of a volume, whose field 1 is the id.
     return garbage(0x0a, 4, 0x0a, 2, 'x', 0xff);

@@ -35,24 +35,39 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A CSI driver on a Unix socket, in the process of the test. The test sets its health and faults.
+ * An in-process CSI driver for tests, which serves gRPC on a Unix socket. The test controls the
+ * health that it reports and the RPCs that fail.
  *
  * <pre>{@code
  * try (FakeDriver driver = FakeDriver.start()) {
  *   driver.setHealth("vol-1", FakeDriver.entry(DEGRADED, "ReplicaDown", "1 of 3 replicas is down"));
  *   driver.failNext(CsiMethods.LIST_VOLUME_HEALTH, Status.UNAVAILABLE);
- *   // Call driver.channel(), or connect to driver.endpoint().
+ *   // Pass driver.channel() or driver.endpoint() to the code under test.
  * }
  * }</pre>
  *
- * <p>By default it is ready, knows no volumes, and offers all four health calls. It sends what the
- * test sets, even if the CSI specification forbids it. All other CSI methods are UNIMPLEMENTED
- * until the test sets an {@link #answer}.
+ * <p>A new driver is ready, has no volumes, and supports all four health RPCs:
+ * ControllerListVolumeHealth, ControllerGetVolumeHealth, NodeGetVolumeHealth and
+ * NodeGetStorageHealth. It also serves the Identity and capability RPCs. All other CSI methods
+ * return UNIMPLEMENTED until you stub them with {@link #answer}. The driver sends whatever you set,
+ * even if it violates the CSI specification.
  *
- * <p>It is safe for use by many threads.
+ * <ul>
+ *   <li>Set health with {@link #setHealth} and {@link #setStorageHealth}.
+ *   <li>Inject failures with {@link #failNext}, {@link #fail}, {@link #delay} and {@link #stop}.
+ *       {@link CsiMethods} has the method descriptors to pass.
+ *   <li>Check what the client sent with {@link #calls}, {@link #requests} and {@link #checkCalls}.
+ * </ul>
+ *
+ * <p>For each RPC, the driver first uses the oldest matching one-time stub ({@code failNext} or
+ * {@code answerNext}), then the newest matching permanent stub ({@code fail} or {@code answer}),
+ * and otherwise responds normally.
+ *
+ * <p>This class is thread-safe. Its setters change the running driver and return it, for chaining.
  */
 public final class FakeDriver implements AutoCloseable {
 
+  /** The name that a driver reports unless you change it with {@link #named}. */
   public static final String DEFAULT_NAME = "fake.csihealth.example";
 
   static final int KEPT_CALLS = 1000;
@@ -85,7 +100,7 @@ public final class FakeDriver implements AutoCloseable {
     restart();
   }
 
-  /** Starts a driver on a socket in a temporary directory of its own. */
+  /** Starts a driver on a socket in a new temporary directory, which {@link #close} deletes. */
   public static FakeDriver start() {
     NettyVersions.requireUsable();
     try {
@@ -100,54 +115,63 @@ public final class FakeDriver implements AutoCloseable {
   }
 
   /**
-   * Starts a driver on this socket, whose directory must exist.
+   * Starts a driver on the given socket, whose directory must exist.
    *
-   * @throws UncheckedIOException if another server listens there
+   * @throws UncheckedIOException if another server is listening on the socket
    */
   public static FakeDriver start(UnixEndpoint endpoint) {
     NettyVersions.requireUsable();
     return new FakeDriver(endpoint, null);
   }
 
-  /** The socket to connect to. */
+  /** Returns the Unix socket on which the driver listens. */
   public UnixEndpoint endpoint() {
     return endpoint;
   }
 
-  /** A channel to the driver. It connects again after {@link #restart}. */
+  /**
+   * Returns a gRPC channel to the driver. It reconnects after {@link #restart}, and is closed with
+   * the driver.
+   */
   public Channel channel() {
     return channel.channel();
   }
 
   // Identity and capabilities
 
-  /** Sets the driver's name. */
+  /** Sets the name that GetPluginInfo returns. The default is {@value #DEFAULT_NAME}. */
   public FakeDriver named(String name) {
     good.name = name;
     return this;
   }
 
+  /** Returns the driver's name, as GetPluginInfo reports it. */
   public String name() {
     return good.name;
   }
 
-  /** Sets whether the driver says that it is ready. */
+  /** Sets whether Probe reports the driver as ready. The default is {@code true}. */
   public FakeDriver ready(boolean isReady) {
     good.isReady = isReady;
     return this;
   }
 
-  /** Sets what the controller offers. Health calls that are not offered are UNIMPLEMENTED. */
+  /**
+   * Replaces the capabilities of the Controller service. A health RPC without its capability
+   * returns UNIMPLEMENTED. The defaults are GET_VOLUME_HEALTH and LIST_VOLUME_HEALTH.
+   */
   public FakeDriver controllerCapabilities(ControllerServiceCapability.RPC.Type... types) {
     good.controllerCapabilities = List.of(types);
     return this;
   }
 
   /**
-   * Makes it a driver from before CSI v1.13: instead of the health calls, it offers
-   * VOLUME_CONDITION with LIST_VOLUMES and GET_VOLUME. Choose one of these by {@link
-   * #controllerCapabilities}. A volume with conditions is abnormal, and their texts are the
-   * message. Lists name healthy volumes too.
+   * Makes the Controller service simulate a driver older than CSI v1.13. Instead of the health
+   * RPCs, it advertises VOLUME_CONDITION with LIST_VOLUMES and GET_VOLUME. To keep only one of
+   * those two, call {@link #controllerCapabilities} afterwards.
+   *
+   * <p>A volume with conditions is reported as abnormal, with their texts as the message.
+   * ListVolumes also returns healthy volumes.
    */
   public FakeDriver playVolumeConditions() {
     good.hasVolumeConditions = true;
@@ -159,8 +183,9 @@ public final class FakeDriver implements AutoCloseable {
   }
 
   /**
-   * Like {@link #playVolumeConditions}, for the node plugin: instead of the health calls, it offers
-   * VOLUME_CONDITION with GET_VOLUME_STATS.
+   * Makes the Node service simulate a driver older than CSI v1.13. Instead of the health RPCs, it
+   * advertises VOLUME_CONDITION with GET_VOLUME_STATS. Conditions are reported as described for
+   * {@link #playVolumeConditions}.
    */
   public FakeDriver playNodeVolumeConditions() {
     good.hasNodeVolumeConditions = true;
@@ -168,7 +193,10 @@ public final class FakeDriver implements AutoCloseable {
     return nodeCapabilities(NodeServiceCapability.RPC.Type.GET_VOLUME_STATS);
   }
 
-  /** Sets what the node offers. Health calls that are not offered are UNIMPLEMENTED. */
+  /**
+   * Replaces the capabilities of the Node service. A health RPC without its capability returns
+   * UNIMPLEMENTED. The defaults are GET_VOLUME_HEALTH and GET_STORAGE_HEALTH.
+   */
   public FakeDriver nodeCapabilities(NodeServiceCapability.RPC.Type... types) {
     good.nodeCapabilities = List.of(types);
     return this;
@@ -176,29 +204,42 @@ public final class FakeDriver implements AutoCloseable {
 
   // Health
 
-  /** Sets all conditions of a volume. Without conditions it is healthy. */
+  /**
+   * Replaces the conditions of a volume, and adds the volume if it is new. The Controller and Node
+   * services both report them.
+   *
+   * @param entries the conditions, created with {@link #entry}; pass none for a healthy volume
+   */
   public FakeDriver setHealth(String volumeId, VolumeHealthEntry... entries) {
     return setHealth(volumeId, List.of(entries));
   }
 
-  /** Sets all conditions of a volume. Without conditions it is healthy. */
+  /**
+   * Replaces the conditions of a volume, and adds the volume if it is new. The Controller and Node
+   * services both report them.
+   *
+   * @param entries the conditions, created with {@link #entry}; empty for a healthy volume
+   */
   public FakeDriver setHealth(String volumeId, List<VolumeHealthEntry> entries) {
     good.volumes.put(volumeId, List.copyOf(entries));
     return this;
   }
 
-  /** Sets that nothing is wrong with a volume. */
+  /** Makes a volume healthy, and adds the volume if it is new. */
   public FakeDriver healthy(String volumeId) {
     return setHealth(volumeId);
   }
 
-  /** Removes a volume: it is NOT_FOUND from now on. */
+  /** Removes a volume. Lists no longer include it, and RPCs for it return NOT_FOUND. */
   public FakeDriver forget(String volumeId) {
     good.volumes.remove(volumeId);
     return this;
   }
 
-  /** Sets all conditions of the storage backends. Without conditions they are healthy. */
+  /**
+   * Replaces the conditions that NodeGetStorageHealth returns. Pass none for healthy storage
+   * backends, which is the default.
+   */
   public FakeDriver setStorageHealth(StorageBackendHealth... conditions) {
     good.storageHealth = List.of(conditions);
     return this;
@@ -206,19 +247,30 @@ public final class FakeDriver implements AutoCloseable {
 
   // Lists
 
-  /** Sets the largest number of volumes on a page. */
+  /**
+   * Sets the maximum number of volumes on a page of a list, even if the request's {@code
+   * max_entries} allows more. By default there is no limit.
+   */
   public FakeDriver pageSize(int entries) {
     good.pageSize = entries;
     return this;
   }
 
-  /** Sets whether healthy volumes are listed too. By default they are not. */
+  /**
+   * Sets whether ControllerListVolumeHealth also returns healthy volumes. The default is {@code
+   * false}.
+   */
   public FakeDriver listHealthy(boolean isListed) {
     good.listsHealthy = isListed;
     return this;
   }
 
-  /** Sets what to do before each page but the first of a list. It is given the request. */
+  /**
+   * Sets an action that runs before each page of a list except the first, for example to change
+   * volumes during pagination.
+   *
+   * @param action receives the request for the page
+   */
   public FakeDriver betweenPages(Consumer<ControllerListVolumeHealthRequest> action) {
     good.betweenPages = action;
     return this;
@@ -226,49 +278,65 @@ public final class FakeDriver implements AutoCloseable {
 
   // Faults and other answers
 
-  /** Makes the next call fail. Faults and answers for next calls are used in the order set. */
+  /**
+   * Fails the next call of a method with the given status. Repeated calls of {@code failNext} and
+   * {@link #answerNext} queue up, and apply in that order.
+   */
   public FakeDriver failNext(MethodDescriptor<?, ?> method, Status status) {
     return failNext(method, DriverFault.status(status));
   }
 
-  /** Makes the next call have a fault. */
+  /**
+   * Injects a fault into the next call of a method. Repeated calls of {@code failNext} and {@link
+   * #answerNext} queue up, and apply in that order.
+   */
   public FakeDriver failNext(MethodDescriptor<?, ?> method, DriverFault fault) {
     return failNext(method, fault, request -> true);
   }
 
-  /** Makes the next call with a matching request have a fault. */
+  /**
+   * Injects a fault into the next call of a method whose request matches the predicate. Other calls
+   * do not consume the fault.
+   */
   public <Q> FakeDriver failNext(
       MethodDescriptor<Q, ?> method, DriverFault fault, Predicate<? super Q> requests) {
     scripts.of(method).next(requests, (request, reply) -> fault.happenTo(reply));
     return this;
   }
 
-  /** Makes all calls fail until {@link #recover}. */
+  /** Fails every call of a method with the given status, until you call {@link #recover}. */
   public FakeDriver fail(MethodDescriptor<?, ?> method, Status status) {
     return fail(method, DriverFault.status(status));
   }
 
-  /** Makes all calls have a fault until {@link #recover}. */
+  /** Injects a fault into every call of a method, until you call {@link #recover}. */
   public FakeDriver fail(MethodDescriptor<?, ?> method, DriverFault fault) {
     return fail(method, fault, request -> true);
   }
 
-  /** Makes all calls with matching requests have a fault until {@link #recover}. */
+  /**
+   * Injects a fault into every call of a method whose request matches the predicate, until you call
+   * {@link #recover}.
+   */
   public <Q> FakeDriver fail(
       MethodDescriptor<Q, ?> method, DriverFault fault, Predicate<? super Q> requests) {
     scripts.of(method).always(requests, (request, reply) -> fault.happenTo(reply));
     return this;
   }
 
-  /** Delays all answers to a method until {@link #recover}. */
+  /**
+   * Delays every response of a method, including faults, by the given real time, until you call
+   * {@link #recover}.
+   */
   public FakeDriver delay(MethodDescriptor<?, ?> method, Duration delay) {
     scripts.of(method).delay(delay);
     return this;
   }
 
   /**
-   * Answers all calls of a method by a function until {@link #recover}. To make a call fail, the
-   * function can throw a {@link io.grpc.StatusRuntimeException}.
+   * Stubs a method with a function from request to response, until you call {@link #recover}. To
+   * fail a call with a specific status, throw a {@link io.grpc.StatusRuntimeException} from the
+   * function. Any other exception fails the call with INTERNAL.
    */
   public <Q, R> FakeDriver answer(MethodDescriptor<Q, R> method, Function<Q, R> answer) {
     Script<Q, R> script = scripts.of(method);
@@ -276,7 +344,10 @@ public final class FakeDriver implements AutoCloseable {
     return this;
   }
 
-  /** Sets the answers to the next calls of a method, such as the pages of a list. */
+  /**
+   * Queues responses for the next calls of a method, one per call, such as the {@linkplain #page
+   * pages} of a list.
+   */
   @SafeVarargs
   public final <Q, R> FakeDriver answerNext(MethodDescriptor<Q, R> method, R... answers) {
     Script<Q, R> script = scripts.of(method);
@@ -286,7 +357,10 @@ public final class FakeDriver implements AutoCloseable {
     return this;
   }
 
-  /** Ends all faults, delays and set answers of a method. */
+  /**
+   * Removes all faults, delays and stubbed responses of a method. The health of volumes does not
+   * change.
+   */
   public FakeDriver recover(MethodDescriptor<?, ?> method) {
     scripts.of(method).recover();
     return this;
@@ -294,27 +368,27 @@ public final class FakeDriver implements AutoCloseable {
 
   // Calls
 
-  /** How often a method was called, including calls that failed. */
+  /** Returns how many times a method has been called, including calls that failed. */
   public int calls(MethodDescriptor<?, ?> method) {
     return scripts.of(method).calls();
   }
 
-  /** The last thousand requests of a method, with the secrets that were sent. */
+  /** Returns the last 1,000 requests of a method, oldest first, including their secrets. */
   public <Q> List<Q> requests(MethodDescriptor<Q, ?> method) {
     return scripts.of(method).requests();
   }
 
-  /** The last thousand calls of all methods. */
+  /** Returns the metadata of the last 1,000 calls across all methods, oldest first. */
   public List<RecordedCall> recordedCalls() {
     return scripts.calls();
   }
 
   /**
-   * Checks that the recorded calls had a deadline, without which a driver that hangs blocks its
-   * caller for ever, and the authority "localhost", since strict servers refuse the path of a
-   * socket.
+   * Verifies that each {@linkplain #recordedCalls recorded call} had a deadline and the authority
+   * {@code localhost}. Without a deadline, a hanging driver blocks its client forever, and strict
+   * gRPC servers reject a socket path as the authority.
    *
-   * @throws AssertionError if a call had not
+   * @throws AssertionError if a call had no deadline, or another authority
    */
   public void checkCalls() {
     for (RecordedCall call : recordedCalls()) {
@@ -331,7 +405,9 @@ public final class FakeDriver implements AutoCloseable {
 
   // Stop and restart
 
-  /** Stops the driver: running calls are cancelled and the socket is deleted. */
+  /**
+   * Stops the driver until {@link #restart}: cancels the calls in progress and deletes the socket.
+   */
   public synchronized FakeDriver stop() {
     if (server != null) {
       server.close();
@@ -340,7 +416,10 @@ public final class FakeDriver implements AutoCloseable {
     return this;
   }
 
-  /** Starts the driver again on the same socket. What the test has set stays. */
+  /**
+   * Starts the driver again on the same socket, after stopping it if it is running. Its health,
+   * faults and other settings are kept.
+   */
   public synchronized FakeDriver restart() {
     stop();
     UnixServer.Builder builder = UnixServer.builder(endpoint);
@@ -373,7 +452,10 @@ public final class FakeDriver implements AutoCloseable {
     }
   }
 
-  /** Stops the driver for good. */
+  /**
+   * Stops the driver permanently, closes its {@link #channel()}, and deletes its temporary
+   * directory, if it has one.
+   */
   @Override
   public synchronized void close() {
     channel.close();
@@ -394,13 +476,16 @@ public final class FakeDriver implements AutoCloseable {
 
   // Messages
 
-  /** One condition of a volume. */
+  /** Returns the CSI message for one condition of a volume, to pass to {@link #setHealth}. */
   public static VolumeHealthEntry entry(
       VolumeHealthErrorType status, String reason, String message) {
     return entry(status.getNumber(), reason, message);
   }
 
-  /** One condition of a volume, whose status may be a number that CSI does not know. */
+  /**
+   * Returns the CSI message for one condition of a volume, with a numeric status. Use it to send a
+   * status that CSI does not define.
+   */
   public static VolumeHealthEntry entry(int status, String reason, String message) {
     return VolumeHealthEntry.newBuilder()
         .setStatusValue(status)
@@ -409,7 +494,10 @@ public final class FakeDriver implements AutoCloseable {
         .build();
   }
 
-  /** The health of a volume. */
+  /**
+   * Returns the CSI message for the health of a volume, for use in a stubbed response or a {@link
+   * #page}.
+   */
   public static VolumeHealth health(String volumeId, VolumeHealthEntry... entries) {
     return health(volumeId, List.of(entries));
   }
@@ -418,7 +506,11 @@ public final class FakeDriver implements AutoCloseable {
     return VolumeHealth.newBuilder().setVolumeId(volumeId).addAllHealthStatuses(entries).build();
   }
 
-  /** A page of a list. The token of the last page is empty. */
+  /**
+   * Returns one page of a ControllerListVolumeHealth response, to pass to {@link #answerNext}.
+   *
+   * @param nextToken the {@code next_token}; empty for the last page
+   */
   public static ControllerListVolumeHealthResponse page(String nextToken, VolumeHealth... entries) {
     return ControllerListVolumeHealthResponse.newBuilder()
         .addAllEntries(Arrays.asList(entries))

@@ -16,25 +16,31 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives each test a {@link FakeDriver}, an {@link InMemoryApiServer}, a {@link FakeKubelet} between
- * them, a {@link FakeCluster} and a {@link ManualClock} of its own, as parameters.
+ * A JUnit extension that injects a {@link FakeDriver}, an {@link InMemoryApiServer}, a {@link
+ * FakeKubelet}, a {@link FakeCluster} and a {@link ManualClock} as test parameters. Each test gets
+ * its own instances, which are closed when it ends.
  *
  * <pre>{@code
  * @ExtendWith(CsiHealthExtension.class)
  * class MyControllerTest {
  *
  *   @Test
- *   void anUnhealthyVolumeReachesItsClaim(FakeDriver driver, InMemoryApiServer server) {
- *     // Run your controller between the two.
+ *   void storesUnhealthyVolumesOnTheirPvcs(FakeDriver driver, InMemoryApiServer server) {
+ *     // Run your controller against the driver and the server.
  *   }
  * }
  * }</pre>
  *
- * <p>{@code @BeforeEach} and {@code @AfterEach} methods get the same objects as their test. What a
- * {@code @BeforeAll} method or a constructor asks for is shared by all tests of the class. The
- * clock shows {@value #START} until the test moves it, and the API server and the kubelet go by it.
+ * <p>The kubelet belongs to the node {@code node-a}, and connects the injected driver and server.
+ * The server and the kubelet use the injected clock, which shows {@value #START} until the test
+ * moves it.
  *
- * <p>They play Kubernetes v1.37. For another version, register the extension in a field instead:
+ * <p>{@code @BeforeEach} and {@code @AfterEach} methods get the same instances as their test.
+ * Instances that are injected into a {@code @BeforeAll} method or a constructor are shared by all
+ * tests of the class.
+ *
+ * <p>The server and the kubelet simulate Kubernetes v1.37. For another version, register the
+ * extension in a field instead:
  *
  * <pre>{@code
  * @RegisterExtension
@@ -43,7 +49,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  */
 public final class CsiHealthExtension implements ParameterResolver {
 
-  /** The time that the clock shows at first. */
+  /** The initial time of the injected {@link ManualClock}. */
   public static final String START = "2026-01-01T00:00:00Z";
 
   private static final ExtensionContext.Namespace NAMESPACE =
@@ -59,12 +65,12 @@ public final class CsiHealthExtension implements ParameterResolver {
 
   private final KubernetesVersion version;
 
-  /** Plays Kubernetes v1.37. */
+  /** Creates an extension that simulates Kubernetes v1.37. */
   public CsiHealthExtension() {
     this(V1_37);
   }
 
-  /** Plays this Kubernetes version. */
+  /** Creates an extension that simulates the given Kubernetes version. */
   public CsiHealthExtension(KubernetesVersion version) {
     this.version = version;
   }

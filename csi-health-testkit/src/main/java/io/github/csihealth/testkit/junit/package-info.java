@@ -1,6 +1,6 @@
 /**
- * For tests with JUnit 5 or 6. {@link io.github.csihealth.testkit.junit.CsiHealthExtension} gives
- * them a fake driver, an API server and a clock as parameters.
+ * Integration with JUnit 5 and 6. To inject a fake driver, API server, kubelet, cluster or clock
+ * into a test as a parameter, use {@link CsiHealthExtension}.
  */
 @NullMarked
 package io.github.csihealth.testkit.junit;

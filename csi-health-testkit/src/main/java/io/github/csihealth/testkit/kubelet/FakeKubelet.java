@@ -16,21 +16,25 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Stores in pods and in a CSINode what a CSI driver says about health, by the rules of a kubelet of
- * the version of its API server, v1.37 or v1.38. It runs no containers and mounts no volumes.
+ * Simulates the health reporting of one node's kubelet: it polls a CSI driver, and stores the
+ * results in the status of pods and of the CSINode. It behaves like the kubelet of its API server's
+ * version, v1.37 or v1.38. Use it to test what Kubernetes stores for your driver's responses.
  *
  * <pre>{@code
  * server.boundClaim("shop", "data", driver.name(), "vol-1");
  * server.runPod("shop", "web", "node-a", "data");
  * FakeKubelet kubelet = FakeKubelet.of("node-a", driver.channel(), server);
  *
- * assertEquals(List.of(), kubelet.poll()); // All that the driver says is stored.
- * server.pod("shop", "web").volumeHealth(); // What people see.
+ * assertEquals(List.of(), kubelet.poll()); // Everything that the driver reported was stored.
+ * server.pod("shop", "web").volumeHealth(); // What users see.
  * }</pre>
  *
- * <p>It asks about the volumes of the driver in all pods that the API server has for its node, and
- * takes them for mounted. It sends paths only if you set them with {@link #withPaths}. It has no
- * threads: call {@link #poll} as often as a minute passes in the test.
+ * <p>The kubelet polls the driver's volumes in all pods on its node that have not terminated. It
+ * runs no containers and mounts nothing, but assumes that the volumes are mounted. Its requests
+ * contain paths only if you set them with {@link #withPaths}.
+ *
+ * <p>It has no background threads. Call {@link #poll} once for each minute that passes in your
+ * test.
  */
 @Alpha("the kubelet of v1.37 does this only behind the alpha feature gate CSIVolumeHealth")
 public final class FakeKubelet {
@@ -68,57 +72,72 @@ public final class FakeKubelet {
     this.csiNode = new CsiNodeStatus(node, api, clock);
   }
 
-  /** The kubelet of a node in a test without a cluster. */
+  /**
+   * Creates a kubelet that writes to an in-memory API server. It uses the system clock, not the
+   * server's; see {@link #withClock}.
+   *
+   * @param node the name of the node, as in the {@code spec.nodeName} of its pods
+   * @param driver a channel to the driver's Identity and Node services
+   */
   public static FakeKubelet of(String node, Channel driver, InMemoryApiServer server) {
     return of(node, driver, new HttpApiServer(server.url(), server.version()));
   }
 
   /**
-   * The kubelet of a node, which reaches its API server by any client. It reads {@code /version}
-   * once, and plays v1.37 if that is forbidden or not found.
+   * Creates a kubelet that writes to any API server through your own client. It reads {@code
+   * /version} once, and simulates v1.37 if that is forbidden or not found.
+   *
+   * @param node the name of the node, as in the {@code spec.nodeName} of its pods
+   * @param driver a channel to the driver's Identity and Node services
    */
   public static FakeKubelet of(String node, Channel driver, ApiServer server) {
     return new FakeKubelet(
         node, driver, server, CSI_TIMEOUT, InstantSource.system(), VolumePaths.NONE);
   }
 
-  /** Another kubelet, which knows nothing yet and takes the times of transitions from a clock. */
+  /**
+   * Returns a new kubelet that takes transition times from the given clock instead of the system
+   * clock. It keeps this kubelet's other settings, but no state from earlier polls.
+   */
   public FakeKubelet withClock(InstantSource clock) {
     return new FakeKubelet(node, driver, server, timeout, clock, paths);
   }
 
   /**
-   * Another kubelet, which knows nothing yet and waits so long for each answer of the driver. By
-   * default these are two minutes.
+   * Returns a new kubelet with the given timeout for each RPC. The default is two minutes. It keeps
+   * this kubelet's other settings, but no state from earlier polls.
    */
   public FakeKubelet withTimeout(Duration timeout) {
     return new FakeKubelet(node, driver, server, timeout, clock, paths);
   }
 
   /**
-   * A new kubelet that sends these paths in NodeGetVolumeHealth. It calls the functions for each
-   * request and makes their results absolute, except that an empty path is omitted. It creates no
-   * directories, so you can also test a missing one.
+   * Returns a new kubelet that sends paths in its NodeGetVolumeHealth requests. It keeps this
+   * kubelet's other settings, but no state from earlier polls.
    *
-   * @param publish the {@code volume_publish_path} for a pod and a volume ID
-   * @param staging the {@code staging_target_path} for a volume ID, shared by all pods. Like a real
-   *     kubelet, it sends this even if the driver does not stage volumes
+   * <p>The kubelet calls the functions for each request and makes their results absolute, except
+   * that it omits an empty path. It creates no directories, so you can also test a missing one.
+   *
+   * @param publish returns the {@code volume_publish_path} for a pod and a volume ID
+   * @param staging returns the {@code staging_target_path} for a volume ID, which all pods share.
+   *     As with a real kubelet, it is sent even if the driver does not stage volumes
    */
   public FakeKubelet withPaths(
       BiFunction<Pod, String, Path> publish, Function<String, Path> staging) {
     return new FakeKubelet(node, driver, server, timeout, clock, new VolumePaths(publish, staging));
   }
 
-  /** The name of its node. */
+  /** Returns the name of the kubelet's node. */
   public String node() {
     return node;
   }
 
   /**
-   * Asks the driver once about each volume and about its storage, and writes what has changed. A
-   * real kubelet does this once a minute.
+   * Polls the driver once for the health of each volume and of its storage, and writes the changes
+   * to the API server. A real kubelet does this once a minute. Failed RPCs and API requests are
+   * returned as problems, not thrown.
    *
-   * @return what is not stored as the driver says it, and why; empty if all of it is
+   * @return the reasons why health was not stored as the driver reported it; empty if all of it was
    */
   public synchronized List<Problem> poll() {
     if (driver instanceof ManagedChannel channel) {
@@ -162,9 +181,11 @@ public final class FakeKubelet {
   }
 
   /**
-   * Why Kubernetes does not store what the driver says.
+   * A reason why Kubernetes does not store health as the driver reports it, as returned by {@link
+   * FakeKubelet#poll}.
    *
-   * @param volumeId the volume that it is about; empty if it is about the storage or all volumes
+   * @param volumeId the affected volume; empty if the problem concerns storage health or all
+   *     volumes
    * @param text what happened, and what the driver should do instead
    */
   public record Problem(String volumeId, String text) {
@@ -175,25 +196,25 @@ public final class FakeKubelet {
     }
   }
 
-  /** An API server, reached by the client that the caller has. */
+  /** Connects a {@link FakeKubelet} to an API server through a client of your choice. */
   @FunctionalInterface
   public interface ApiServer {
 
     /**
-     * Sends one request, and returns whatever the API server answers, refusals included.
+     * Sends one request and returns the API server's response, even if it has an error status.
      *
-     * @throws Exception if there is no answer
+     * @throws Exception if no response was received
      */
     ApiAnswer send(Request request) throws Exception;
   }
 
   /**
-   * A request to the API server.
+   * An HTTP request from a {@link FakeKubelet} to the API server.
    *
    * @param method GET, POST or PATCH
-   * @param path the path, with a query if there is one
+   * @param path the URL path, including the query if there is one
    * @param contentType the value of the Content-Type header
-   * @param body empty for GET
+   * @param body the request body; empty for GET
    */
   public record Request(String method, String path, String contentType, String body) {}
 }
