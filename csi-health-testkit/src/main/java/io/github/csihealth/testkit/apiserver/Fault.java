@@ -105,7 +105,7 @@ public final class Fault {
    */
   public Fault withRetryAfter(int seconds) {
     if (kind != Kind.STATUS) {
-      throw new IllegalArgumentException("only a fault made by status(…) has a Retry-After");
+      throw new IllegalArgumentException("Retry-After requires a fault created with status(…)");
     }
     if (seconds < 1) {
       throw new IllegalArgumentException("seconds must be at least 1: " + seconds);

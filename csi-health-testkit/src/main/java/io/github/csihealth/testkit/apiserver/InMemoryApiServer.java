@@ -535,7 +535,8 @@ public final class InMemoryApiServer implements AutoCloseable {
   @Override
   public void close() {
     for (String fault : faults.unused()) {
-      LOGGER.log(Level.WARNING, "No request met this fault, so it tested nothing: {0}", fault);
+      LOGGER.log(
+          Level.WARNING, "No request triggered this fault, so it tested nothing: {0}", fault);
     }
     faults.clear();
     store.closeWatches();

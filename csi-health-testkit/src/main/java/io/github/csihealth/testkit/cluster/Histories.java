@@ -46,7 +46,7 @@ final class Histories {
             5,
             Arbitraries.of(
                 step("the operator restarts", LiveCluster::restart),
-                step("the watches break", cluster -> cluster.server().closeWatches()),
+                step("the watches are closed", cluster -> cluster.server().closeWatches()),
                 step("the watches expire", cluster -> cluster.server().expireWatches()),
                 step(
                     "a request fails",
@@ -101,7 +101,7 @@ final class Histories {
         .as(
             (claim, stored) ->
                 step(
-                    "%s is made again%s".formatted(claim, stored.isEmpty() ? "" : " as " + stored),
+                    "%s is recreated%s".formatted(claim, stored.isEmpty() ? "" : " as " + stored),
                     cluster -> cluster.recreate(claim, stored)));
   }
 }

@@ -112,7 +112,7 @@ public final class ControllerUnderTest {
           thread.interrupt();
           thread.join(TIME_TO_STOP.toMillis());
           Preconditions.checkState(
-              !thread.isAlive(), "the controller's loop must end when its thread is interrupted");
+              !thread.isAlive(), "the controller's loop must exit when its thread is interrupted");
         },
         end::get);
   }

@@ -141,7 +141,7 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
     STALE_BINDING(
         BINDINGS_ARE_MATCHED_BY_UID,
         "PVC %s is recreated on a new volume with %s; the old PV stays Bound for a few polls"),
-    ENDLESS_LIST(ENDLESS_LISTS_ARE_ABANDONED, "three lists return the same next_token for ever"),
+    ENDLESS_LIST(ENDLESS_LISTS_ARE_ABANDONED, "three lists return the same next_token forever"),
     WRITE_HANGS(
         HUNG_API_REQUESTS_TIME_OUT,
         "the driver reports %2$s for PVC %1$s, and the write gets no response"),
