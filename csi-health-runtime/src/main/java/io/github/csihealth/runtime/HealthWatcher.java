@@ -45,7 +45,8 @@ import java.util.stream.Stream;
  * health.onChange(pod -> reconcileOwnerOf(pod));
  * StatusCondition condition =
  *     health.ofPods("shop", "app=db").toCondition("StorageHealthy", generation, previous);
- * Decision decision = health.mayReplace("shop", "data-db-0", Set.of(INACCESSIBLE), Duration.ofMinutes(5));
+ * var policy = ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE));
+ * Decision decision = health.mayReplace("shop", "data-db-0", policy);
  * }</pre>
  *
  * <p>This is the recommended way to read health in an operator. Use {@link ClusterView} directly
@@ -363,12 +364,16 @@ public final class HealthWatcher implements AutoCloseable {
 
   /**
    * Decides whether the volume of a PVC may be replaced, with the default policy, which waives none
-   * of the checks. It is shorthand for {@link #mayReplace(String, String, ReplacementPolicy)} with
-   * {@code ReplacementPolicy.after(minAge, statuses)}.
+   * of the checks.
    *
    * @param statuses the statuses that count as a failure, such as {@code INACCESSIBLE}
    * @param minAge how long the PVC must have had one of them
+   * @deprecated Use {@link #mayReplace(String, String, ReplacementPolicy)} with {@code
+   *     ReplacementPolicy.after(minAge, statuses)}, which can also say which replicas have the
+   *     data.
    */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // It would add a dependency on Error Prone's annotations.
   public Decision mayReplace(
       String namespace, String claimName, Set<VolumeHealthStatusType> statuses, Duration minAge) {
     return mayReplace(namespace, claimName, ReplacementPolicy.after(minAge, statuses));
