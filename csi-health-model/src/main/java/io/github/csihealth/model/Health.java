@@ -19,8 +19,8 @@ public sealed interface Health<C extends HealthCondition<C>>
    * Returns the conditions, most severe first, with one per {@linkplain HealthCondition key}.
    * {@code Healthy} is a {@link #state}, and never appears here.
    *
-   * <p>An empty list does not imply health, because an unknown report has no conditions either. Use
-   * {@link #isHealthy}.
+   * <p>An empty list does not imply health, because a wholly unknown report has no conditions
+   * either. Use {@link #isHealthy}.
    */
   List<C> conditions();
 
@@ -44,9 +44,9 @@ public sealed interface Health<C extends HealthCondition<C>>
    * Returns the conditions that {@code next} adds, removes and changes, compared with this health.
    * Transition times are ignored.
    *
-   * <p>Only {@link #conditions} are compared, and an unknown report has none, so a diff with it
-   * lists all conditions as removed. To detect a recovery, compare with the status that {@code
-   * HealthReconciler.reconcile} returns for the report.
+   * <p>Only {@link #conditions} are compared, so a diff with an unknown report lists as removed the
+   * conditions that a failed check could not confirm. To detect a recovery, compare with the status
+   * that {@code HealthReconciler.reconcile} returns for the report.
    */
   default HealthDiff<C> diff(Health<C> next) {
     return HealthDiff.between(conditions(), next.conditions());

@@ -43,6 +43,8 @@ public record HealthPatch(String path, String body) {
    * Returns a patch that sets or clears the {@code status.healthStatus} of a PVC. It carries the
    * PVC's UID, so the API server rejects it if the PVC was deleted and recreated.
    *
+   * @param claim the PVC as the API server returned it; without a UID, the patch has no
+   *     precondition
    * @param health the result of {@code HealthReconciler.reconcile} for the same version
    * @throws IllegalArgumentException if the version is v1.37 and a condition is unknown
    */

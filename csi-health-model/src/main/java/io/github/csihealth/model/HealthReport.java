@@ -105,7 +105,8 @@ public abstract sealed class HealthReport<C extends HealthCondition<C>> implemen
   /**
    * Returns whether the health is unknown or, if one of several {@linkplain
    * VolumeHealthReport#combine combined} checks failed, known only in part. Such a report is not
-   * healthy, and clears no stored adverse condition.
+   * healthy, and clears no stored adverse condition, except to stay within the limit of 16. If it
+   * has conditions, its {@link #state} is {@code UNHEALTHY}, not {@code UNKNOWN}.
    */
   public final boolean isUnknown() {
     return !unknown.isEmpty();

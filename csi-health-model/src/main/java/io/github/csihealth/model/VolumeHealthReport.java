@@ -79,7 +79,7 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
   /**
    * Returns one report for several separate checks of a volume, with the conditions of all of them.
    * If any check is unknown, so is the result: it adds the conditions that the others found, but
-   * clears no stored one.
+   * clears no stored one, except to stay within the limit of 16.
    *
    * @param checks the result of each check; pass {@link #UNKNOWN} for one that failed. An empty
    *     list gives {@link #UNKNOWN}

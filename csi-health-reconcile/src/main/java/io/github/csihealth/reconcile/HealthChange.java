@@ -20,7 +20,7 @@ public enum HealthChange {
   /** Conditions were added or removed, and at least one is present afterwards. */
   CONDITIONS,
 
-  /** There were conditions, and all of them were removed. */
+  /** There were conditions, even if only unknown ones, and all of them were removed. */
   RECOVERED;
 
   /** Returns the kind of change from a volume's stored status to its next one. */

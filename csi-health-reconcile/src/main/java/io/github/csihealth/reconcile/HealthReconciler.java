@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * VolumeHealthStatus next = HealthReconciler.reconcile(stored, report, now);
- * if (next != stored) {
+ * if (!next.equals(stored)) {
  *   write(next);
  * }
  * }</pre>
@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A report's conditions replace the stored ones, so a healthy report clears them. An unknown
  * report clears no adverse condition, because it does not show that the volume has recovered, but
- * it does end a stored {@code Healthy}. A report that is unknown only in part adds its adverse
- * conditions to the stored ones.
+ * it removes a stored {@code Healthy}, which is no longer known to be true. A report that is
+ * unknown only in part adds its adverse conditions to the stored ones.
  *
  * <p>To store the result on a PVC, pod or CSINode, pass it to {@link
  * io.github.csihealth.model.HealthPatch} with the same {@link KubernetesVersion}. For your own

@@ -35,10 +35,12 @@ import org.junit.jupiter.api.TestFactory;
  * }
  * }</pre>
  *
- * <p>Your class inherits one test for each {@link ContractRule} that applies to a pure function.
- * Each test runs 300 random histories by default. A history is a sequence of reports: it starts
- * from {@link VolumeHealthStatus#ABSENT}, and passes each result on as the next stored status. A
- * failure shows the shrunk history and the seed that reproduces it.
+ * <p>Your class inherits one test for each {@link ContractRule} that applies to a pure function:
+ * those about storing, replacing and clearing conditions, unchanged health, the transition time and
+ * unknown statuses. It does not send the partly unknown reports of {@link
+ * VolumeHealthReport#combine}. Each test runs 300 random histories by default. A history is a
+ * sequence of reports: it starts from {@link VolumeHealthStatus#ABSENT}, and passes each result on
+ * as the next stored status. A failure shows the shrunk history and the seed that reproduces it.
  *
  * <p>The contract does not need jqwik. To write properties of your own, see {@link
  * io.github.csihealth.testkit.arbitraries.HealthArbitraries}. To test a whole controller, use
