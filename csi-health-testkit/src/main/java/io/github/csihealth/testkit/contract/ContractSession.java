@@ -84,8 +84,9 @@ final class ContractSession {
 
   private void skipBecauseOf(Failure other) {
     String state = options.rules.contains(other.rule()) ? "" : ", which is disabled";
-    String summary = other.violation().getMessage().lines().findFirst().orElseThrow();
-    Assumptions.abort("it depends on the rule %s%s. %s".formatted(other.rule(), state, summary));
+    Assumptions.abort(
+        "it depends on the rule %s%s: %s"
+            .formatted(other.rule(), state, other.violation().summary()));
   }
 
   /**

@@ -28,6 +28,11 @@ final class Violation extends AssertionError {
     this.symptom = symptom;
   }
 
+  /** The first line of its detail, without the requests and the controller's output. */
+  String summary() {
+    return detail.lines().findFirst().orElse("");
+  }
+
   boolean isMissingWrite() {
     return symptom == Symptom.MISSING_WRITE;
   }
