@@ -43,7 +43,7 @@ public final class ActionGuard {
 
   /** Creates a guard with the {@link #DEFAULT_SETTLE_TIME}. */
   public ActionGuard() {
-    failures = new ObservedFailures(DEFAULT_SETTLE_TIME);
+    this(DEFAULT_SETTLE_TIME);
   }
 
   /**

@@ -34,6 +34,7 @@ import net.jqwik.api.constraints.Size;
  * dead.
  */
 @Tag("exhaustive")
+@SuppressWarnings("deprecation") // Released API must keep working.
 class ActionGuardHistoryTest {
 
   enum Episode {

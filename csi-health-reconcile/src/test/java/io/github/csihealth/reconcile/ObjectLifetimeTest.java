@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** State lives as long as its object. */
+@SuppressWarnings("deprecation") // Released API must keep working.
 class ObjectLifetimeTest {
   private final ControllerRig rig = new ControllerRig("data");
 

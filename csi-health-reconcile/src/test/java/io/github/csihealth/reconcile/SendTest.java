@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The plan sends its patch by a function of the caller, whatever that does. */
 @Timeout(60)
+@SuppressWarnings("deprecation") // Released API must keep working.
 class SendTest {
 
   private static final Instant T0 = Instant.parse("2026-01-01T00:00:00Z");
