@@ -369,7 +369,7 @@ public final class TrackedClaims {
             default ->
                 (report.isUnknown() ? "is incomplete: " : "is not valid: ") + report.problems();
           };
-      log.warn("the report for PVC " + claim + " " + problem);
+      log.warn("the report about PVC " + claim + " " + problem);
     }
     if (report.isUnknown() && !claim.isUnknown()) {
       unknownReports++;
