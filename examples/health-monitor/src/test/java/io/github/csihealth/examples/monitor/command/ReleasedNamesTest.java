@@ -283,6 +283,9 @@ class ReleasedNamesTest {
   private void addDeployFiles() throws IOException {
     try (Stream<Path> files = Files.walk(Path.of("deploy"))) {
       for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+        if (file.endsWith("README.md")) {
+          continue; // The index is no manifest.
+        }
         if (Files.readString(file).startsWith("#!")) {
           program.put(file.toString(), "script");
           continue;
