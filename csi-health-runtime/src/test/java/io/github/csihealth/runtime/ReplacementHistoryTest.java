@@ -238,9 +238,12 @@ class ReplacementHistoryTest {
         "disk " + index + " fails alone",
         () -> cluster.replicas.get(index).failedSince = cluster.clock.instant());
     cluster.clock.advance(MIN_AGE);
-    assertThat(isSafe(index))
-        .as("remediated after %s", story)
-        .isEqualTo(cluster.harmOfReplacing(index, mayLoseOnlyCopy).isEmpty());
+    if (cluster.harmOfReplacing(index, mayLoseOnlyCopy).isEmpty()) {
+      // The watch of PVs may still lack a peer's new volume. The cluster's clock stands still.
+      eventually("remediated after " + story, () -> isSafe(index));
+    } else {
+      assertThat(isSafe(index)).as("remediated after %s", story).isFalse();
+    }
   }
 
   private void step(String what, Runnable change) {
