@@ -1,10 +1,12 @@
 package io.github.csihealth.runtime;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static java.util.stream.Collectors.toMap;
 
 import com.google.common.base.Suppliers;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.github.csihealth.runtime.Metric.Sample;
@@ -16,10 +18,10 @@ import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
@@ -81,51 +83,83 @@ public final class HealthMetrics implements MeterBinder {
     }
   }
 
-  /** The gauges and counters in one registry. */
+  /** The gauges and counters of this monitor in one registry. */
   private final class Binding {
-    private final MeterRegistry registry;
-    private final Map<Series, Meter> meters = new HashMap<>();
+    private final SharedMeters meters;
+    private Set<Series> registered = Set.of();
 
     /** A scrape reads each meter, and should visit the PVCs only once. */
     private volatile Supplier<Map<Series, Double>> values = Map::of;
 
     Binding(MeterRegistry registry) {
-      this.registry = registry;
+      this.meters = SharedMeters.BY_REGISTRY.getUnchecked(registry);
     }
 
     synchronized void updateMeters() {
       values = Suppliers.memoizeWithExpiration(this::read, 1, SECONDS);
       Set<Series> current = values.get().keySet();
-      for (Series gone : List.copyOf(Sets.difference(meters.keySet(), current))) {
-        registry.remove(requireNonNull(meters.remove(gone)));
-      }
-      current.forEach(series -> meters.computeIfAbsent(series, this::replace));
+      Sets.difference(registered, current).forEach(series -> meters.remove(series, this));
+      Sets.difference(current, registered).forEach(series -> meters.put(series, this));
+      registered = current;
     }
 
     private Map<Series, Double> read() {
       return monitor.metrics().stream().collect(toMap(Series::of, Sample::value));
     }
+  }
 
-    /** A registry returns the meter that it already has, which may read a closed monitor. */
-    private Meter replace(Series series) {
-      if (series.metric != Metric.HEALTH_STATUS && series.metric != Metric.VOLUME_MISSING) {
-        registry.remove(register(series));
-      }
-      return register(series);
+  /**
+   * The gauges and counters of all monitors in one registry. Each reads the monitor that added its
+   * series last. A new monitor takes over the existing meters, because a Prometheus scrape fails
+   * with duplicate labels if a meter is removed and registered again while it runs.
+   */
+  private static final class SharedMeters {
+    static final LoadingCache<MeterRegistry, SharedMeters> BY_REGISTRY =
+        CacheBuilder.newBuilder()
+            .weakKeys()
+            .weakValues()
+            .build(CacheLoader.from(SharedMeters::new));
+
+    private record Owned(Meter meter, Binding owner) {}
+
+    private final MeterRegistry registry;
+    private final Map<Series, Owned> meters = new ConcurrentHashMap<>();
+
+    SharedMeters(MeterRegistry registry) {
+      this.registry = registry;
     }
 
+    synchronized void put(Series series, Binding owner) {
+      meters.put(series, new Owned(register(series), owner));
+    }
+
+    synchronized void remove(Series series, Binding owner) {
+      Owned owned = meters.get(series);
+      if (owned != null && owned.owner.equals(owner)) {
+        registry.remove(owned.meter);
+        meters.remove(series);
+      }
+    }
+
+    private double valueOf(Series series) {
+      Owned owned = meters.get(series);
+      return owned == null ? 0 : owned.owner.values.get().getOrDefault(series, 0.0);
+    }
+
+    /** Returns the existing meter if the registry has one. */
     private Meter register(Series series) {
-      ToDoubleFunction<Binding> value = binding -> binding.values.get().getOrDefault(series, 0.0);
-      return series.metric.type() == Metric.Type.GAUGE
-          ? Gauge.builder(series.name(), this, value)
-              .strongReference(true)
-              .description(series.metric.help())
-              .tags(series.tags())
-              .register(registry)
-          : FunctionCounter.builder(series.name(), this, value)
-              .description(series.metric.help())
-              .tags(series.tags())
-              .register(registry);
+      // Micrometer holds the function's argument weakly, so the function itself refers to this.
+      ToDoubleFunction<SharedMeters> value = unused -> valueOf(series);
+      if (series.metric.type() == Metric.Type.GAUGE) {
+        return Gauge.builder(series.name(), this, value)
+            .description(series.metric.help())
+            .tags(series.tags())
+            .register(registry);
+      }
+      return FunctionCounter.builder(series.name(), this, value)
+          .description(series.metric.help())
+          .tags(series.tags())
+          .register(registry);
     }
   }
 }

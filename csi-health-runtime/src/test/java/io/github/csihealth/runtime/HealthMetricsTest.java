@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -100,6 +102,43 @@ class HealthMetricsTest {
         awaitSeries(DATA);
       }
       assertThat(registry.scrape()).contains(leader(0)).doesNotContain("Degraded");
+    }
+  }
+
+  /** A scrape fails with duplicate labels if a meter is removed and added again while it runs. */
+  @Test
+  void rebindingRemovesNoMeterAndReadsTheNewMonitor() {
+    var removed = new CopyOnWriteArrayList<Meter>();
+    registry.config().onMeterRemoved(removed::add);
+    server.boundClaim("shop", "data", driver.name(), "vol-1");
+    driver.healthy("vol-1");
+    try (var first = builder().start()) {
+      new HealthMetrics(first).bindTo(registry);
+      awaitSeries("csi_health_monitor_polls_total{");
+    }
+    System.gc();
+    driver.setHealth("vol-1", MonitorRig.SLOW);
+    try (var second = builder().start()) {
+      new HealthMetrics(second).bindTo(registry);
+      awaitSeries("csi_health_monitor_writes_total{driver_name=\"" + driver.name() + "\"} 1.0");
+      assertThat(removed).map(Meter::getId).isEmpty();
+    }
+  }
+
+  @Test
+  void closingTheOldMonitorKeepsTheSeriesOfTheNewOne() {
+    server.boundClaim("shop", "data", driver.name(), "vol-1");
+    driver.setHealth("vol-1", MonitorRig.SLOW);
+    try (var second = builder().start()) {
+      try (var first = builder().start()) {
+        new HealthMetrics(first).bindTo(registry);
+        awaitSeries(DATA);
+        eventually(
+            "the new monitor has the series",
+            () -> second.metrics().stream().anyMatch(s -> s.metric() == Metric.HEALTH_STATUS));
+        new HealthMetrics(second).bindTo(registry);
+      }
+      assertThat(registry.scrape()).contains(DATA, leader(1));
     }
   }
 }
