@@ -3,8 +3,8 @@ package io.github.csihealth.examples.monitor;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.command.MainCommand;
-import io.github.csihealth.examples.monitor.telemetry.ExitException;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Map;

@@ -12,10 +12,10 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.v1.ListVolumesResponse;
-import io.github.csihealth.examples.monitor.kubernetes.Cluster;
-import io.github.csihealth.examples.monitor.telemetry.ExitException;
+import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.base.Version;
+import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.examples.monitor.telemetry.Logs;
-import io.github.csihealth.examples.monitor.telemetry.Version;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.runtime.CsiSource;
@@ -74,7 +74,7 @@ final class DemoCommand implements Callable<Integer> {
     Logs.silence();
     try (var fakeDriver = isToday ? FakeDriver.start().playVolumeConditions() : FakeDriver.start();
         var fakeServer = InMemoryApiServer.start();
-        var client = Cluster.client(Config.fromKubeconfig(fakeServer.kubeconfig()));
+        var client = ApiConnection.client(Config.fromKubeconfig(fakeServer.kubeconfig()));
         var socket = UnixChannel.dial(fakeDriver.endpoint())) {
       driver = fakeDriver;
       server = fakeServer;
@@ -84,7 +84,7 @@ final class DemoCommand implements Callable<Integer> {
         server.boundClaim("shop", claim, driver.name(), "vol-" + claim);
       }
       try (var monitor =
-          HealthMonitor.builder(Cluster.api(client), new Driver(socket, PATIENCE).name())
+          HealthMonitor.builder(ApiConnection.api(client), new Driver(socket, PATIENCE).name())
               .source(CsiSource.of(socket.channel()))
               .interval(BETWEEN_POLLS)
               .annotations(isToday)

@@ -3,16 +3,16 @@ package io.github.csihealth.examples.monitor.command;
 import com.google.common.base.Strings;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.unix.UnixEndpoint;
-import io.github.csihealth.examples.monitor.kubernetes.Cluster;
+import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.examples.monitor.base.Version;
+import io.github.csihealth.examples.monitor.check.MountFlags;
+import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.examples.monitor.node.Exclusions;
 import io.github.csihealth.examples.monitor.node.NodeAgent;
-import io.github.csihealth.examples.monitor.node.ReportPublisher;
-import io.github.csihealth.examples.monitor.status.MountFlags;
-import io.github.csihealth.examples.monitor.telemetry.ExitException;
-import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import io.github.csihealth.examples.monitor.node.lease.ReportPublisher;
 import io.github.csihealth.examples.monitor.telemetry.HttpPages;
 import io.github.csihealth.examples.monitor.telemetry.Logs;
-import io.github.csihealth.examples.monitor.telemetry.Version;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -171,7 +171,7 @@ final class NodeCommand implements Callable<Integer> {
   }
 
   private ReportPublisher.Place leaseFor(KubernetesClient client) {
-    String namespace = Cluster.namespace(client, leaseNamespace);
+    String namespace = ApiConnection.namespace(client, leaseNamespace);
     // An owner must be in the same namespace.
     boolean isOwned = namespace.equals(System.getenv("POD_NAMESPACE"));
     return new ReportPublisher.Place(
@@ -182,7 +182,7 @@ final class NodeCommand implements Callable<Integer> {
 
   @SuppressWarnings("try") // The HTTP server only needs to stay open.
   private void run(NodeAgent.Settings settings) throws Exception {
-    try (KubernetesClient client = Cluster.client(kubeconfig);
+    try (KubernetesClient client = ApiConnection.client(kubeconfig);
         var agent = new NodeAgent(client, settings, Optional.of(leaseFor(client)));
         var pages =
             httpEndpoint.isEmpty()

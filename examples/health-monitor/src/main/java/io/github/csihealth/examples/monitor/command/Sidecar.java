@@ -3,13 +3,13 @@ package io.github.csihealth.examples.monitor.command;
 import com.google.common.base.Ascii;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.unix.UnixChannel;
-import io.github.csihealth.examples.monitor.kubernetes.Cluster;
+import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.examples.monitor.base.LogThrottle;
+import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.examples.monitor.kubernetes.UpstreamSidecar;
-import io.github.csihealth.examples.monitor.telemetry.ExitException;
-import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
 import io.github.csihealth.examples.monitor.telemetry.HttpPages;
 import io.github.csihealth.examples.monitor.telemetry.Metrics;
-import io.github.csihealth.examples.monitor.telemetry.Reminder;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.runtime.LeaderElection;
@@ -31,7 +31,7 @@ final class Sidecar {
   private static final Logger LOG = LoggerFactory.getLogger(Sidecar.class);
 
   private final RunCommand flags;
-  private final Reminder reminder = new Reminder(Duration.ofMinutes(10));
+  private final LogThrottle reminder = new LogThrottle(Duration.ofMinutes(10));
 
   /** Null until the driver is known. */
   private volatile @Nullable HealthMonitor monitor;
@@ -46,7 +46,7 @@ final class Sidecar {
   @SuppressWarnings("try") // The HTTP server only needs to stay open.
   void run() throws Exception {
     Metrics metrics = flags.httpEndpoint.isEmpty() ? null : new Metrics();
-    try (KubernetesClient client = Cluster.client(flags.kubeconfig);
+    try (KubernetesClient client = ApiConnection.client(flags.kubeconfig);
         var pages =
             metrics == null
                 ? null
@@ -61,8 +61,10 @@ final class Sidecar {
       LOG.info("driver {} is on {}", driver, flags.csiAddress);
       var failure = new CompletableFuture<MonitorException>();
       HealthMonitor.Builder options =
-          flags.monitor(Cluster.api(client), driver, socket.channel()).onFailure(failure::complete);
-      addLeases(options, Cluster.namespace(client, flags.leaseNamespace), driver);
+          flags
+              .monitor(ApiConnection.api(client), driver, socket.channel())
+              .onFailure(failure::complete);
+      addLeases(options, ApiConnection.namespace(client, flags.leaseNamespace), driver);
       try (HealthMonitor running = options.start()) {
         if (metrics != null) {
           metrics.bindTo(running);
@@ -153,13 +155,13 @@ final class Sidecar {
   private ExitException exit(MonitorException failure, KubernetesClient client) {
     if (failure.getCause() instanceof ApiException error) {
       return flags.claimSelector.isEmpty()
-          ? Cluster.failure(client, error)
-          : Cluster.selectorFailure(client, error, "--claim-selector");
+          ? ApiConnection.failure(client, error)
+          : ApiConnection.selectorFailure(client, error, "--claim-selector");
     }
     String problem = failure.problem();
     return switch (failure.reason()) {
       case MISSING_PERMISSION ->
-          new ExitException(Code.NO_PERMISSION, problem + ": see " + Cluster.SIDECAR_RBAC);
+          new ExitException(Code.NO_PERMISSION, problem + ": see " + ApiConnection.SIDECAR_RBAC);
       case OTHER_DRIVER ->
           new ExitException(
               Code.OTHER_DRIVER,

@@ -1,10 +1,10 @@
 package io.github.csihealth.examples.monitor.dump;
 
+import io.github.csihealth.examples.monitor.base.Errors;
+import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.examples.monitor.dump.DumpFile.Expectation;
 import io.github.csihealth.examples.monitor.dump.DumpProblems.Level;
-import io.github.csihealth.examples.monitor.telemetry.Errors;
-import io.github.csihealth.examples.monitor.telemetry.ExitException;
-import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;

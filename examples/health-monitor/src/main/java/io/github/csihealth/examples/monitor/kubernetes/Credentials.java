@@ -11,8 +11,8 @@ import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.http.Interceptor;
-import io.github.csihealth.examples.monitor.telemetry.ExitException;
-import io.github.csihealth.examples.monitor.telemetry.Reminder;
+import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.base.LogThrottle;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -74,7 +74,7 @@ final class Credentials implements OAuthTokenProvider, Interceptor {
 
   private final Source source;
   private final InstantSource clock;
-  private final Reminder reminder = new Reminder(Duration.ofMinutes(10));
+  private final LogThrottle reminder = new LogThrottle(Duration.ofMinutes(10));
   private Value value;
   private Instant nextRefresh;
   private Instant nextForcedRefresh = Instant.MIN;

@@ -8,6 +8,7 @@ import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.examples.monitor.node.ContainerProcesses.Instance;
 import io.github.csihealth.examples.monitor.node.PodMounts.Container;
 import io.github.csihealth.examples.monitor.node.PodMounts.Use;
+import io.github.csihealth.examples.monitor.node.lease.AgentReason;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import java.io.IOException;

@@ -4,10 +4,11 @@ import com.google.common.base.Stopwatch;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.csi.unix.UnixEndpoint;
-import io.github.csihealth.examples.monitor.kubernetes.Cluster;
-import io.github.csihealth.examples.monitor.telemetry.ExitException;
-import io.github.csihealth.examples.monitor.telemetry.NodeMetrics;
-import io.github.csihealth.examples.monitor.telemetry.Reminder;
+import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.base.LogThrottle;
+import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
+import io.github.csihealth.examples.monitor.node.lease.NodeReport;
+import io.github.csihealth.examples.monitor.node.lease.ReportPublisher;
 import io.github.csihealth.reconcile.NodeHealthController;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.Dispatcher;
@@ -72,7 +73,7 @@ public final class NodeAgent implements AutoCloseable {
   private final Informer pods;
   private final VolumeChecks checks;
   private final NodeMetrics metrics;
-  private final Reminder reminder = new Reminder(Duration.ofMinutes(10));
+  private final LogThrottle reminder = new LogThrottle(Duration.ofMinutes(10));
   private final Optional<ReportPublisher> publisher;
   private volatile String state = "waiting for the pods of the node";
 
@@ -97,7 +98,7 @@ public final class NodeAgent implements AutoCloseable {
             .terminatingPods(true)
             .log(System.getLogger(NodeAgent.class.getName())::log);
     controller = (settings.annotates ? options.annotations() : options).build();
-    KubernetesApi api = Cluster.api(client);
+    KubernetesApi api = ApiConnection.api(client);
     dispatcher = new Dispatcher(controller, api);
     var mounts = new ConcurrentHashMap<String, PodMounts>();
     pods =
@@ -130,7 +131,7 @@ public final class NodeAgent implements AutoCloseable {
     try {
       pods.start();
     } catch (ApiException e) {
-      throw Cluster.failure(client, e, "deploy/node");
+      throw ApiConnection.failure(client, e, "deploy/node");
     }
     controller.loadEventHistory();
     dispatcher.start();

@@ -5,7 +5,7 @@ import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.csi.v1.GetPluginInfoRequest;
 import io.github.csihealth.csi.v1.IdentityGrpc;
-import io.github.csihealth.examples.monitor.telemetry.Reminder;
+import io.github.csihealth.examples.monitor.base.LogThrottle;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -35,7 +35,7 @@ final class NodePlugin implements AutoCloseable {
   private final Path socketFile;
   private final NodeHealthPoller poller;
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
-  private final Reminder reminder = new Reminder(Duration.ofMinutes(10));
+  private final LogThrottle reminder = new LogThrottle(Duration.ofMinutes(10));
   private CompletableFuture<?> poll = CompletableFuture.completedFuture(true);
   private final Duration timeout;
   private volatile NodeHealthPoller.Result last = unreachable("not polled yet");

@@ -9,6 +9,7 @@ import com.google.common.collect.Streams;
 import io.github.csihealth.csi.mount.MountEntry;
 import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.examples.monitor.node.PodMounts.Use;
+import io.github.csihealth.examples.monitor.node.lease.AgentReason;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;

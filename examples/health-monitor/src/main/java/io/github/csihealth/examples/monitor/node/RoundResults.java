@@ -1,7 +1,8 @@
 package io.github.csihealth.examples.monitor.node;
 
-import io.github.csihealth.examples.monitor.telemetry.NodeMetrics;
-import io.github.csihealth.examples.monitor.telemetry.Reminder;
+import io.github.csihealth.examples.monitor.base.LogThrottle;
+import io.github.csihealth.examples.monitor.node.lease.AgentReason;
+import io.github.csihealth.examples.monitor.node.lease.NodeReport;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -20,11 +21,11 @@ final class RoundResults {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeChecks.class);
 
   private final NodeHealthController controller;
-  private final Reminder reminder;
+  private final LogThrottle reminder;
   private final List<NodeMetrics.Volume> monitored = new ArrayList<>();
   private final NodeReport.Builder report = new NodeReport.Builder();
 
-  RoundResults(NodeHealthController controller, Reminder reminder) {
+  RoundResults(NodeHealthController controller, LogThrottle reminder) {
     this.controller = controller;
     this.reminder = reminder;
   }

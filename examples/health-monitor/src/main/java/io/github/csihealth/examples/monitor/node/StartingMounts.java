@@ -3,6 +3,7 @@ package io.github.csihealth.examples.monitor.node;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 
 import io.github.csihealth.csi.mount.MountFault;
+import io.github.csihealth.examples.monitor.node.lease.AgentReason;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.nio.file.Path;
 import java.time.Duration;

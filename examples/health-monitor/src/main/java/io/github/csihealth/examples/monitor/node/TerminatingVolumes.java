@@ -2,6 +2,7 @@ package io.github.csihealth.examples.monitor.node;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 
+import io.github.csihealth.examples.monitor.node.lease.AgentReason;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;

@@ -2,9 +2,8 @@ package io.github.csihealth.examples.monitor.node;
 
 import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.csi.mount.VolumeAccess;
-import io.github.csihealth.examples.monitor.telemetry.Errors;
-import io.github.csihealth.examples.monitor.telemetry.ExitException;
-import io.github.csihealth.examples.monitor.telemetry.NodeMetrics;
+import io.github.csihealth.examples.monitor.base.Errors;
+import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.reconcile.NodeHealthController;

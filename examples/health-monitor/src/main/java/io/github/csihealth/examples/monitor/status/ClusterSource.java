@@ -1,10 +1,10 @@
 package io.github.csihealth.examples.monitor.status;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.github.csihealth.examples.monitor.kubernetes.Cluster;
-import io.github.csihealth.examples.monitor.telemetry.Errors;
-import io.github.csihealth.examples.monitor.telemetry.ExitException;
-import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import io.github.csihealth.examples.monitor.base.Errors;
+import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.Informer;
 import io.github.csihealth.runtime.KubernetesApi;
@@ -42,7 +42,7 @@ final class ClusterSource implements AutoCloseable {
 
   ClusterSource(KubernetesClient client, boolean isWatching) {
     this.client = client;
-    api = Cluster.api(client);
+    api = ApiConnection.api(client);
     this.isWatching = isWatching;
   }
 
@@ -80,7 +80,7 @@ final class ClusterSource implements AutoCloseable {
       list(kind, namespace, "");
       kinds.add(kind);
     } catch (ApiException e) {
-      ExitException failure = Cluster.failure(client, e);
+      ExitException failure = ApiConnection.failure(client, e);
       if (!isRequired) {
         String where = kind == Kind.LEASE && !namespace.isEmpty() ? " in " + namespace : "";
         addGap(kind.resource() + where, kind.withoutIt, e);

@@ -1,7 +1,7 @@
 package io.github.csihealth.examples.monitor.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.github.csihealth.examples.monitor.node.NodeReport;
+import io.github.csihealth.examples.monitor.node.lease.NodeReport;
 import io.github.csihealth.reconcile.Heartbeat;
 import java.time.DateTimeException;
 import java.time.Duration;

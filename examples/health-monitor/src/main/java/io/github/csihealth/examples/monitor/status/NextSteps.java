@@ -2,7 +2,7 @@ package io.github.csihealth.examples.monitor.status;
 
 import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.csi.mount.MountFault;
-import io.github.csihealth.examples.monitor.node.AgentReason;
+import io.github.csihealth.examples.monitor.node.lease.AgentReason;
 import java.util.Map;
 import java.util.stream.Stream;
 

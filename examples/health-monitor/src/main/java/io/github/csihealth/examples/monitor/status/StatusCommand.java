@@ -1,12 +1,12 @@
 package io.github.csihealth.examples.monitor.status;
 
 import com.google.common.collect.Maps;
-import io.github.csihealth.examples.monitor.kubernetes.Cluster;
+import io.github.csihealth.examples.monitor.base.Errors;
+import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.examples.monitor.base.Version;
+import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.examples.monitor.kubernetes.ConnectionFlags;
-import io.github.csihealth.examples.monitor.telemetry.Errors;
-import io.github.csihealth.examples.monitor.telemetry.ExitException;
-import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
-import io.github.csihealth.examples.monitor.telemetry.Version;
 import io.github.csihealth.model.LabelSelector;
 import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -151,7 +151,7 @@ public final class StatusCommand implements Callable<Integer> {
       print(report, dump);
       return exitCode(report, dump, threshold);
     }
-    try (var client = Cluster.client(kubeconfig, connection);
+    try (var client = ApiConnection.client(kubeconfig, connection);
         var cluster = new ClusterSource(client, watch)) {
       cluster.load(scope);
       StatusReport printed = null;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import io.github.csihealth.examples.monitor.telemetry.Errors;
+import io.github.csihealth.examples.monitor.base.Errors;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;

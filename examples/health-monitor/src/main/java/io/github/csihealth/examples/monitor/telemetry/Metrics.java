@@ -2,6 +2,7 @@ package io.github.csihealth.examples.monitor.telemetry;
 
 import com.google.common.collect.Multimaps;
 import com.google.common.primitives.Doubles;
+import io.github.csihealth.examples.monitor.base.Version;
 import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.runtime.Metric;
 import io.github.csihealth.runtime.Metric.Sample;

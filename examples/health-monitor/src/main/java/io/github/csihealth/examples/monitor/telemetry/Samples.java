@@ -7,19 +7,19 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapsho
 import io.prometheus.metrics.model.snapshots.Labels;
 
 /** Builds Prometheus metrics of a single series. */
-final class Samples {
+public final class Samples {
 
   private Samples() {}
 
-  static GaugeSnapshot gauge(String name, String help, Labels labels, long value) {
+  public static GaugeSnapshot gauge(String name, String help, Labels labels, long value) {
     return GaugeSnapshot.builder().name(name).help(help).dataPoint(point(labels, value)).build();
   }
 
-  static GaugeDataPointSnapshot point(Labels labels, long value) {
+  public static GaugeDataPointSnapshot point(Labels labels, long value) {
     return GaugeDataPointSnapshot.builder().labels(labels).value((double) value).build();
   }
 
-  static CounterSnapshot counter(String name, String help, Labels labels, long value) {
+  public static CounterSnapshot counter(String name, String help, Labels labels, long value) {
     return CounterSnapshot.builder()
         .name(name.replaceFirst("_total$", ""))
         .help(help)

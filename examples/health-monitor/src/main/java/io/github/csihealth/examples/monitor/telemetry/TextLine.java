@@ -5,6 +5,7 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.util.CachingDateFormatter;
 import com.google.common.base.Strings;
+import io.github.csihealth.examples.monitor.base.Errors;
 import java.time.ZoneOffset;
 
 /** A log entry as one line of text, with its stack trace if it has one. */

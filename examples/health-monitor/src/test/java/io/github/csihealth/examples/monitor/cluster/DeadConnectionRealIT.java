@@ -4,7 +4,7 @@ import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.client.Config;
-import io.github.csihealth.examples.monitor.kubernetes.Cluster;
+import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.runtime.KubernetesApi;
 import io.github.csihealth.testkit.support.Relay;
@@ -23,14 +23,14 @@ class DeadConnectionRealIT {
     var isLost = new AtomicBoolean();
     try (var relay = new Relay(config.getMasterUrl())) {
       config.setMasterUrl(relay.url() + "/");
-      try (var client = Cluster.client(config);
+      try (var client = ApiConnection.client(config);
           var monitor =
-              HealthMonitor.builder(Cluster.api(client), "dead-connection.example.com")
+              HealthMonitor.builder(ApiConnection.api(client), "dead-connection.example.com")
                   .source(() -> Map.of())
                   .leaderElection("default")
                   .onLeadershipLost(() -> isLost.set(true))
                   .start()) {
-        KubernetesApi api = Cluster.api(client);
+        KubernetesApi api = ApiConnection.api(client);
         eventually("it leads", () -> monitor.isLeader() && monitor.readiness().isOk());
         var list = api.stream("/api/v1/namespaces");
         list.body().close();

@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.examples.monitor.Baselines;
 import io.github.csihealth.examples.monitor.Shell;
-import io.github.csihealth.examples.monitor.kubernetes.Cluster;
+import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.examples.monitor.node.Exclusions;
 import io.github.csihealth.examples.monitor.node.NodeAgent;
 import io.github.csihealth.model.PodHealthAnnotation;
@@ -100,7 +100,7 @@ class ReleasedChartRealIT {
         "{\"driverName\": \"plain\", \"volumeHandle\": \"data\"}");
 
     var thread = Executors.newSingleThreadExecutor();
-    try (var client = Cluster.client(Config.fromKubeconfig(kubeconfigOfAgentOn(node)));
+    try (var client = ApiConnection.client(Config.fromKubeconfig(kubeconfigOfAgentOn(node)));
         var agent = new NodeAgent(client, settingsFor(node))) {
       var unused =
           thread.submit(

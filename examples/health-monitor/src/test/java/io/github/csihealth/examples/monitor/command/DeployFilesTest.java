@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.github.csihealth.examples.monitor.LoggingProgram;
 import io.github.csihealth.examples.monitor.Program;
-import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.runtime.Metric;
 import java.io.IOException;
 import java.nio.file.Files;

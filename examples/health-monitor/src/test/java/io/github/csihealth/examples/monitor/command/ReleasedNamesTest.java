@@ -15,12 +15,12 @@ import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
-import io.github.csihealth.examples.monitor.kubernetes.Cluster;
-import io.github.csihealth.examples.monitor.node.NodeReport;
-import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
+import io.github.csihealth.examples.monitor.node.NodeMetrics;
+import io.github.csihealth.examples.monitor.node.lease.NodeReport;
 import io.github.csihealth.examples.monitor.telemetry.HttpPages;
 import io.github.csihealth.examples.monitor.telemetry.Metrics;
-import io.github.csihealth.examples.monitor.telemetry.NodeMetrics;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.StorageHealthCondition;
@@ -168,12 +168,12 @@ class ReleasedNamesTest {
     var metrics = new Metrics();
     try (var server = InMemoryApiServer.start();
         var driver = FakeDriver.start();
-        var client = Cluster.client(Config.fromKubeconfig(server.kubeconfig()))) {
+        var client = ApiConnection.client(Config.fromKubeconfig(server.kubeconfig()))) {
       server.boundClaim("shop", "data", driver.name(), "vol-1");
       server.boundClaim("shop", "deleted", driver.name(), "vol-2");
       driver.setHealth("vol-1", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "Slow", ""));
       try (var monitor =
-          HealthMonitor.builder(Cluster.api(client), driver.name())
+          HealthMonitor.builder(ApiConnection.api(client), driver.name())
               .source(
                   CsiSource.of(driver.channel())
                       .withPoller(poller -> poller.withCentralController(true)))

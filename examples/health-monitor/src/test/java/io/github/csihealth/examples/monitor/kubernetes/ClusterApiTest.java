@@ -44,11 +44,11 @@ class ClusterApiTest {
     server.setExecutor(threads);
     server.start();
     client =
-        Cluster.client(
+        ApiConnection.client(
             config
                 .withMasterUrl("http://127.0.0.1:" + server.getAddress().getPort() + "/prefix")
                 .build());
-    return Cluster.api(client);
+    return ApiConnection.api(client);
   }
 
   @AfterEach

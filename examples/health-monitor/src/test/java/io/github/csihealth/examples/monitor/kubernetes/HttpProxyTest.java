@@ -3,7 +3,7 @@ package io.github.csihealth.examples.monitor.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.csihealth.examples.monitor.telemetry.ExitException;
+import io.github.csihealth.examples.monitor.base.ExitException;
 import java.net.URI;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -13,8 +13,8 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
-import io.github.csihealth.examples.monitor.telemetry.ExitException;
-import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import java.io.IOException;
@@ -108,7 +108,7 @@ class KubeconfigTest {
   }
 
   private static void call(Path kubeconfig) throws ExitException {
-    try (var client = Cluster.client(kubeconfig)) {
+    try (var client = ApiConnection.client(kubeconfig)) {
       assertThat(client.getKubernetesVersion().getMinor()).isEqualTo("37");
     }
   }
@@ -224,9 +224,9 @@ class KubeconfigTest {
     String url = "http://" + serve(HttpServer.create(free(), 0));
     isRejected = each -> !"Bearer two".equals(each.getRequestHeaders().getFirst("Authorization"));
     pluginReturns(Map.of("token", "one", "expirationTimestamp", "2999-01-01T00:00:00+01:00"));
-    try (var client = Cluster.client(kubeconfig("{server: '" + url + "'}", pluginUser()))) {
+    try (var client = ApiConnection.client(kubeconfig("{server: '" + url + "'}", pluginUser()))) {
       pluginReturns(Map.of("token", "two"));
-      var api = Cluster.api(client);
+      var api = ApiConnection.api(client);
       var threads = Executors.newCachedThreadPool();
       Callable<Integer> put = () -> api.send("PUT", "/x", "a/b", "{}").status();
       var statuses = threads.invokeAll(Collections.nCopies(5, put));
@@ -244,7 +244,8 @@ class KubeconfigTest {
     String url = "http://" + serve(HttpServer.create(free(), 0));
     isRejected = each -> !"Bearer two".equals(each.getRequestHeaders().getFirst("Authorization"));
     Path file = Files.writeString(folder.resolve("token"), "one");
-    try (var client = Cluster.client(kubeconfig("{server: '" + url + "'}", "{tokenFile: token}"))) {
+    try (var client =
+        ApiConnection.client(kubeconfig("{server: '" + url + "'}", "{tokenFile: token}"))) {
       Files.writeString(file, "two");
       assertThat(client.getKubernetesVersion().getMinor()).isEqualTo("37");
     }
@@ -257,7 +258,7 @@ class KubeconfigTest {
     String url = "https://" + serve(tlsServer(first, second));
     pluginReturns(certificateStatus(first));
     String cluster = "{server: '%s', insecure-skip-tls-verify: true}".formatted(url);
-    try (var client = Cluster.client(kubeconfig(cluster, pluginUser()))) {
+    try (var client = ApiConnection.client(kubeconfig(cluster, pluginUser()))) {
       assertThat(client.getKubernetesVersion().getMinor()).isEqualTo("37");
       pluginReturns(certificateStatus(second));
       isRejected = exchange -> !clientKeyAlgorithm(exchange).equals("EC");
@@ -328,7 +329,7 @@ class KubeconfigTest {
   })
   void flagsSelectFromTheKubeconfig(String arguments, String path, String token, String namespace)
       throws Exception {
-    try (var client = Cluster.client(twoContexts("x"), flags(arguments))) {
+    try (var client = ApiConnection.client(twoContexts("x"), flags(arguments))) {
       client.getKubernetesVersion();
       assertThat(client.getMasterUrl().getPath()).isEqualTo(path);
       assertThat(client.getNamespace()).isEqualTo(namespace);
@@ -339,21 +340,21 @@ class KubeconfigTest {
   @Test
   void flagsImpersonate() throws Exception {
     Path file = twoContexts("x");
-    try (var client = Cluster.client(file, flags("--as=me --as-group=a --as-group=b"))) {
+    try (var client = ApiConnection.client(file, flags("--as=me --as-group=a --as-group=b"))) {
       client.getKubernetesVersion();
     }
     assertThat(seen.get().get("Impersonate-User")).containsExactly("me");
     assertThat(seen.get().get("Impersonate-Group")).containsExactly("a", "b");
-    assertThatThrownBy(() -> Cluster.client(file, flags("--as-group=a")))
+    assertThatThrownBy(() -> ApiConnection.client(file, flags("--as-group=a")))
         .hasMessage("--as-group requires --as");
   }
 
   @Test
   void aSwitchOfContextSendsNoOtherToken() throws Exception {
-    try (var client = Cluster.client(twoContexts("x"))) {
+    try (var client = ApiConnection.client(twoContexts("x"))) {
       twoContexts("y");
       isRejected = exchange -> true;
-      assertThat(Cluster.api(client).send("GET", "/x", "", "").status()).isEqualTo(401);
+      assertThat(ApiConnection.api(client).send("GET", "/x", "", "").status()).isEqualTo(401);
       assertThat(seen.get().get("Authorization")).containsExactly("Bearer u");
     }
   }
@@ -364,13 +365,13 @@ class KubeconfigTest {
     flags.requestTimeout = new ConnectionFlags.RequestTimeout(Duration.ofMillis(100));
     try (var silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
         var client =
-            Cluster.client(
+            ApiConnection.client(
                 kubeconfig("{server: 'http://127.0.0.1:" + silent.getLocalPort() + "'}", "{}"),
                 flags)) {
       assertThat(client.getConfiguration().getRequestTimeout()).isEqualTo(100);
-      assertThat(Cluster.tag(client, ConnectionFlags.RequestTimeout.class))
+      assertThat(ApiConnection.tag(client, ConnectionFlags.RequestTimeout.class))
           .contains(flags.requestTimeout);
-      assertThatThrownBy(() -> Cluster.api(client).stream("/x"))
+      assertThatThrownBy(() -> ApiConnection.api(client).stream("/x"))
           .hasStackTraceContaining("TimeoutException");
     }
   }
@@ -380,17 +381,18 @@ class KubeconfigTest {
     var flags = new ConnectionFlags();
     flags.requestTimeout = new ConnectionFlags.RequestTimeout(Duration.ofMillis(100));
     Path file = kubeconfig("{}", "{exec: {command: sleep, args: ['600']}}");
-    assertThatThrownBy(() -> Cluster.client(file, flags))
+    assertThatThrownBy(() -> ApiConnection.client(file, flags))
         .hasMessageContaining("credential plugin 'sleep' timed out after 100 ms");
   }
 
   @ParameterizedTest
   @CsvSource({"400, check --selector", "403, rbac.yaml", "500, check --kubeconfig"})
   void onlyARejectedListBlamesTheSelector(int status, String hint) throws Exception {
-    try (var client = Cluster.client(twoContexts("x"))) {
+    try (var client = ApiConnection.client(twoContexts("x"))) {
       var error = ApiException.of(new ApiAnswer(status, Map.of(), "{}"));
-      assertThat(Cluster.selectorFailure(client, error, "--selector")).hasMessageEndingWith(hint);
-      assertThat(Cluster.failure(client, error)).hasMessageNotContaining("selector");
+      assertThat(ApiConnection.selectorFailure(client, error, "--selector"))
+          .hasMessageEndingWith(hint);
+      assertThat(ApiConnection.failure(client, error)).hasMessageNotContaining("selector");
     }
   }
 
@@ -538,7 +540,7 @@ class KubeconfigTest {
       throws IOException {
     Path file = kubeconfig("{}", "{}");
     Files.writeString(file, Files.readString(file).replace(part, replacement));
-    assertThatThrownBy(() -> Cluster.client(file))
+    assertThatThrownBy(() -> ApiConnection.client(file))
         .isInstanceOfSatisfying(ExitException.class, exit -> assertThat(exit.code).isEqualTo(code))
         .hasMessageContaining(problem);
   }

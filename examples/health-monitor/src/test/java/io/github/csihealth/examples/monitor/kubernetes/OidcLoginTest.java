@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.github.csihealth.examples.monitor.telemetry.ExitException;
+import io.github.csihealth.examples.monitor.base.ExitException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -95,8 +95,8 @@ class OidcLoginTest {
   }
 
   private String authorization(Path file) throws Exception {
-    try (var client = Cluster.client(file, new ConnectionFlags())) {
-      return Cluster.api(client).send("GET", "/api", "", "").body();
+    try (var client = ApiConnection.client(file, new ConnectionFlags())) {
+      return ApiConnection.api(client).send("GET", "/api", "", "").body();
     }
   }
 

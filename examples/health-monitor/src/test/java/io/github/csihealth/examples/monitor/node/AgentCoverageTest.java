@@ -8,6 +8,7 @@ import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.StorageHealthErrorType;
 import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.examples.monitor.node.lease.ReportPublisher;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.mount.MountHealth;
-import io.github.csihealth.examples.monitor.kubernetes.Cluster;
+import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.IOException;
@@ -32,7 +32,7 @@ abstract class AgentFixture {
   @AutoClose final FakeDriver driver = FakeDriver.start().named("polled");
 
   @AutoClose
-  final KubernetesClient client = Cluster.client(Config.fromKubeconfig(server.kubeconfig()));
+  final KubernetesClient client = ApiConnection.client(Config.fromKubeconfig(server.kubeconfig()));
 
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
   @TempDir Path kubelet;

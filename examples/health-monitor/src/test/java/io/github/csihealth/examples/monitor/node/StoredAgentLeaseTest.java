@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.StorageHealthErrorType;
 import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.examples.monitor.node.lease.ReportPublisher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.csi.NodeHealthPoller;
 import io.github.csihealth.csi.mount.VolumeAccess;
-import io.github.csihealth.examples.monitor.kubernetes.Cluster;
+import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
@@ -84,7 +84,7 @@ class VolumeAccessTest {
       String mode, boolean isReadOnly, String option, int rejections, VolumeAccess expected)
       throws Exception {
     try (var server = InMemoryApiServer.start();
-        var client = Cluster.client(Config.fromKubeconfig(server.kubeconfig()))) {
+        var client = ApiConnection.client(Config.fromKubeconfig(server.kubeconfig()))) {
       server.create(
           """
           {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "c"}, "spec": {"volumeName": "pv", "accessModes": ["%s"]}}
@@ -102,7 +102,7 @@ class VolumeAccessTest {
             Fault.status(403, "Forbidden"));
       }
       Pod pod = server.runPod("shop", "web", "node", "c");
-      var claims = new ClaimCache(Cluster.api(client));
+      var claims = new ClaimCache(ApiConnection.api(client));
       for (int round = 0; round < 2; round++) {
         claims.startRound(List.of(pod));
         assertThat(claims.accessOf(claims.get(pod, "c", entry -> false))).isEqualTo(expected);

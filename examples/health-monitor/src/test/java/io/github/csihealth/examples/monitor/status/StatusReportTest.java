@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.examples.monitor.Program;
-import io.github.csihealth.examples.monitor.kubernetes.Cluster;
-import io.github.csihealth.examples.monitor.telemetry.ExitException;
+import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -75,8 +75,8 @@ class StatusReportTest {
             Stream.of(statuses)
                 .map(status -> new VolumeHealthCondition(status, "DiskFault", "a disk has failed"))
                 .toList());
-    try (var client = Cluster.client(Config.fromKubeconfig(server.kubeconfig()))) {
-      var api = Cluster.api(client);
+    try (var client = ApiConnection.client(Config.fromKubeconfig(server.kubeconfig()))) {
+      var api = ApiConnection.api(client);
       for (Instant now : List.of(end.minusSeconds(12), end.minusSeconds(6), end)) {
         controller.observeAll(
             server.list(CLAIMS).stream().map(Claim::parse).toList(),
@@ -185,8 +185,8 @@ class StatusReportTest {
 
     server.delete("leases", "storage", leaseName);
     server.delete("pods", "storage", "a");
-    try (var client = Cluster.client(Config.fromKubeconfig(server.kubeconfig()))) {
-      Cluster.api(client)
+    try (var client = ApiConnection.client(Config.fromKubeconfig(server.kubeconfig()))) {
+      ApiConnection.api(client)
           .send(
               "PATCH",
               "/api/v1/namespaces/shop/persistentvolumeclaims/orders/status?fieldManager=csi-external-health-monitor-controller",
@@ -328,7 +328,7 @@ class StatusReportTest {
   @Test
   void aWatchThatLosesItsConnectionDoesNotBlameTheSidecar() throws Exception {
     var scope = new Scope("", null, Set.of(), Set.of());
-    try (var client = Cluster.client(Config.fromKubeconfig(server.kubeconfig()));
+    try (var client = ApiConnection.client(Config.fromKubeconfig(server.kubeconfig()));
         var cluster = new ClusterSource(client, true)) {
       cluster.load(scope);
       monitor("storage", Instant.now().minusSeconds(45));
@@ -373,8 +373,8 @@ class StatusReportTest {
     agent.observePod(pod);
     var full = VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "VolumeFull", "no space"));
     var tables = new ArrayList<String>();
-    try (var client = Cluster.client(Config.fromKubeconfig(server.kubeconfig()))) {
-      var api = Cluster.api(client);
+    try (var client = ApiConnection.client(Config.fromKubeconfig(server.kubeconfig()))) {
+      var api = ApiConnection.api(client);
       for (VolumeHealthReport report : List.of(full, VolumeHealthReport.HEALTHY)) {
         Instant now = Instant.now().plusSeconds(60L * tables.size());
         agent.report(pod.at("/metadata/uid").asText(), "data", Map.of("mount", report), now);

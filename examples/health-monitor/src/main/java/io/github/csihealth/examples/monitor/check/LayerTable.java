@@ -1,7 +1,8 @@
-package io.github.csihealth.examples.monitor.status;
+package io.github.csihealth.examples.monitor.check;
 
 import io.github.csihealth.csi.mount.StorageLayer;
-import io.github.csihealth.examples.monitor.telemetry.Errors;
+import io.github.csihealth.examples.monitor.base.Errors;
+import io.github.csihealth.examples.monitor.base.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

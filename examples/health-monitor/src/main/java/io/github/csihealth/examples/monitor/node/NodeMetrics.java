@@ -1,4 +1,4 @@
-package io.github.csihealth.examples.monitor.telemetry;
+package io.github.csihealth.examples.monitor.node;
 
 import static io.github.csihealth.examples.monitor.telemetry.Samples.counter;
 import static io.github.csihealth.examples.monitor.telemetry.Samples.gauge;

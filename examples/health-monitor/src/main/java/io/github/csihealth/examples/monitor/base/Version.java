@@ -1,4 +1,4 @@
-package io.github.csihealth.examples.monitor.telemetry;
+package io.github.csihealth.examples.monitor.base;
 
 import picocli.CommandLine.IVersionProvider;
 

@@ -1,4 +1,4 @@
-package io.github.csihealth.examples.monitor.status;
+package io.github.csihealth.examples.monitor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.github.csihealth.examples.monitor.node;
+package io.github.csihealth.examples.monitor.node.lease;
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -32,7 +32,7 @@ public enum AgentReason {
     return condition.reason().equals(reason);
   }
 
-  VolumeHealthCondition condition(VolumeHealthStatusType status, String message) {
+  public VolumeHealthCondition condition(VolumeHealthStatusType status, String message) {
     return new VolumeHealthCondition(status, reason, message);
   }
 }

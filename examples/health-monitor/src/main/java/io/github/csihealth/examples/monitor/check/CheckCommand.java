@@ -1,14 +1,15 @@
-package io.github.csihealth.examples.monitor.status;
+package io.github.csihealth.examples.monitor.check;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.github.csihealth.csi.mount.MountInspection;
 import io.github.csihealth.csi.mount.StorageLayer;
 import io.github.csihealth.csi.mount.VolumeAccess;
-import io.github.csihealth.examples.monitor.telemetry.Errors;
-import io.github.csihealth.examples.monitor.telemetry.ExitException;
-import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
-import io.github.csihealth.examples.monitor.telemetry.Version;
+import io.github.csihealth.examples.monitor.base.Errors;
+import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.examples.monitor.base.Table;
+import io.github.csihealth.examples.monitor.base.Version;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;

@@ -1,10 +1,10 @@
-package io.github.csihealth.examples.monitor.node;
+package io.github.csihealth.examples.monitor.node.lease;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
-import io.github.csihealth.examples.monitor.telemetry.Reminder;
+import io.github.csihealth.examples.monitor.base.LogThrottle;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.KubernetesApi;
@@ -47,20 +47,20 @@ public final class ReportPublisher {
   private final Place place;
   private final String node;
   private final Duration validity;
-  private final Reminder reminder = new Reminder(Duration.ofHours(1));
+  private final LogThrottle reminder = new LogThrottle(Duration.ofHours(1));
   private final Stopwatch sinceAttempt = Stopwatch.createUnstarted();
   private @Nullable NodeReport published;
   private boolean isRejected;
   private boolean mayChangeOwner = true;
 
-  ReportPublisher(KubernetesApi api, Place place, String node, Duration interval) {
+  public ReportPublisher(KubernetesApi api, Place place, String node, Duration interval) {
     this.api = api;
     this.place = place;
     this.node = node;
     validity = Comparators.max(MIN_VALIDITY, interval.multipliedBy(3));
   }
 
-  void publish(NodeReport report) throws InterruptedException {
+  public void publish(NodeReport report) throws InterruptedException {
     Duration pause =
         isRejected ? AFTER_REJECTION : report.equals(published) ? RENEWAL : Duration.ZERO;
     if (sinceAttempt.isRunning() && sinceAttempt.elapsed().compareTo(pause) < 0) {
@@ -89,7 +89,7 @@ public final class ReportPublisher {
   /**
    * Releases the Lease, so that the report stops counting now instead of when the Lease expires.
    */
-  void release() {
+  public void release() {
     try {
       if (published != null) {
         patch(lease(published, "", false));

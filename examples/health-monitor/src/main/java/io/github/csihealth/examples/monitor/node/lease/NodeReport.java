@@ -1,4 +1,4 @@
-package io.github.csihealth.examples.monitor.node;
+package io.github.csihealth.examples.monitor.node.lease;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -102,7 +102,7 @@ public record NodeReport(
   }
 
   /** Collects the results of one round. */
-  static final class Builder {
+  public static final class Builder {
 
     private static final int MAX_FINDINGS = 50;
     private static final int MAX_MESSAGE = 300;
@@ -119,7 +119,7 @@ public record NodeReport(
      * Adds a volume. The messages of faults are dropped: Events have them, and they could change in
      * every round.
      */
-    void add(Pod pod, String volume, List<VolumeHealthCondition> conditions) {
+    public void add(Pod pod, String volume, List<VolumeHealthCondition> conditions) {
       String key = keyOf(pod, volume);
       if (conditions.stream().allMatch(VolumeHealthCondition::isKnown)) {
         checked.add(key);
@@ -134,7 +134,7 @@ public record NodeReport(
       }
     }
 
-    NodeReport build(Map<String, StorageHealthStatus> storage) {
+    public NodeReport build(Map<String, StorageHealthStatus> storage) {
       return new NodeReport(
           checked.toString(),
           findings.entrySet().stream()

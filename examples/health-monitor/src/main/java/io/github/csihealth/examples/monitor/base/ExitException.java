@@ -1,4 +1,4 @@
-package io.github.csihealth.examples.monitor.telemetry;
+package io.github.csihealth.examples.monitor.base;
 
 /** Exits the process with a code, and with one line that says what is wrong and what to do. */
 public final class ExitException extends Exception {

@@ -8,9 +8,9 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.http.Interceptor.RequestTags;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientImpl;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.examples.monitor.kubernetes.ConnectionFlags.RequestTimeout;
-import io.github.csihealth.examples.monitor.telemetry.ExitException;
-import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.KubernetesApi;
 import io.github.csihealth.runtime.OkHttp;
@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.ObjectMapper;
 
 /** Creates clients of the API server, and turns their failures into exit codes and messages. */
-public final class Cluster {
+public final class ApiConnection {
 
   public static final String SIDECAR_RBAC = "deploy/sidecar/rbac.yaml";
 
   private static final Duration UNTIL_STREAM_BEGINS = Duration.ofSeconds(30);
 
-  private Cluster() {}
+  private ApiConnection() {}
 
   /**
    * Creates a client of the API server in a kubeconfig. It sends no request yet.
@@ -58,7 +58,7 @@ public final class Cluster {
             ? List.of(kubeconfig)
             : Config.getKubeconfigFilenames().stream()
                 .map(Path::of)
-                .filter(Cluster::isFilled)
+                .filter(ApiConnection::isFilled)
                 .toList();
     if (files.isEmpty() && flags.selectsFromKubeconfig()) {
       throw new ExitException(

@@ -1,10 +1,10 @@
-package io.github.csihealth.examples.monitor.status;
+package io.github.csihealth.examples.monitor.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.github.csihealth.examples.monitor.Program;
-import io.github.csihealth.examples.monitor.telemetry.ExitException.Code;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.github.csihealth.examples.monitor.telemetry;
+package io.github.csihealth.examples.monitor.base;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Throwables;

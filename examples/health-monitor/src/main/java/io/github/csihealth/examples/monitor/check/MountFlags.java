@@ -1,4 +1,4 @@
-package io.github.csihealth.examples.monitor.status;
+package io.github.csihealth.examples.monitor.check;
 
 import io.github.csihealth.csi.mount.MountHealth;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.github.csihealth.examples.monitor.status;
+package io.github.csihealth.examples.monitor.base;
 
 import com.google.common.base.Strings;
 import com.google.common.collect.Streams;
@@ -9,12 +9,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Rows as kubectl prints them. */
-final class Table {
+public final class Table {
 
   private Table() {}
 
   /** The lines, with aligned columns. Each row has the same number of cells. */
-  static Stream<String> of(Iterable<List<String>> rows) {
+  public static Stream<String> of(Iterable<List<String>> rows) {
     int[] widths = new int[rows.iterator().next().size()];
     rows.forEach(row -> Arrays.setAll(widths, i -> Math.max(widths[i], row.get(i).length())));
     return Streams.stream(rows)

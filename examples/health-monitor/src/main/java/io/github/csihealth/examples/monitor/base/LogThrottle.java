@@ -1,4 +1,4 @@
-package io.github.csihealth.examples.monitor.telemetry;
+package io.github.csihealth.examples.monitor.base;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
@@ -7,11 +7,11 @@ import java.time.Duration;
 /**
  * Throttles logging: a persistent problem is logged when it first occurs, and then periodically.
  */
-public final class Reminder {
+public final class LogThrottle {
 
   private final Cache<String, Boolean> told;
 
-  public Reminder(Duration pause) {
+  public LogThrottle(Duration pause) {
     told = CacheBuilder.newBuilder().maximumSize(1000).expireAfterWrite(pause).build();
   }
 
