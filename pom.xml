@@ -39,7 +39,7 @@
     <module>csi-health-testkit</module>
     <module>csi-health-runtime</module>
     <module>examples</module>
-    <module>tests/project-checks</module>
+    <module>tests</module>
   </modules>
 
   <properties>
@@ -548,7 +548,10 @@
                 <accessModifier>protected</accessModifier>
                 <excludes>
                   <!-- Not exported. -->
+                  <exclude>io.github.csihealth.csi.internal</exclude>
+                  <exclude>io.github.csihealth.csi.mount.internal</exclude>
                   <exclude>io.github.csihealth.reconcile.internal</exclude>
+                  <exclude>io.github.csihealth.runtime.internal</exclude>
                   <exclude>io.github.csihealth.testkit.internal</exclude>
                   <!-- Its check of constructors ignores the access modifier. Only package-private ones may be here. -->
                   <exclude>io.github.csihealth.reconcile.ClaimWrite#ClaimWrite(io.github.csihealth.reconcile.ClaimHealthWriter,io.github.csihealth.model.Claim,io.github.csihealth.model.VolumeHealthStatus,io.github.csihealth.model.VolumeHealthStatus,java.time.Instant)</exclude>

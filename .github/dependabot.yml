@@ -37,7 +37,7 @@ updates:
 
   # The programs that the tests run.
   - package-ecosystem: gomod
-    directories: [/.ci/apiserver, /.ci/apiserver-newest, /.ci/csi-sanity, /.ci/etcd, /.ci/node, /.ci/prometheus, /examples/benchmarks/go, /examples/benchmarks/go/sidecar]
+    directories: [/.ci/apiserver, /.ci/apiserver-newest, /.ci/csi-sanity, /.ci/etcd, /.ci/node, /.ci/prometheus, /tests/benchmarks/go, /tests/benchmarks/go/sidecar]
     schedule:
       interval: weekly
     # Only what they are named for: the rest has the versions that they ask for.

@@ -21,8 +21,6 @@
     <module>remediator</module>
     <module>scaler</module>
     <module>driver-conformance</module>
-    <module>benchmarks</module>
-    <module>end-to-end</module>
   </modules>
 
   <properties>

@@ -53,7 +53,7 @@ jobs:
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ~/.cache/csi-health/passed
-          key: passed-${{ hashFiles('.ci/run', 'csi-health-proto/src/main/java/**/mount/*', 'examples/end-to-end/kernel/**') }}
+          key: passed-${{ hashFiles('.ci/run', 'csi-health-proto/src/main/java/**/mount/**', 'tests/kernel/**') }}
       - name: Cache what Maven downloads
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
@@ -61,12 +61,12 @@ jobs:
             ~/.m2/repository
             ~/.cache/csi-health/standalone
             ~/.cache/csi-health/examples
-          key: maven-${{ hashFiles('**/pom.xml', 'examples/standalone/run') }}
+          key: maven-${{ hashFiles('**/pom.xml', 'tests/consumers/run') }}
           restore-keys: maven-
       - name: Build the guest of the kernel tests, which needs Debian
         if: matrix.script == 'run' || matrix.script == 'nightly kernels'
         run: |
           mkdir -p ~/.cache/csi-health
-          docker run --rm -v "$PWD/examples/end-to-end/kernel:/kernel:ro" -v ~/.cache:/root/.cache debian:12 /kernel/setup
+          docker run --rm -v "$PWD/tests/kernel:/kernel:ro" -v ~/.cache:/root/.cache debian:12 /kernel/setup
       - name: Run the checks as root, which the kubelet needs
         run: sudo env "HOME=$HOME" "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JAVA_HOME_25=$JAVA_HOME_25_X64" PULL_BASE=true .ci/${{ matrix.script }}

@@ -5,19 +5,13 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.github.csihealth</groupId>
-    <artifactId>csi-health-parent</artifactId>
+    <artifactId>csi-health-tests</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>project-checks</artifactId>
   <name>CSI health: project checks</name>
   <description>Tests of the whole project: architecture, documentation, the API lists and stored formats</description>
-
-  <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.install.skip>true</maven.install.skip>
-  </properties>
 
   <dependencies>
     <dependency>

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the examples of the guide to the model and the engine, one after the other. */
 class ModelGuideTest {
-  /** A whole class begins with its imports, and is built by {@code examples/standalone/run}. */
+  /** A whole class begins with its imports, and is built by {@code tests/consumers/run}. */
   private static final Pattern EXAMPLE = Pattern.compile("(?s)```java\n(?!import )(.*?)```");
 
   private static final Pattern RESULT = Pattern.compile("(?m)^(.+); +// => (.+)$");

@@ -1,0 +1,139 @@
+package io.github.csihealth.benchmarks;
+
+import com.google.common.collect.ImmutableList;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** The health monitor or a similar sidecar, beside a driver, and what it uses. */
+final class MonitorProcess implements AutoCloseable {
+
+  private static final String MONITOR = "examples/health-monitor/";
+  private static final String JAR = MONITOR + "target/health-monitor.jar";
+  private static final Duration STALLED = Duration.ofMinutes(2);
+
+  private final long start = System.nanoTime();
+  private final Process process;
+
+  /**
+   * Starts it. It asks the driver each second.
+   *
+   * @param command takes the flags of the upstream sidecar
+   * @param writesPerSecond the limit for writes of claims; -1 for none
+   */
+  MonitorProcess(List<String> command, FakeDriver driver, Path kubeconfig, int writesPerSecond)
+      throws IOException {
+    this(
+        command,
+        "--csi-address=" + driver.endpoint(),
+        "--kubeconfig=" + kubeconfig,
+        "--list-volumes-interval=1s",
+        "--kube-api-qps=" + writesPerSecond);
+  }
+
+  MonitorProcess(List<String> command, String... flags) throws IOException {
+    process = start(command, flags);
+  }
+
+  /**
+   * The command of the packaged monitor, which is found from the root of the repository. It has the
+   * JVM settings of the Dockerfile, and an AOT cache that is trained as there.
+   */
+  static List<String> monitor() throws IOException, InterruptedException {
+    return monitor("run");
+  }
+
+  static List<String> monitor(String subcommand) throws IOException, InterruptedException {
+    Path cache = Files.createTempFile("health-monitor", ".aot");
+    cache.toFile().deleteOnExit();
+    List<String> training =
+        java(
+            "-XX:AOTCacheOutput=" + cache,
+            "-Xlog:aot=error",
+            "-XX:-AOTAdapterCaching",
+            "-XX:-AOTRecordTraining",
+            "-cp",
+            JAR,
+            "io.github.csihealth.examples.monitor.AotTraining");
+    // By default, the JVM ignores a cache that it cannot use.
+    List<String> check = java("-XX:AOTCache=" + cache, "-XX:AOTMode=on", "-jar", JAR, "--version");
+    for (List<String> command : List.of(training, check)) {
+      if (start(command).waitFor() != 0) {
+        throw new IllegalStateException("failed: " + String.join(" ", command));
+      }
+    }
+    return java("-XX:AOTCache=" + cache, "-jar", JAR, subcommand);
+  }
+
+  private static List<String> java(String... arguments) {
+    String home = System.getenv("JAVA_HOME_25");
+    if (home == null) {
+      throw new IllegalStateException("set JAVA_HOME_25: the image runs on Java 25");
+    }
+    return ImmutableList.<String>builder()
+        .add(home + "/bin/java", "@" + MONITOR + "jvm.options", "@" + MONITOR + "image.options")
+        .add(arguments)
+        .build();
+  }
+
+  private static Process start(List<String> command, String... arguments) throws IOException {
+    return new ProcessBuilder(
+            ImmutableList.<String>builder().addAll(command).add(arguments).build())
+        .redirectErrorStream(true)
+        .redirectOutput(Redirect.DISCARD)
+        .start();
+  }
+
+  /** The time since its start. */
+  double seconds() {
+    return (System.nanoTime() - start) / 1e9;
+  }
+
+  /** Waits until a count is reached, and fails if it stops growing. */
+  void await(String what, long wanted, LongSupplier count, Duration pause)
+      throws InterruptedException {
+    long last = -1;
+    double grownAt = 0;
+    for (long now = count.getAsLong(); now < wanted; now = count.getAsLong()) {
+      requireAlive();
+      if (now > last) {
+        last = now;
+        grownAt = seconds();
+      } else if (seconds() - grownAt > STALLED.toSeconds()) {
+        throw new IllegalStateException("only %d of %d %s arrived".formatted(now, wanted, what));
+      }
+      Thread.sleep(pause.toMillis());
+    }
+  }
+
+  void requireAlive() {
+    if (!process.isAlive()) {
+      throw new IllegalStateException("the monitor ended with code " + process.exitValue());
+    }
+  }
+
+  /** The CPU time since its start. */
+  double cpuSeconds() {
+    return process.info().totalCpuDuration().orElseThrow().toMillis() / 1000.0;
+  }
+
+  double residentMebibytes() throws IOException {
+    return Files.readAllLines(Path.of("/proc", Long.toString(process.pid()), "status")).stream()
+            .filter(line -> line.startsWith("VmRSS:"))
+            .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+            .findFirst()
+            .orElseThrow()
+        / 1024.0;
+  }
+
+  @Override
+  public void close() {
+    process.destroy();
+    process.onExit().join();
+  }
+}

@@ -1,0 +1,101 @@
+package io.github.csihealth.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.examples.monitor.Ports;
+import io.github.csihealth.examples.monitor.Shell;
+import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Installs the Helm chart, and creates pods as the DaemonSet controller would. */
+final class AgentChart {
+
+  private static final String NAME = "csi-health-node";
+  private static final String NAMESPACE = "storage";
+  static final String IMAGE = "localhost/health-monitor";
+
+  private final KubernetesClient client;
+  private final Shell shell;
+  private final Node node;
+  private final Path patch;
+
+  AgentChart(Path folder, KubeApiServer server, KubernetesClient client, Shell shell, Node node)
+      throws Exception {
+    this.client = client;
+    this.shell = shell;
+    this.node = node;
+    shell.run(
+        "cd '%s'; '%s' %s:latest '%s' '%s'"
+            .formatted(
+                folder,
+                Resources.path("agent/image"),
+                IMAGE,
+                Path.of("target/health-monitor.tar.gz").toAbsolutePath(),
+                System.getProperty("java.home")));
+    assertThat(node.importImage(folder.resolve("image.tar"))).as("image import").isTrue();
+    shell.run(
+        "kubectl create configmap kube-root-ca.crt -n %s --from-literal=ca.crt='%s'"
+            .formatted(NAMESPACE, authority(server)));
+    var values = Map.of("NODE", KubeApiServer.NODE, "API_PORT", URI.create(server.url()).getPort());
+    patch =
+        Files.writeString(folder.resolve("patch.yaml"), Resources.text("agent/patch.yaml", values));
+  }
+
+  private static String authority(KubeApiServer server) throws Exception {
+    var request =
+        HttpRequest.newBuilder(URI.create(server.url() + "/readyz"))
+            .version(HttpClient.Version.HTTP_1_1)
+            .build();
+    var chain =
+        server
+            .client()
+            .send(request, HttpResponse.BodyHandlers.discarding())
+            .sslSession()
+            .orElseThrow()
+            .getPeerCertificates();
+    return "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
+        .formatted(Base64.getMimeEncoder().encodeToString(chain[chain.length - 1].getEncoded()));
+  }
+
+  /** Starts an agent with these Helm flags. */
+  AgentPod start(String flags) throws Exception {
+    return start(flags, spec -> {});
+  }
+
+  AgentPod start(String flags, Consumer<PodSpec> change) throws Exception {
+    int port = Ports.free();
+    shell.run(
+        """
+        "$HELM" template %1$s chart -n %2$s --set image.repository=%3$s,image.pullPolicy=Never \\
+          --set 'annotatePods=true,kubeletDir=%4$s,port=%5$d' %6$s |
+          sed 's/--http-endpoint=/&127.0.0.1/' | kubectl apply -f -
+        kubectl patch daemonset %1$s -n %2$s --patch-file='%7$s'
+        """
+            .formatted(NAME, NAMESPACE, IMAGE, node.kubeletFolder(), port, flags, patch));
+    var daemonSet = client.apps().daemonSets().inNamespace(NAMESPACE).withName(NAME);
+    PodTemplateSpec template = daemonSet.get().getSpec().getTemplate();
+    change.accept(template.getSpec());
+    Pod pod =
+        new PodBuilder()
+            .withNewMetadataLike(template.getMetadata())
+            .withGenerateName(NAME + "-")
+            .withNamespace(NAMESPACE)
+            .endMetadata()
+            .withSpec(template.getSpec())
+            .build();
+    return new AgentPod(client.resource(client.resource(pod).create()), port);
+  }
+}

@@ -1,0 +1,87 @@
+package io.github.csihealth.endtoend;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
+import io.github.csihealth.csi.unix.UnixEndpoint;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.VolumeHealthCondition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.stream.Stream;
+
+/** The driver of {@code examples/driver} on a node, and the health that it reports. */
+final class FolderDriver implements AutoCloseable {
+
+  static final String NAME = "folders.example.com";
+
+  final Registration registration;
+  private final Path folder;
+  private final Path volumes;
+  private Program driver;
+
+  /** Starts it, and has it registered with the kubelet that has this folder. */
+  FolderDriver(Path folder, Path kubelet) throws IOException {
+    this.folder = folder;
+    volumes = Files.createDirectory(folder.resolve("volumes"));
+    registration = new Registration(folder, kubelet, NAME);
+    start();
+  }
+
+  void start() throws IOException {
+    driver =
+        new Program(
+            folder.resolve("driver.log"),
+            "java",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-jar",
+            "../driver/target/driver.jar",
+            endpoint(),
+            volumes);
+  }
+
+  void kill() {
+    driver.kill();
+  }
+
+  @Override
+  public void close() {
+    registration.close();
+    kill();
+  }
+
+  UnixEndpoint endpoint() {
+    return registration.endpoint();
+  }
+
+  /** Creates a volume. Returns the folder for its users, without which it cannot be mounted. */
+  Path create(String volume) throws IOException {
+    return Files.createDirectories(volumes.resolve(volume).resolve("data"));
+  }
+
+  /** From now on, the volume has these conditions only. */
+  void report(String volume, VolumeHealthCondition... conditions) throws IOException {
+    write(
+        volumes.resolve(volume),
+        Arrays.stream(conditions).map(each -> line(each.status(), each.reason(), each.message())));
+  }
+
+  /** From now on, the storage has these conditions only. */
+  void reportStorage(StorageHealthCondition... conditions) throws IOException {
+    write(
+        volumes,
+        Arrays.stream(conditions).map(each -> line(each.status(), each.reason(), each.message())));
+  }
+
+  private static String line(Enum<?> status, String reason, String message) {
+    return status.name() + " " + reason + " " + message;
+  }
+
+  /** Replaces the file at once, since the driver may be reading it. */
+  private void write(Path place, Stream<String> lines) throws IOException {
+    Path file = Files.write(folder.resolve("health"), lines.toList());
+    Files.move(file, place.resolve("health"), ATOMIC_MOVE);
+  }
+}

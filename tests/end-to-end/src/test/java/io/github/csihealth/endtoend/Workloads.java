@@ -1,0 +1,149 @@
+package io.github.csihealth.endtoend;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** The pods that use the {@link BindDriver}. Each PVC has the name of its disk. */
+record Workloads(KubernetesClient client) {
+
+  private static final String NAMESPACE = "default";
+
+  /** Creates the pod of {@code app.yaml}, and its PVCs. */
+  void createApp() {
+    bind("orders", BindDriver.NAME);
+    bind("private", BindDriver.NAME);
+    bind("raw", BindDriver.NAME, "Block");
+    String uid = client.resource(read("agent/app.yaml", "app")).create().getMetadata().getUid();
+    bind(
+        "app-generic",
+        BindDriver.NAME,
+        "Filesystem",
+        new OwnerReferenceBuilder()
+            .withApiVersion("v1")
+            .withKind("Pod")
+            .withName("app")
+            .withUid(uid)
+            .withController(true)
+            .build());
+  }
+
+  /** Creates a pod that can complete, and a PVC of the same name. */
+  void create(String name) {
+    create(name, BindDriver.NAME);
+  }
+
+  void create(String name, String driver) {
+    bind(name, driver);
+    Pod pod = read("pod.yaml", name);
+    pod.getSpec().setRestartPolicy("Never");
+    client.resource(pod).create();
+  }
+
+  /** Creates a pod whose container has a shell and the PVC of the same name at /data. */
+  void createWithShell(String name, Consumer<PodSpec> change) {
+    bind(name, BindDriver.NAME);
+    Pod pod = read("pod.yaml", name);
+    Container app = pod.getSpec().getContainers().get(0);
+    app.setImage(AgentChart.IMAGE + ":latest");
+    app.setCommand(List.of("sh"));
+    app.setArgs(List.of());
+    app.setStdin(true);
+    change.accept(pod.getSpec());
+    client.resource(pod).create();
+  }
+
+  String containerId(String pod) {
+    return get(pod).getStatus().getContainerStatuses().get(0).getContainerID();
+  }
+
+  private Pod read(String file, String name) {
+    var values = Map.of("NAME", name, "NODE", KubeApiServer.NODE, "IMAGE", Node.IMAGE);
+    return client.getKubernetesSerialization().unmarshal(Resources.text(file, values), Pod.class);
+  }
+
+  /** Creates a PVC with a file system. */
+  void bind(String name, String driver) {
+    bind(name, driver, "Filesystem");
+  }
+
+  private void bind(String name, String driver, String mode, OwnerReference... owners) {
+    HasMetadata claim =
+        client
+            .resource(
+                """
+        {"apiVersion": "v1", "kind": "PersistentVolumeClaim",
+         "metadata": {"namespace": "default", "name": "%1$s", "ownerReferences": %3$s},
+         "spec": {"accessModes": ["ReadWriteOnce"], "volumeName": "pv-%1$s", "volumeMode": "%2$s",
+           "resources": {"requests": {"storage": "1Gi"}}}}
+        """
+                    .formatted(name, mode, client.getKubernetesSerialization().asJson(owners)))
+            .create();
+    client
+        .resource(
+            """
+        {"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": "pv-%1$s"},
+         "spec": {"accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"},
+           "volumeMode": "%2$s", "csi": {"driver": "%3$s", "volumeHandle": "%1$s"},
+           "claimRef": {"namespace": "default", "name": "%1$s", "uid": "%4$s"}}}
+        """
+                .formatted(name, mode, driver, claim.getMetadata().getUid()))
+        .create();
+    client
+        .resource(claim)
+        .subresource("status")
+        .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"status\": {\"phase\": \"Bound\"}}");
+  }
+
+  Pod get(String name) {
+    return client.pods().inNamespace(NAMESPACE).withName(name).get();
+  }
+
+  void delete(String name) {
+    client.pods().inNamespace(NAMESPACE).withName(name).delete();
+  }
+
+  void awaitPhase(String name, String phase) {
+    await(name, pod -> pod.getStatus().getPhase().equals(phase));
+  }
+
+  void awaitRemoval(String name) {
+    await(name, Objects::isNull);
+  }
+
+  void await(String name, Predicate<Pod> condition) {
+    client
+        .pods()
+        .inNamespace(NAMESPACE)
+        .withName(name)
+        .waitUntilCondition(condition, 3, TimeUnit.MINUTES);
+  }
+
+  /** The messages of all Events with this reason. */
+  List<String> events(String reason) {
+    return client
+        .v1()
+        .events()
+        .inNamespace(NAMESPACE)
+        .withField("reason", reason)
+        .list()
+        .getItems()
+        .stream()
+        .map(Event::getMessage)
+        .toList();
+  }
+}
