@@ -1,7 +1,7 @@
 package io.github.csihealth.reconcile;
 
-import static io.github.csihealth.reconcile.Conditions.HEALTHY;
-import static io.github.csihealth.reconcile.Conditions.degraded;
+import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
+import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.Claim;
@@ -10,6 +10,7 @@ import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.Plan.Reason;
+import io.github.csihealth.reconcile.fixtures.Cluster;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.github.csihealth.reconcile;
 
-import static io.github.csihealth.reconcile.Cluster.answer;
-import static io.github.csihealth.reconcile.Conditions.HEALTHY;
-import static io.github.csihealth.reconcile.Conditions.UNKNOWN;
-import static io.github.csihealth.reconcile.Conditions.degraded;
+import static io.github.csihealth.reconcile.fixtures.Cluster.answer;
+import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +12,8 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.Plan.Reason;
+import io.github.csihealth.reconcile.fixtures.Cluster;
+import io.github.csihealth.reconcile.fixtures.Reachable;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

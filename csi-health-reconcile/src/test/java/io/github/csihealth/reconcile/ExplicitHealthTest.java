@@ -6,7 +6,7 @@ import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
-import static io.github.csihealth.reconcile.Pvcs.at;
+import static io.github.csihealth.reconcile.fixtures.Pvcs.at;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +17,7 @@ import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.fixtures.Cluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,12 @@
 package io.github.csihealth.reconcile;
 
-import static io.github.csihealth.reconcile.Conditions.HEALTHY;
-import static io.github.csihealth.reconcile.Conditions.degraded;
+import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
+import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.Plan.Reason;
+import io.github.csihealth.reconcile.fixtures.Cluster;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

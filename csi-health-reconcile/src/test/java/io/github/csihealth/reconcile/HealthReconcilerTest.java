@@ -6,10 +6,10 @@ import static io.github.csihealth.model.KubernetesVersion.V1_38;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
 import static io.github.csihealth.model.VolumeHealthStatus.ABSENT;
-import static io.github.csihealth.reconcile.Conditions.HEALTHY;
-import static io.github.csihealth.reconcile.Conditions.UNKNOWN;
-import static io.github.csihealth.reconcile.Conditions.degraded;
 import static io.github.csihealth.reconcile.HealthReconciler.reconcile;
+import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.AccessMode;

@@ -1,0 +1,225 @@
+package io.github.csihealth.reconcile.acting;
+
+import static io.github.csihealth.reconcile.Freshness.FRESH;
+import static io.github.csihealth.reconcile.Freshness.NO_HEARTBEAT;
+import static io.github.csihealth.reconcile.Freshness.STALE;
+import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.LEASES;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeMode;
+import io.github.csihealth.reconcile.Freshness;
+import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.reconcile.fixtures.Cluster;
+import io.github.csihealth.reconcile.fixtures.ControllerRig;
+import io.github.csihealth.reconcile.fixtures.Pvcs;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FreshnessTest {
+  private final ControllerRig rig = new ControllerRig("data", "other");
+
+  @BeforeEach
+  void vouch() {
+    assertThat(rig.freshness("data")).isEqualTo(NO_HEARTBEAT);
+    rig.options.heartbeat("storage", Duration.ofMinutes(5));
+    rig.restart();
+    assertThat(rig.freshness("data")).isEqualTo(STALE);
+    rig.report("data", OFFLINE);
+    rig.controller.confirm(volume -> true, rig.now);
+    rig.run(10);
+    assertThat(rig.freshness("data")).isEqualTo(FRESH);
+  }
+
+  private void assertOnlyDataIsStale() {
+    rig.run(1);
+    assertThat(rig.freshness("data")).isEqualTo(STALE);
+    assertThat(rig.freshness("other")).isEqualTo(FRESH);
+  }
+
+  @Test
+  void aDeadControllerVouchesForAMinute() {
+    rig.now = rig.now.plusSeconds(60);
+    assertThat(rig.freshness("data")).isEqualTo(STALE);
+  }
+
+  @Test
+  void aHungPollEndsIt() {
+    rig.run(600);
+    assertThat(rig.freshness("data")).isEqualTo(FRESH);
+    rig.run(80);
+    assertThat(rig.freshness("data")).isEqualTo(STALE);
+  }
+
+  @Test
+  void aFailedPollIsNotVouchedFor() {
+    rig.controller.confirm("other"::equals, rig.now);
+    assertOnlyDataIsStale();
+  }
+
+  @Test
+  void aFailedCallIsNotVouchedForWhileThePollGoesOn() {
+    rig.controller.reportFailure("data", rig.now);
+    assertOnlyDataIsStale();
+    rig.controller.confirm(volume -> true, rig.now);
+    rig.run(10);
+    assertThat(rig.freshness("data")).isEqualTo(FRESH);
+  }
+
+  @Test
+  void anUnknownReportIsNotVouchedFor() {
+    rig.report("data", UNKNOWN);
+    assertOnlyDataIsStale();
+  }
+
+  @Test
+  void aRejectedRecoveryIsNotVouchedFor() {
+    rig.fail(PATCHES, SimulatedApi.status(422));
+    rig.report("data", HEALTHY);
+    assertOnlyDataIsStale();
+  }
+
+  @Test
+  void aDeselectedPvcIsNotVouchedFor() {
+    rig.controller.forgetClaim(rig.api.claim("data").uid());
+    assertOnlyDataIsStale();
+  }
+
+  @Test
+  void aChangeThatTheControllerHasNotSeenIsNotVouchedFor() {
+    rig.isWatching = false;
+    rig.api.stripHealth("data");
+    rig.run(60);
+    assertOnlyDataIsStale();
+  }
+
+  @Test
+  void aTenantCannotForgeIt() {
+    rig.now = rig.now.plusSeconds(600);
+    ObjectNode forged = rig.api.lease.deepCopy();
+    forged.withObject("/metadata").put("namespace", "shop");
+    forged.withObject("/spec").put("renewTime", rig.now.toString());
+    assertThat(check(Set.of("shop"), forged)).isEqualTo(FRESH);
+    for (Set<String> trusted : List.of(Set.of("storage"), Set.<String>of())) {
+      assertThat(check(trusted, forged)).isEqualTo(NO_HEARTBEAT);
+      assertThat(check(trusted, forged, rig.api.lease)).isEqualTo(STALE);
+    }
+  }
+
+  private Freshness check(Set<String> trusted, JsonNode... leases) {
+    return Freshness.of(
+        rig.api.claim("data"),
+        rig.api.volume("data"),
+        Heartbeat.parseList("{\"items\": " + List.of(leases) + "}"),
+        trusted,
+        rig.now);
+  }
+
+  @Test
+  @Tag("exhaustive")
+  void itsCostIsBounded() {
+    rig.reportMany(3000, HEALTHY);
+    rig.run(10);
+    rig.sent.clear();
+    rig.run(60);
+    assertThat(rig.sent).hasSize(3).allMatch(sent -> sent.request().body().length() < 12_000);
+    assertThat(rig.freshness("data")).isEqualTo(FRESH);
+    assertThat(rig.freshness("many-7")).isEqualTo(STALE);
+  }
+
+  @Test
+  void missingRbacIsOnlyAWarning() {
+    rig.fail(LEASES, SimulatedApi.status(403));
+    rig.report("other", SLOW);
+    rig.run(300);
+    assertThat(rig.stored("other").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(rig.warnings)
+        .singleElement()
+        .asString()
+        .contains("get, create and update on leases");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"?", "A", "=", "====", "AA==AA", "AAAA===", "AA A", "AAA\u20ac", "AA-_"})
+  void damageIsNeverFreshOrAbsent(String filter) {
+    rig.api
+        .lease
+        .withObject("/metadata/annotations")
+        .put("csihealth.github.io/claims-except", filter);
+    assertThat(rig.freshness("data")).isEqualTo(STALE);
+  }
+
+  @Test
+  void anErrorResponseIsNoListOfLeases() {
+    assertThatThrownBy(() -> Heartbeat.parseList("{\"kind\": \"Status\", \"metadata\": {}}"))
+        .hasMessageContaining("not a Status");
+  }
+
+  @Test
+  void absenceFromAListDoesNotConfirmAFault() {
+    rig.controller.report(Map.of(), rig.now);
+    rig.controller.confirm(volume -> true, rig.now);
+    assertOnlyDataIsStale();
+  }
+
+  @Test
+  void anOutdatedUnknownIsNotVouchedFor() {
+    rig.fail(PATCHES, SimulatedApi.status(422));
+    rig.report("data", HEALTHY);
+    rig.api.patch(
+        "data",
+        "{'status': {'healthStatus': {'healthConditions': [{'status': 'Unknown', 'reason': 'New'}]}}}");
+    rig.run(30);
+    assertOnlyDataIsStale();
+  }
+
+  @Test
+  void onlyTheHeartbeatOfItsDriverVouchesAndOnlyForItsOwnPv() {
+    ObjectNode foreign = rig.api.lease.deepCopy();
+    foreign.withObject("/metadata/annotations").put("csihealth.github.io/driver", "another");
+    assertThat(check(Set.of("storage"), foreign)).isEqualTo(NO_HEARTBEAT);
+    assertThat(check(rig.api.claim("data"), rig.api.volume("other"))).isEqualTo(STALE);
+  }
+
+  @Test
+  void aPvcWithoutAVersionOrWithVsphereHealthIsNotCovered() {
+    ObjectNode json = rig.api.claims.get("data").deepCopy();
+    json.withObject("/metadata").remove("resourceVersion");
+    Claim ofVsphere = Pvcs.vsphere("a0", 0, "inaccessible", 0);
+    var volume =
+        new PersistentVolume("pv", Cluster.DRIVER, "", "a0", true, Set.of(), VolumeMode.FILESYSTEM);
+    assertThat(check(Claim.fromTree(json), rig.api.volume("data"))).isEqualTo(STALE);
+    assertThat(check(ofVsphere, volume)).isEqualTo(NO_HEARTBEAT);
+  }
+
+  @Test
+  void aHeartbeatExpiresExactlyAMinuteAfterItsRenewal() {
+    Heartbeat heartbeat = Heartbeat.parseList(rig.api.lease.toString()).get(0);
+    rig.now = heartbeat.renewTime().plusMillis(59_999);
+    assertThat(rig.freshness("data")).isEqualTo(FRESH);
+    rig.now = heartbeat.renewTime().plusSeconds(60);
+    assertThat(rig.freshness("data")).isEqualTo(STALE);
+  }
+
+  private Freshness check(Claim claim, PersistentVolume volume) {
+    return Freshness.of(
+        claim, volume, Heartbeat.parseList(rig.api.lease.toString()), Set.of("storage"), rig.now);
+  }
+}

@@ -1,0 +1,64 @@
+package io.github.csihealth.reconcile.acting;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.reconcile.fixtures.Pvcs.at;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.PodStorageHealth;
+import io.github.csihealth.model.PodStorageHealth.Finding;
+import io.github.csihealth.model.PodStorageHealth.Source;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.PodStorageAges;
+import java.time.Instant;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PodStorageAgesTest {
+  private final PodStorageAges ages = new PodStorageAges();
+
+  private static PodStorageHealth pod(
+      String uid, Source source, Instant since, VolumeHealthStatusType... statuses) {
+    return new PodStorageHealth(
+        uid,
+        Stream.of(statuses)
+            .map(
+                status ->
+                    new Finding(
+                        "data",
+                        "data",
+                        source,
+                        status,
+                        new VolumeHealthCondition(status, "R", ""),
+                        since,
+                        null))
+            .toList(),
+        false,
+        null);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CONTROLLER", "NODE"})
+  void anAgeSurvivesOtherConditionsButNoGap(Source source) {
+    ages.observe(pod("p", source, at(0), INACCESSIBLE), at(0));
+    assertThat(ages.observe(pod("p", source, at(5), INACCESSIBLE, DEGRADED), at(5)).findings())
+        .map(Finding::since)
+        .containsExactly(at(0), at(5));
+    assertThat(ages.observeListed(pod("p", source, at(9), INACCESSIBLE), at(9)).since())
+        .contains(at(9));
+  }
+
+  @Test
+  void storageWithoutATimeCountsFromWhenItWasFirstSeen() {
+    var unreachable = pod("p", Source.NODE_STORAGE, null, INACCESSIBLE);
+    ages.observe(unreachable, at(1));
+    assertThat(ages.observe(unreachable, at(5)).since()).contains(at(1));
+    assertThat(ages.observe(pod("new", Source.NODE_STORAGE, null, INACCESSIBLE), at(5)).since())
+        .contains(at(5));
+    ages.observe(pod("p", Source.NODE_STORAGE, null), at(6));
+    assertThat(ages.observe(unreachable, at(7)).since()).contains(at(7));
+  }
+}

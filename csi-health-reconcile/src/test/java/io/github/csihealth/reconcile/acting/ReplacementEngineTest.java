@@ -1,0 +1,701 @@
+package io.github.csihealth.reconcile.acting;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
+import static io.github.csihealth.reconcile.fixtures.Shop.DATABASE;
+import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementEngine;
+import io.github.csihealth.reconcile.ReplacementStep;
+import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.RequestSender;
+import io.github.csihealth.reconcile.fixtures.Shop;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The steps of a replacement, with a decision that is safe for each old PVC. */
+class ReplacementEngineTest {
+  private static final String DATA = "data-db-0";
+  private static final Decision SAFE = decision(Reason.SAFE);
+
+  /** More than a replacement sends. */
+  private static final int REQUESTS = 45;
+
+  private final Shop shop = new Shop().database(STATEFUL_SET, 2, "data", "log");
+  private final ShopApi api = new ShopApi(shop);
+  private final List<JsonNode> oldClaims = shop.all(CLAIMS);
+  private final String volume = shop.volumeOf(DATA);
+  private ReplacementEngine engine = ReplacementEngine.on(shop.view).recreatingClaims();
+  private Decision decision = SAFE;
+
+  static IntStream requests() {
+    return IntStream.range(0, REQUESTS);
+  }
+
+  private static Decision decision(Reason reason) {
+    return new Decision(reason, "Because", Optional.empty());
+  }
+
+  private Decision decide(String claim) {
+    JsonNode current = shop.get(CLAIMS, claim);
+    boolean isOld =
+        current != null
+            && oldClaims.stream()
+                .anyMatch(old -> old.at("/metadata/uid").equals(current.at("/metadata/uid")));
+    return isOld ? decision : decision(Reason.NOT_FAILED);
+  }
+
+  private ReplacementStep reconcile(String claim, RequestSender sender) {
+    api.settle();
+    return engine.reconcile("shop", claim, () -> decide(claim), sender, shop.now);
+  }
+
+  private void expect(Kind... kinds) {
+    for (Kind kind : kinds) {
+      expect(DATA, kind);
+    }
+  }
+
+  private ReplacementStep expect(String claim, Kind kind) {
+    ReplacementStep step = reconcile(claim, api);
+    assertThat(step.kind()).as(step.message()).isEqualTo(kind);
+    return step;
+  }
+
+  private void expect(String claim, Kind kind, Reason reason, String message) {
+    ReplacementStep step = expect(claim, kind);
+    assertThat(step.reason()).as(step.message()).isEqualTo(reason);
+    assertThat(step.message()).contains(message);
+  }
+
+  private void run(String claim, RequestSender sender, int steps) {
+    for (int i = 0; i < steps; i++) {
+      reconcile(claim, sender);
+    }
+  }
+
+  /** Runs the action before the request with this number. */
+  private RequestSender before(int number, Runnable action) {
+    var count = new AtomicInteger();
+    return request -> {
+      if (count.getAndIncrement() == number) {
+        action.run();
+      }
+      return api.send(request);
+    };
+  }
+
+  private RequestSender before(String method, Runnable action) {
+    return request -> {
+      if (request.method().equals(method)) {
+        action.run();
+      }
+      return api.send(request);
+    };
+  }
+
+  private void replace() {
+    expect(
+        Kind.RETAINING_VOLUME,
+        Kind.DELETING_CLAIM,
+        Kind.EVICTING_POD,
+        Kind.CREATING_CLAIM,
+        Kind.REPLACED);
+  }
+
+  private void setPolicy(String policy) {
+    shop.set(VOLUMES, volume, "/spec", "{'persistentVolumeReclaimPolicy': '%s'}", policy);
+  }
+
+  private JsonNode metadata() {
+    return shop.get(VOLUMES, volume).path("metadata");
+  }
+
+  private void assertReplacedOnce() {
+    assertThat(api.writes)
+        .filteredOn(write -> !write.startsWith("PUT"))
+        .containsExactly("DELETE " + DATA, "EVICT db-0", "POST " + DATA);
+    assertThat(api.destroyed).isEmpty();
+    assertThat(metadata().at("/labels/csihealth.github.io~1replaced").asText()).isEqualTo("true");
+  }
+
+  @AfterEach
+  void nothingIsDestroyed() {
+    api.settle();
+    assertThat(api.destroyed).isEmpty();
+  }
+
+  @Test
+  void theOldVolumeIsKeptAndTheNewPvcIsACopy() {
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/metadata",
+        "{'labels': {'a': 'b'}, 'finalizers': ['x'], 'annotations': {'c': 'd', 'volume.kubernetes.io/selected-node': 'n'}}");
+    shop.set(CLAIMS, DATA, "/spec", "{'storageClassName': 'local'}");
+    replace();
+    JsonNode successor = shop.get(CLAIMS, DATA);
+    assertThat(successor.at("/metadata/labels")).isEqualTo(Shop.json("{'a': 'b'}"));
+    assertThat(successor.at("/metadata/annotations")).isEqualTo(Shop.json("{'c': 'd'}"));
+    assertThat(successor.path("metadata").has("finalizers")).isFalse();
+    assertThat(successor.at("/spec/storageClassName").asText()).isEqualTo("local");
+
+    expect(DATA, Kind.IN_PROGRESS, Reason.SAFE, "Ready pod");
+    shop.pod("db-0", STATEFUL_SET, DATA);
+    expect(Kind.FINISHED);
+    assertReplacedOnce();
+    assertThat(metadata().path("annotations").fieldNames())
+        .toIterable()
+        .containsExactly("csihealth.github.io/replaced-since");
+    assertThat(reconcile(DATA, request -> null).reason())
+        .as("without a request")
+        .isEqualTo(Reason.NOT_FAILED);
+  }
+
+  @Test
+  void byDefaultTheOwnerCreatesThePvc() {
+    engine = ReplacementEngine.on(shop.view);
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+    expect(DATA, Kind.IN_PROGRESS, Reason.SAFE, "recreatingClaims");
+    shop.claim("shop", DATA);
+    expect(Kind.REPLACED);
+    shop.remove(CLAIMS, DATA);
+    expect(Kind.FINISHED);
+  }
+
+  @Test
+  void anEphemeralVolumeComesBackWithItsPod() {
+    shop.set(CLAIMS, DATA, "/metadata", "{'ownerReferences': [%s]}", Shop.owner("v1", "Pod"));
+    expect(
+        Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.REPLACED, Kind.WAITING);
+  }
+
+  @ParameterizedTest
+  @MethodSource("requests")
+  void anyRequestMayFailOrLoseItsResponse(int number) {
+    var count = new AtomicInteger();
+    RequestSender failsTwice =
+        request -> {
+          int index = count.getAndIncrement();
+          ApiAnswer answer = index == number ? null : api.send(request);
+          if (answer == null
+              || (index > number && !request.method().equals("GET") && index < number + 20)) {
+            throw new IOException("lost");
+          }
+          return answer;
+        };
+    run(DATA, failsTwice, 20);
+    assertReplacedOnce();
+  }
+
+  @ParameterizedTest
+  @MethodSource("requests")
+  @Tag("exhaustive")
+  void aSecondInstanceMayOvertakeAtAnyRequest(int number) {
+    for (int steps = 1; steps <= 6; steps++) {
+      var test = new ReplacementEngineTest();
+      int overtaking = steps;
+      Runnable second =
+          () -> {
+            test.run(DATA, test.api, overtaking);
+            if (test.api.writes.contains("POST " + DATA)) {
+              test.shop.pod("db-0", STATEFUL_SET, DATA);
+            }
+          };
+      test.run(DATA, test.before(number, second), 12);
+      test.assertReplacedOnce();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("requests")
+  @Tag("exhaustive")
+  void twoReplicasTakeTurnsWhereverTheirRequestsMeet(int number) {
+    for (List<String> claims : List.of(List.of(DATA, "data-db-1"), List.of("data-db-1", DATA))) {
+      for (int steps = 1; steps <= 3; steps++) {
+        var test = new ReplacementEngineTest();
+        int overtaking = steps;
+        RequestSender first =
+            test.before(number, () -> test.run(claims.get(1), test.api, overtaking));
+        for (int i = 0; i < 10; i++) {
+          test.run(claims.get(0), first, 1);
+          test.run(claims.get(1), test.api, i > 4 ? 1 : 0);
+        }
+        assertThat(test.api.writes).filteredOn(write -> write.startsWith("DELETE")).hasSize(1);
+        assertThat(test.api.writes).anyMatch(write -> write.startsWith("POST"));
+      }
+    }
+  }
+
+  /** Both have recorded their replacement before either saw the other. */
+  private void beginBoth() {
+    reconcile(DATA, before("PUT", () -> expect("data-db-1", Kind.RETAINING_VOLUME)));
+  }
+
+  @Test
+  void theLaterOfTwoGivesWay() {
+    beginBoth();
+    expect("data-db-1", Kind.ABANDONED, Reason.OTHER_REPLACEMENT, volume);
+    expect(Kind.DELETING_CLAIM);
+  }
+
+  @Test
+  void theEarlierOfTwoDoesNotWaitForThat() {
+    beginBoth();
+    expect(Kind.DELETING_CLAIM);
+    expect("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, "is being replaced");
+  }
+
+  @Test
+  void theNextReplicaWaitsForAReadyPodButTheSamePodDoesNot() {
+    replace();
+    shop.pod("db-0", STATEFUL_SET, DATA, "log-db-0");
+    shop.podStatus("db-0", "Running");
+    expect("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, "no Ready pod yet");
+    engine = engine.beforeEachStep(step -> false);
+    expect("log-db-0", Kind.DECLINED);
+    shop.podStatus("db-0", "Running", "Ready");
+    expect("data-db-1", Kind.DECLINED);
+  }
+
+  @Test
+  void aNewVolumeThatFailsIsReplacedToo() {
+    replace();
+    oldClaims.add(shop.get(CLAIMS, DATA));
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.CREATING_CLAIM);
+  }
+
+  @Test
+  void otherWorkloadsDoNotWaitUnlessTheirOwnerIsUnknown() {
+    shop.pod("db-1", DATABASE, "data-db-1");
+    expect(Kind.RETAINING_VOLUME);
+    expect("log-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, volume);
+    expect("data-db-1", Kind.RETAINING_VOLUME);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void oneAtATimeTakesTurnsWithOtherWorkloadsInBothDirections(boolean isFirst) {
+    shop.pod("db-1", DATABASE, "data-db-1");
+    ReplacementEngine plain = engine;
+    engine = isFirst ? plain.oneAtATime() : plain;
+    expect(Kind.RETAINING_VOLUME);
+    shop.now = shop.now.plusSeconds(3600);
+    engine = isFirst ? plain : plain.oneAtATime();
+    expect("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, volume);
+  }
+
+  @Test
+  void oneAtATimeWaitsTenMinutesForAnotherNamespace() {
+    shop.tenants(1);
+    shop.set(
+        VOLUMES,
+        shop.volumeOf("t0"),
+        "/metadata/annotations",
+        "{'csihealth.github.io/claim': '{}', 'csihealth.github.io/replaced-since': '%s'}",
+        shop.now);
+    engine = engine.beforeEachStep(step -> false);
+    expect(Kind.DECLINED);
+    engine = engine.oneAtATime();
+    expect(Kind.WAITING);
+    shop.now = shop.now.plusSeconds(600);
+    expect(Kind.DECLINED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4})
+  void aDeclinedStepChangesNothing(int steps) {
+    run(DATA, api, steps);
+    api.writes.clear();
+    engine = engine.beforeEachStep(step -> false);
+    expect(Kind.DECLINED);
+    assertThat(api.writes).isEmpty();
+  }
+
+  @Test
+  void aDeletionByAHumanIsNotFinished() {
+    shop.terminate(CLAIMS, DATA);
+    expect(DATA, Kind.WAITING, Reason.NO_CLAIM, "being deleted");
+    assertThat(api.writes).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void norIsOneThatComesJustBeforeOurs(boolean isAfterTheLastRead) {
+    expect(Kind.RETAINING_VOLUME);
+    if (isAfterTheLastRead) {
+      assertThat(reconcile(DATA, before("DELETE", () -> shop.terminate(CLAIMS, DATA))).kind())
+          .isEqualTo(Kind.FAILED);
+    } else {
+      shop.terminate(CLAIMS, DATA);
+    }
+    expect(DATA, Kind.ABANDONED, Reason.NO_CLAIM, "Someone else");
+    expect(Kind.WAITING);
+    assertThat(api.writes).allMatch(write -> write.startsWith("PUT"));
+    assertThat(metadata().path("labels")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, WAITING", "1, ABANDONED", "2, BLOCKED"})
+  void norIsThatOfAnotherPvcOfThePod(int steps, Kind kind) {
+    run(DATA, api, steps);
+    shop.terminate(CLAIMS, "log-db-0");
+    expect(DATA, kind, Reason.NOT_REVERSIBLE, "log-db-0");
+    run(DATA, api, 5);
+    assertThat(api.writes).doesNotContain("EVICT db-0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, WAITING", "1, ABANDONED", "2, BLOCKED"})
+  void aRejectedEvictionStopsIt(int steps, Kind kind) {
+    run(DATA, api, steps);
+    api.evictionStatus = 409;
+    expect(Kind.FAILED);
+    api.evictionStatus = 0;
+    expect(Kind.FAILED);
+    api.evictionStatus = 429;
+    expect(DATA, kind, Reason.DISRUPTION_BUDGET, "429");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NOT_FAILED, ABANDONED", "OUTAGE, ABANDONED", "STALE, WAITING", "SETTLING, WAITING"})
+  void theDecisionIsAskedAgainBeforeTheDeletionButNotAfterIt(Reason reason, Kind kind) {
+    decision = decision(reason);
+    expect(DATA, Kind.WAITING, reason, "Because");
+    decision = SAFE;
+    expect(Kind.RETAINING_VOLUME);
+    decision = decision(reason);
+    expect(DATA, kind, reason, "Because");
+    decision = SAFE;
+    run(DATA, api, kind == Kind.WAITING ? 1 : 2);
+    decision = decision(reason);
+    run(DATA, api, 3);
+    assertReplacedOnce();
+  }
+
+  @Test
+  void theDeletionOfAnotherInstanceIsNotAbandoned() {
+    expect(Kind.RETAINING_VOLUME);
+    reconcile(DATA, request -> request.method().equals("DELETE") ? null : api.send(request));
+    Supplier<Decision> lateDeletion =
+        () -> {
+          shop.terminate(CLAIMS, DATA);
+          return decision(Reason.WORKLOAD_STOPPED);
+        };
+    assertThat(engine.reconcile("shop", DATA, lateDeletion, api, shop.now).kind())
+        .isEqualTo(Kind.WAITING);
+    expect(Kind.EVICTING_POD);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aDecisionAboutAnotherVersionIsNotActedOn(int steps) {
+    run(DATA, api, steps);
+    decision = new Decision(Reason.SAFE, "", Optional.empty(), "uid", "1");
+    expect(DATA, Kind.WAITING, Reason.INCOMPLETE_VIEW, "has changed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"{'status': {'phase': 'Released'}}", "{'spec': {'claimRef': {'uid': 'other'}}}"})
+  void aPvThatIsNotBoundToThePvcIsNotTouched(String change) {
+    shop.put(VOLUMES, shop.get(VOLUMES, volume).deepCopy().setAll(Shop.json(change)));
+    expect(Kind.WAITING);
+  }
+
+  @Test
+  void retainMustBeSeenStoredBeforeEachFinalStep() {
+    Consumer<ObjectNode> undo =
+        json -> json.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete");
+    api.volumeWebhook = undo;
+    expect(Kind.RETAINING_VOLUME);
+    api.volumeWebhook = json -> {};
+    expect(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
+    assertThat(metadata().path("labels")).isEmpty();
+    api.volumeWebhook = undo;
+    setPolicy("Retain");
+    expect(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
+
+    api.volumeWebhook = json -> {};
+    setPolicy("Retain");
+    expect(Kind.DELETING_CLAIM);
+    setPolicy("Delete");
+    api.volumeWebhook = undo;
+    expect(Kind.RETAINING_VOLUME, Kind.RETAINING_VOLUME);
+    api.volumeWebhook = json -> {};
+    expect(Kind.RETAINING_VOLUME, Kind.EVICTING_POD);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, WAITING", "1, WAITING", "2, BLOCKED"})
+  void aPvThatIsBeingDeletedCannotBeKept(int steps, Kind kind) {
+    run(DATA, api, steps);
+    shop.terminate(VOLUMES, volume);
+    expect(DATA, kind, Reason.NOT_REVERSIBLE, "cannot be kept");
+  }
+
+  @Test
+  void aPodOnALostNodeIsWaitedForAndAnUnscheduledOneIsLeftAlone() {
+    api.podsEnd = false;
+    shop.pod("next", STATEFUL_SET, DATA);
+    shop.get(PODS, "next").withObject("/spec").remove("nodeName");
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+    expect(DATA, Kind.IN_PROGRESS, Reason.SAFE, "pod db-0 to terminate");
+    shop.now = shop.now.plusSeconds(31);
+    expect(DATA, Kind.BLOCKED, Reason.REPLICA_UNAVAILABLE, "node.kubernetes.io/out-of-service");
+    api.podsEnd = true;
+    expect(Kind.CREATING_CLAIM, Kind.REPLACED);
+    assertReplacedOnce();
+  }
+
+  @Test
+  void aStalledWatchDoesNotRepeatAStep() {
+    shop.isWatching = false;
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.view.observe(CLAIMS, shop.get(CLAIMS, DATA), shop.now);
+    expect(Kind.EVICTING_POD, Kind.CREATING_CLAIM, Kind.REPLACED);
+  }
+
+  @Test
+  void aPageOfAProxyIsNoEmptyList() {
+    expect(Kind.RETAINING_VOLUME);
+    RequestSender proxy =
+        request ->
+            request.path().contains("?")
+                ? new ApiAnswer(200, Map.of(), "<html>")
+                : api.send(request);
+    assertThat(reconcile(DATA, proxy).kind()).isEqualTo(Kind.FAILED);
+    assertThat(reconcile(DATA, request -> ShopApi.status(403)).message())
+        .contains("allow get on persistentvolumeclaims");
+  }
+
+  /** Clusters hold this annotation of commit 0b0a909, which does not say who deleted the PVC. */
+  @Test
+  void aDeletionInFormat3IsFinished() {
+    setPolicy("Retain");
+    shop.set(
+        VOLUMES,
+        volume,
+        "/metadata/annotations",
+        "{'csihealth.github.io/claim': '{\\'metadata\\': {\\'namespace\\': \\'shop\\', \\'name\\': \\'data-db-0\\'}}'}");
+    shop.terminate(CLAIMS, DATA);
+    expect(Kind.EVICTING_POD, Kind.CREATING_CLAIM, Kind.REPLACED);
+    assertThat(metadata().path("labels")).hasSize(1);
+  }
+
+  @Test
+  void aPvThatWasReboundToAnotherPvcIsNotThisOnesRecord() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.isWatching = false;
+    decision = decision(Reason.NO_CLAIM);
+    for (String change :
+        List.of("{'name': 'other'}", "{'name': 'data-db-0', 'namespace': 'bank'}")) {
+      shop.set(VOLUMES, volume, "/spec/claimRef", change);
+      expect(Kind.WAITING);
+    }
+  }
+
+  @Test
+  void aDecisionAboutThisVersionIsActedOn() {
+    shop.health(DATA, INACCESSIBLE);
+    String version = shop.get(CLAIMS, DATA).at("/metadata/resourceVersion").asText();
+    decision = new Decision(Reason.SAFE, "", Optional.empty(), "uid", version);
+    expect(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "Inaccessible/Fault");
+    expect(Kind.DELETING_CLAIM);
+  }
+
+  @Test
+  void aDeletionThatMayHaveBeenSentOutranksAnEarlierRecord() {
+    beginBoth();
+    shop.set(
+        VOLUMES,
+        shop.volumeOf("data-db-1"),
+        "/metadata/annotations",
+        "{'csihealth.github.io/deletion': 'requested-1'}");
+    expect("data-db-1", Kind.DELETING_CLAIM);
+  }
+
+  @Test
+  void aWaitInFormat3EndsWithTheLabelUnlessTheVolumeIsInUseAgain() {
+    decision = decision(Reason.NOT_FAILED);
+    for (String phase : List.of("Bound", "Released")) {
+      shop.set(
+          VOLUMES,
+          volume,
+          "/metadata/annotations",
+          "{'csihealth.github.io/awaiting-ready': 'true'}");
+      shop.set(VOLUMES, volume, "/status", "{'phase': '%s'}", phase);
+      expect(Kind.FINISHED);
+      assertThat(metadata().path("labels")).hasSize(phase.equals("Bound") ? 0 : 1);
+    }
+  }
+
+  @Test
+  void aDeletionThatWasNeverSentDoesNotMakeAHumansOurs() {
+    expect(Kind.RETAINING_VOLUME);
+    api.volumeWebhook =
+        json -> json.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete");
+    expect(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
+    api.volumeWebhook = json -> {};
+    shop.terminate(CLAIMS, DATA);
+    run(DATA, api, 3);
+    assertThat(api.writes).doesNotContain("EVICT db-0");
+  }
+
+  @Test
+  void noFaultIsInventedForAHealthyVolume() {
+    assertThat(expect(DATA, Kind.RETAINING_VOLUME).message())
+        .isEqualTo("Volume %s is replaced, and kept with its data".formatted(volume));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', data-db-0", "shop, ''"})
+  void aPvcNeedsANamespaceAndAName(String namespace, String name) {
+    assertThatThrownBy(() -> engine.reconcile(namespace, name, () -> SAFE, api, shop.now))
+        .hasMessageContaining("the namespace and the name");
+  }
+
+  @Test
+  void podsWithoutAnOwnerTakeTurnsWithEveryWorkload() {
+    shop.pod("db-0", "", DATA);
+    expect(Kind.RETAINING_VOLUME);
+    expect("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, volume);
+  }
+
+  @Test
+  void anUnboundPvcIsLeftAlone() {
+    shop.set(CLAIMS, DATA, "/spec", "{'volumeName': ''}");
+    expect(DATA, Kind.WAITING, Reason.NO_CLAIM, "unbound");
+  }
+
+  @Test
+  void aFaultThatOnlyNodesReportIsNamedToo() {
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/metadata/annotations",
+        "{'csiaddons.openshift.io/volumehealth.n1': '{\\'state\\': \\'unhealthy\\'}'}");
+    expect(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "unhealthy on the nodes [n1]");
+  }
+
+  @Test
+  void nothingIsWrittenOrApprovedWhileTheReclaimPolicyIsChangedBack() {
+    expect(Kind.RETAINING_VOLUME);
+    setPolicy("Delete");
+    engine = engine.beforeEachStep(step -> false);
+    expect(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
+  }
+
+  @Test
+  void aRejectedRetryDoesNotDisownADeletionThatMayStillArrive() {
+    expect(Kind.RETAINING_VOLUME);
+    for (ApiAnswer response : List.of(ShopApi.status(504), ShopApi.status(429))) {
+      reconcile(DATA, request -> request.method().equals("DELETE") ? response : api.send(request));
+    }
+    shop.terminate(CLAIMS, DATA);
+    expect(Kind.EVICTING_POD);
+  }
+
+  @Test
+  void aPodThatGotTheNewPvcDuringAStepIsNotEvicted() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    RequestSender overtaken =
+        request -> {
+          if (request.path().contains("/pods?")) {
+            shop.claim("shop", DATA);
+          }
+          return api.send(request);
+        };
+    assertThat(reconcile(DATA, overtaken).kind()).isEqualTo(Kind.IN_PROGRESS);
+    assertThat(api.writes).doesNotContain("EVICT db-0");
+  }
+
+  @Test
+  void aPvcThatNoPodHoldsWaitsForItsFinalizers() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.remove(PODS, "db-0");
+    assertThat(engine.reconcile("shop", DATA, () -> SAFE, api, shop.now).message())
+        .contains("finalizers");
+  }
+
+  @Test
+  void anEarlierRecordGivesWayToADeletionThatMayHaveBeenSent() {
+    beginBoth();
+    shop.set(
+        VOLUMES,
+        shop.volumeOf("data-db-1"),
+        "/metadata/annotations",
+        "{'csihealth.github.io/deletion': 'requested-1'}");
+    expect(DATA, Kind.ABANDONED, Reason.OTHER_REPLACEMENT, "is being replaced");
+  }
+
+  @Test
+  void oneAtATimeDoesNotWaitForAReadyPodInAnotherNamespace() {
+    shop.tenants(1);
+    shop.set(
+        VOLUMES,
+        shop.volumeOf("t0"),
+        "/metadata/annotations",
+        "{'csihealth.github.io/awaiting-ready': 'true', 'csihealth.github.io/replaced-since': '%s'}",
+        shop.now);
+    engine = engine.oneAtATime();
+    expect(Kind.RETAINING_VOLUME);
+  }
+
+  @Test
+  void anInlineVolumeOfThePodIsNotReadAsAPvc() {
+    shop.set(
+        PODS,
+        "db-0",
+        "/spec",
+        "{'nodeName': 'n', 'volumes': [{'name': 'data', 'persistentVolumeClaim': {'claimName': '%s'}}, {'name': 'keys', 'csi': {'driver': 'vault'}}]}",
+        DATA);
+    RequestSender strict =
+        request -> request.path().endsWith("/") ? ShopApi.status(400) : api.send(request);
+    assertThat(reconcile(DATA, strict).kind()).isEqualTo(Kind.RETAINING_VOLUME);
+  }
+
+  @Test
+  void aPodThatIsAlreadyGoneIsNoRejectedEviction() {
+    api.evictionStatus = 404;
+    expect(Kind.FAILED);
+  }
+
+  @Test
+  void aConflictIsRetriedSoonerThanAnotherFailure() {
+    Duration afterConflict =
+        reconcile(DATA, request -> ShopApi.status(409)).checkAgain().orElseThrow();
+    assertThat(reconcile(DATA, request -> ShopApi.status(500)).checkAgain().orElseThrow())
+        .isGreaterThan(afterConflict);
+  }
+
+  @Test
+  void aReplacementThatTakesTurnsWithAllOthersRecordsNoWorkload() {
+    engine = engine.oneAtATime();
+    expect(Kind.RETAINING_VOLUME);
+    assertThat(metadata().path("annotations").has("csihealth.github.io/workload")).isFalse();
+  }
+}

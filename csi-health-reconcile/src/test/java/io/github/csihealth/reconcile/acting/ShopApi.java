@@ -1,0 +1,145 @@
+package io.github.csihealth.reconcile.acting;
+
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Splitter;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
+import io.github.csihealth.reconcile.ControllerRequest;
+import io.github.csihealth.reconcile.RequestSender;
+import io.github.csihealth.reconcile.fixtures.Shop;
+import io.github.csihealth.reconcile.internal.queue.Response;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Serves the requests of a replacement from a {@link Shop}, and plays Kubernetes' controllers. */
+final class ShopApi implements RequestSender {
+  private final Shop shop;
+
+  /** Each write that had an effect, such as {@code DELETE data-db-0}. */
+  final List<String> writes = new ArrayList<>();
+
+  final List<String> destroyed = new ArrayList<>();
+  int evictionStatus = 201;
+  boolean podsEnd = true;
+  Consumer<ObjectNode> volumeWebhook = volume -> {};
+
+  ShopApi(Shop shop) {
+    this.shop = shop;
+  }
+
+  @Override
+  public ApiAnswer send(ControllerRequest request) {
+    List<String> url = Splitter.on('?').splitToList(request.path());
+    List<String> path =
+        Splitter.on('/').splitToList(url.get(0).replaceFirst("/api/v1/(namespaces/shop/)?", ""));
+    Resource resource =
+        Map.of("pods", PODS, "persistentvolumes", VOLUMES, "persistentvolumeclaims", CLAIMS)
+            .get(path.get(0));
+    JsonNode body = Response.parse(request.body());
+    if (path.size() == 1) {
+      return request.method().equals("GET")
+          ? list(resource, url.get(1))
+          : create((ObjectNode) body);
+    }
+    String name = path.get(1);
+    ObjectNode stored = shop.get(resource, name);
+    if (stored == null) {
+      return status(404);
+    }
+    JsonNode preconditions =
+        request.method().equals("PUT") ? body.path("metadata") : body.findPath("preconditions");
+    for (String field : List.of("uid", "resourceVersion")) {
+      if (preconditions.has(field)
+          && !preconditions.get(field).equals(stored.at("/metadata/" + field))) {
+        return status(409);
+      }
+    }
+    switch (request.method()) {
+      case "PUT" -> {
+        volumeWebhook.accept((ObjectNode) body);
+        if (!body.equals(stored)) {
+          stored = shop.put(resource, (ObjectNode) body);
+          writes.add("PUT " + name);
+        }
+      }
+      case "DELETE" -> {
+        shop.terminate(resource, name);
+        writes.add("DELETE " + name);
+      }
+      case "POST" -> {
+        boolean isRunning = !stored.path("metadata").has("deletionTimestamp");
+        if (evictionStatus == 201 && isRunning && !request.body().contains("dryRun")) {
+          shop.terminate(resource, name);
+          writes.add("EVICT " + name);
+        }
+        return status(evictionStatus);
+      }
+      default -> {}
+    }
+    return new ApiAnswer(200, Map.of(), stored.toString());
+  }
+
+  /** Each page has two objects. */
+  private ApiAnswer list(Resource resource, String query) {
+    int from = query.contains("continue=") ? Integer.parseInt(query.replaceFirst(".*=", "")) : 0;
+    List<JsonNode> all = shop.all(resource);
+    List<JsonNode> page = all.stream().skip(from).limit(2).toList();
+    String token = from + 2 < all.size() ? "" + (from + 2) : "";
+    return new ApiAnswer(
+        200,
+        Map.of(),
+        "{\"metadata\": {\"continue\": \"%s\"}, \"items\": %s}".formatted(token, page));
+  }
+
+  private ApiAnswer create(ObjectNode claim) {
+    String name = claim.at("/metadata/name").asText();
+    if (shop.get(CLAIMS, name) != null) {
+      return status(409);
+    }
+    shop.put(CLAIMS, claim);
+    shop.bind(name, Shop.DRIVER);
+    writes.add("POST " + name);
+    return status(201);
+  }
+
+  static ApiAnswer status(int code) {
+    return new ApiAnswer(
+        code, Map.of(), "{\"metadata\": {}, \"message\": \"status " + code + "\"}");
+  }
+
+  /** Ends Terminating pods, then the PVCs that they held, and reclaims those volumes. */
+  void settle() {
+    for (JsonNode pod : shop.all(PODS)) {
+      if (podsEnd && pod.path("metadata").has("deletionTimestamp")) {
+        shop.remove(PODS, pod.at("/metadata/name").asText());
+      }
+    }
+    for (JsonNode claim : shop.all(CLAIMS)) {
+      String name = claim.at("/metadata/name").asText();
+      boolean isUsed =
+          shop.all(PODS).stream()
+              .anyMatch(
+                  pod ->
+                      pod.at("/spec").has("nodeName")
+                          && pod.findValuesAsText("claimName").contains(name));
+      if (claim.path("metadata").has("deletionTimestamp") && !isUsed) {
+        String volume = shop.volumeOf(name);
+        shop.remove(CLAIMS, name);
+        shop.set(VOLUMES, volume, "/status", "{'phase': 'Released'}");
+        if (shop.get(VOLUMES, volume)
+            .at("/spec/persistentVolumeReclaimPolicy")
+            .asText()
+            .equals("Delete")) {
+          destroyed.add(name);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.github.csihealth.reconcile.controller;
+
+import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.T0;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.fixtures.ControllerRig;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import org.junit.jupiter.api.Test;
+
+class CleanupTest {
+  private final ControllerRig rig = new ControllerRig("data");
+
+  private void store(VolumeHealthReport report) {
+    rig.report("data", report);
+    rig.run(10);
+  }
+
+  private void leaveAnnotation() {
+    rig.api.gateEnabled = false;
+    rig.options.annotations(true);
+    rig.restart();
+    store(OFFLINE);
+    rig.options.annotations(false);
+    rig.restart();
+  }
+
+  @Test
+  void anAnnotationMovesToTheStatusWithItsTime() {
+    leaveAnnotation();
+    rig.api.gateEnabled = true;
+    store(OFFLINE);
+    assertThat(rig.api.claim("data").annotations()).isEmpty();
+    assertThat(rig.stored("data")).isEqualTo(new VolumeHealthStatus(OFFLINE.conditions(), T0));
+  }
+
+  @Test
+  void theOnlyRecordStaysUntilItIsOutdated() {
+    leaveAnnotation();
+    store(OFFLINE);
+    assertThat(rig.stored("data").conditions()).isEqualTo(OFFLINE.conditions());
+    store(HEALTHY);
+    assertThat(rig.api.claim("data").annotations()).isEmpty();
+  }
+
+  @Test
+  void aForbiddenRemovalIsLoggedAndBlocksNothing() {
+    leaveAnnotation();
+    rig.api.gateEnabled = true;
+    rig.network =
+        request ->
+            request.path().endsWith("/data") ? SimulatedApi.status(403) : rig.api.handle(request);
+    store(HEALTHY);
+    store(LOST);
+    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
+    assertThat(rig.warnings)
+        .anyMatch(
+            line ->
+                line.contains(
+                    "PVC shop/data is not written: cannot remove its unmaintained health"));
+  }
+
+  @Test
+  void healthGoesOnlyOnceThePvcItselfIsLost() {
+    store(OFFLINE);
+    rig.controller.forgetVolume("data");
+    rig.run(10);
+    assertThat(rig.stored("data").conditions()).isNotEmpty();
+    assertThat(rig.warnings).singleElement().asString().contains("its PV is missing");
+    rig.api.patch("data", "{'status': {'phase': 'Lost'}}");
+    rig.run(10);
+    assertThat(rig.stored("data").conditions()).isEmpty();
+    assertThat(rig.events("data")).containsExactly("Abnormal 1");
+  }
+
+  @Test
+  void aDeselectedPvcKeepsItsHealthAndIsLogged() {
+    store(OFFLINE);
+    rig.controller.forgetClaim(rig.api.claim("data").uid());
+    rig.run(10);
+    assertThat(rig.sent(PATCHES)).hasSize(1);
+    assertThat(rig.warnings).singleElement().asString().contains("shop/data", "selector");
+  }
+
+  @Test
+  void anOrdinaryDeletionIsSilent() {
+    store(OFFLINE);
+    rig.controller.forgetClaim(rig.api.claim("data").uid());
+    rig.run(1);
+    rig.controller.forgetVolume("data");
+    assertThat(rig.controller.nextWakeUp()).isEmpty();
+    assertThat(rig.warnings).isEmpty();
+  }
+
+  @Test
+  void anAnnotationStaysUntilThereIsAReportAndTheStatusStoresIt() {
+    leaveAnnotation();
+    rig.run(10);
+    assertThat(rig.api.claim("data").annotations()).isNotEmpty();
+    rig.network =
+        request ->
+            request.path().endsWith("/status") ? SimulatedApi.status(422) : rig.api.handle(request);
+    store(LOST);
+    assertThat(rig.stored("data").conditions()).isEqualTo(OFFLINE.conditions());
+  }
+
+  @Test
+  void anOutdatedAnnotationGoesIfTheStatusCannotReplaceIt() {
+    leaveAnnotation();
+    store(LOST);
+    assertThat(rig.api.claim("data").annotations()).isEmpty();
+  }
+
+  @Test
+  void aLostPvcThatWasNeverMonitoredKeepsItsHealth() {
+    store(OFFLINE);
+    rig.api.patch("data", "{'status': {'phase': 'Lost'}}");
+    rig.restart();
+    rig.run(10);
+    assertThat(rig.stored("data").conditions()).isEqualTo(OFFLINE.conditions());
+  }
+}

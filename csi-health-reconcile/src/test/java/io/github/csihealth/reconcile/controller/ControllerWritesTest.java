@@ -1,0 +1,405 @@
+package io.github.csihealth.reconcile.controller;
+
+import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.T0;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeMode;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.fixtures.ControllerRig;
+import io.github.csihealth.reconcile.fixtures.Reachable;
+import io.github.csihealth.reconcile.fixtures.Rig;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ControllerWritesTest {
+  private final ControllerRig rig = new ControllerRig("data");
+
+  private void store(VolumeHealthReport report) {
+    rig.report("data", report);
+    rig.run(10);
+  }
+
+  @Test
+  void aFailedPollKeepsPendingWritesWithTheTimeOfTheirReport() {
+    rig.reportMany(300, SLOW);
+    rig.run(10);
+    assertThat(rig.sent(PATCHES)).hasSize(10 + 5 * 10);
+    assertThat(rig.controller.snapshot().pendingWrites()).isEqualTo(240);
+    rig.controller.report(Map.of(), rig.now);
+    rig.run(60);
+    assertThat(rig.controller.snapshot().writesTotal()).isEqualTo(300);
+    assertThat(rig.stored("many-299")).isEqualTo(new VolumeHealthStatus(SLOW.conditions(), T0));
+  }
+
+  @Test
+  void restoredHealthGetsANewTimeOnceTheDriverConfirmsIt() {
+    var restored = new VolumeHealthStatus(SLOW.conditions(), T0.minusSeconds(3600));
+    rig.api.patch(
+        "data",
+        "{'metadata': {'creationTimestamp': '%s', 'labels': {'velero.io/restore-name': 'r'}}, 'status': {'healthStatus': %s}}"
+            .formatted(T0, restored.toJson()));
+    rig.deliver();
+    store(UNKNOWN);
+    assertThat(rig.stored("data")).isEqualTo(restored);
+
+    store(SLOW);
+    assertThat(rig.api.claim("data").mayHaveCopiedHealth()).isFalse();
+    rig.restart();
+    store(SLOW);
+    assertThat(rig.sent(PATCHES)).hasSize(1);
+  }
+
+  @Test
+  void anUnknownReportCancelsNoPendingWrite() {
+    rig.report("data", LOST);
+    store(UNKNOWN);
+    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
+    rig.report("data", HEALTHY);
+    store(UNKNOWN);
+    assertThat(rig.stored("data").conditions()).isEmpty();
+  }
+
+  @Test
+  void aRecoveryThatWasNeverStoredStillMovesTheTime() {
+    for (boolean annotates : List.of(false, true)) {
+      rig.options.annotations(annotates);
+      rig.api.gateEnabled = !annotates;
+      rig.create("data");
+      rig.restart();
+      store(OFFLINE);
+      rig.report("data", HEALTHY);
+      Instant again = rig.now;
+      store(OFFLINE);
+      assertThat(rig.stored("data").lastTransitionTime()).isEqualTo(again);
+    }
+  }
+
+  @Test
+  void dataLossOvertakesDegraded() {
+    rig.reportMany(500, SLOW);
+    rig.run(1);
+    rig.report("data", LOST);
+    rig.run(1);
+    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
+    assertThat(rig.events("data")).containsExactly("Abnormal 1");
+  }
+
+  @Test
+  void observeAllForgetsWhatIsMissing() {
+    rig.create("kept");
+    store(SLOW);
+    rig.controller.observeAll(List.of(rig.api.claim("kept")), List.of(rig.api.volume("kept")));
+    assertThat(rig.controller.volumes()).containsExactly("kept");
+    assertThat(rig.controller.nextWakeUp()).isEmpty();
+  }
+
+  @Test
+  void nothingStarves() {
+    rig.reportMany(200, LOST);
+    store(SLOW);
+    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+  }
+
+  @Test
+  void aCopyThatNamesTheVolumeGetsNothing() {
+    for (String phase : List.of("Pending", "Bound")) {
+      rig.api.create(phase);
+      rig.api.patch(
+          phase, "{'spec': {'volumeName': 'data'}, 'status': {'phase': '" + phase + "'}}");
+    }
+    store(LOST);
+    assertThat(rig.sent(PATCHES)).hasSize(1);
+    assertThat(rig.api.events).hasSize(1);
+    assertThat(rig.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/data");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {400, 403, 422})
+  void aRejectedWriteIsRetriedWhenThePvcChanges(int code) {
+    store(OFFLINE);
+    rig.fail(PATCHES, SimulatedApi.status(code));
+    store(HEALTHY);
+    rig.run(600);
+    assertThat(rig.controller.snapshot().failingWrites()).isOne();
+    assertThat(rig.controller.snapshot().writesTotal()).isOne();
+    rig.heal();
+    rig.api.patch("data", "{'metadata': {'labels': {'team': 'till'}}}");
+    rig.run(2);
+    assertThat(rig.stored("data").conditions()).isEmpty();
+    assertThat(rig.controller.snapshot().failingWrites()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void removedHealthIsRestoredWithItsTimeAndBackoff(boolean inStatus) {
+    rig.options.annotations(!inStatus);
+    rig.api.gateEnabled = inStatus;
+    rig.restart();
+    store(OFFLINE);
+    for (int i = 0; i < 100; i++) {
+      rig.api.stripHealth("data");
+      rig.run(1);
+    }
+    assertThat(rig.sent(PATCHES)).hasSizeBetween(5, 10);
+    assertThat(rig.warnings).isNotEmpty().allMatch(line -> line.startsWith("conflict"));
+    rig.run(100);
+    assertThat(rig.stored("data")).isEqualTo(new VolumeHealthStatus(OFFLINE.conditions(), T0));
+    assertThat(rig.events("data")).containsExactly("Abnormal 1");
+    store(HEALTHY);
+    assertThat(rig.stored("data").conditions()).as("news does not wait").isEmpty();
+  }
+
+  @Test
+  void anOldReportDoesNotClearWhatAnotherWriterFoundSince() {
+    store(HEALTHY);
+    rig.controller.report(Map.of(), rig.now);
+    rig.api.patch(
+        "data",
+        "{'status': {'healthStatus': %s}}"
+            .formatted(new VolumeHealthStatus(LOST.conditions(), rig.now).toJson()));
+    rig.run(60);
+    assertThat(rig.sent(PATCHES)).isEmpty();
+    assertThat(rig.controller.unhealthyVolumes()).containsExactly("data");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {403, 500})
+  void backoffHasJitter(int code) {
+    rig.options.rateLimit(Double.POSITIVE_INFINITY, 1);
+    rig.restart();
+    rig.fail("/shop/", SimulatedApi.status(code));
+    rig.reportMany(20, SLOW);
+    rig.run(2);
+    for (String path : List.of(PATCHES, EVENTS)) {
+      assertThat(rig.sent(path).stream().map(Rig.Sent::time).distinct()).hasSizeGreaterThan(15);
+    }
+    assertThat(rig.warnings).hasSize(2);
+  }
+
+  @Test
+  void aClockThatIsSetBackDelaysNothing() {
+    rig.reportMany(50, SLOW);
+    rig.run(1);
+    rig.now = rig.now.minus(Duration.ofDays(1));
+    rig.run(10);
+    assertThat(rig.controller.snapshot().writesTotal()).isEqualTo(50);
+  }
+
+  @Test
+  void sendDueUsesTheCallingThreadAndSurvivesExceptions() {
+    rig.options.log(
+        (level, message) -> {
+          throw new IllegalStateException();
+        });
+    rig.restart();
+    rig.report("data", SLOW);
+    var threads = new HashSet<Thread>();
+    rig.controller.sendDue(
+        request -> {
+          threads.add(Thread.currentThread());
+          throw new InterruptedException();
+        },
+        () -> T0);
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(threads).containsExactly(Thread.currentThread());
+    rig.controller.sendDue(rig.api::handle, () -> T0.plusSeconds(2));
+    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(rig.events("data")).containsExactly("Abnormal 1");
+  }
+
+  @Test
+  void aDroppedProbeOfTheFeatureGateDoesNotHoldBackANewMessage() {
+    rig.options.annotations(true);
+    rig.api.gateEnabled = false;
+    rig.restart();
+    store(SLOW);
+    rig.restart();
+    store(degraded("Slow:new"));
+    assertThat(rig.stored("data").conditions()).isEqualTo(degraded("Slow:new").conditions());
+  }
+
+  @Test
+  void anErrorResponseIsNoListOfVolumes() {
+    var volumes = PersistentVolume.parseList("{\"kind\": \"Status\", \"code\": 503}");
+    assertThatThrownBy(() -> rig.controller.observeAll(List.of(), volumes))
+        .hasMessageContaining("but a Status");
+    assertThat(rig.controller.volumes()).containsExactly("data");
+  }
+
+  @Test
+  void aPvcThatIsGoneGetsNoMoreWritesUntilTheWatchShowsAnotherVersion() {
+    String gone = "{\"details\": {\"name\": \"data\", \"kind\": \"persistentvolumeclaims\"}}";
+    rig.fail(PATCHES, new ApiAnswer(404, Map.of(), gone));
+    store(SLOW);
+    rig.heal();
+    rig.controller.observe(rig.api.claim("data"));
+    store(LOST);
+    assertThat(rig.sent(PATCHES)).hasSize(1);
+    rig.api.patch("data", "{'metadata': {'labels': {'team': 'till'}}}");
+    rig.run(1);
+    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
+  }
+
+  @Test
+  void aStalledWatchCostsARequestAfterAMinuteAndHidesNoRemoval() {
+    rig.isWatching = false;
+    store(SLOW);
+    rig.api.stripHealth("data");
+    rig.run(49);
+    assertThat(rig.sent(PATCHES)).hasSize(1);
+    rig.run(1);
+    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(rig.controller.snapshot().writesTotal()).isEqualTo(2);
+  }
+
+  @Test
+  void aPvcThatIsRecreatedGetsNothingOfTheOldOne() {
+    store(SLOW);
+    String oldUid = rig.api.claim("data").uid();
+    rig.api.create("data");
+    rig.run(60);
+    assertThat(rig.controller.volumes()).isEmpty();
+    assertThat(rig.controller.snapshot().unhealthyClaims()).isEmpty();
+    rig.controller.observe(rig.api.volume("data"));
+    rig.run(60);
+    assertThat(rig.stored("data").conditions()).isEmpty();
+    assertThat(Reachable.strings(rig.controller)).doesNotContain(oldUid);
+  }
+
+  @Test
+  void aDeletedPvcLeavesNothingBehind() {
+    rig.options.heartbeat("storage", Duration.ofMinutes(5)).explicitHealth(true);
+    rig.api.gateEnabled = false;
+    rig.restart();
+    List.of(HEALTHY, SLOW).forEach(this::store);
+    String uid = rig.api.claim("data").uid();
+    rig.controller.observeAll(List.of(), List.of());
+    assertThat(Reachable.strings(rig.controller)).doesNotContain(uid, "data", "shop/data", "shop");
+  }
+
+  @Test
+  void aVolumeOfAnotherDriverIsNeitherPolledNorWrittenNorLogged() {
+    store(SLOW);
+    String uid = rig.api.claim("data").uid();
+    rig.controller.observe(
+        new PersistentVolume("data", "tape", "data", uid, true, Set.of(), VolumeMode.FILESYSTEM));
+    store(LOST);
+    assertThat(rig.controller.volumes()).isEmpty();
+    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(rig.warnings).isEmpty();
+  }
+
+  @Test
+  void aReportDoesNotWaitForItsPvcBeyondTenMinutesOrTheNextPoll() {
+    rig.report("omitted", SLOW);
+    rig.controller.report(Map.of("late", SLOW), rig.now);
+    rig.create("omitted");
+    rig.controller.report("data", HEALTHY, T0.plusSeconds(600));
+    rig.create("late");
+    assertThat(rig.controller.snapshot().unhealthyClaims()).isEmpty();
+  }
+
+  @Test
+  void aTimeStaysByTheWallClockAfterThatIsSetBack() {
+    rig.run(60);
+    rig.now = T0.minusSeconds(3600);
+    rig.run(0);
+    store(SLOW);
+    assertThat(rig.api.eventsOf("data").get(0).path("lastTimestamp").asText())
+        .isEqualTo(T0.minusSeconds(3600).toString());
+  }
+
+  @Test
+  void theAnnotationsOfOthersAreNotKeptInMemory() {
+    rig.api.patch("data", "{'metadata': {'annotations': {'last-applied': 'large'}}}");
+    rig.deliver();
+    assertThat(Reachable.strings(rig.controller)).doesNotContain("large");
+  }
+
+  @Test
+  void aTransitionEndsTheBackoffOfAConflict() {
+    store(SLOW);
+    for (int i = 0; i < 40; i++) {
+      rig.api.stripHealth("data");
+      rig.run(1);
+    }
+    rig.report("data", LOST);
+    rig.run(0);
+    rig.api.stripHealth("data");
+    rig.run(0);
+    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
+  }
+
+  @Test
+  void removedHealthIsRestoredAfterAFailedPollToo() {
+    store(SLOW);
+    rig.controller.report(Map.of(), rig.now);
+    rig.api.stripHealth("data");
+    rig.run(1);
+    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+  }
+
+  @Test
+  void aWriteThatOnlyWaitsIsNotFailing() {
+    rig.report("data", SLOW);
+    assertThat(rig.controller.snapshot().failingWrites()).isZero();
+  }
+
+  @Test
+  void aFailedWriteOfHealthyIsNeitherPendingNorFailing() {
+    rig.options.explicitHealth(true);
+    rig.restart();
+    rig.fail(PATCHES, SimulatedApi.status(500));
+    rig.report("data", HEALTHY);
+    rig.run(0);
+    assertThat(rig.sent(PATCHES)).hasSize(1);
+    assertThat(rig.controller.snapshot().failingWrites()).isZero();
+    assertThat(rig.controller.snapshot().pendingWrites()).isZero();
+  }
+
+  @Test
+  void aStoredUnknownCountsAsUnhealthyAndIsPendingOnlyOnceTheDriverKnowsMore() {
+    rig.options.explicitHealth(true);
+    rig.restart();
+    store(UNKNOWN);
+    assertThat(rig.stored("data").state()).isEqualTo(HealthState.UNKNOWN);
+    assertThat(rig.controller.snapshot().pendingWrites()).isZero();
+    rig.restart();
+    assertThat(rig.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/data");
+    assertThat(rig.controller.snapshot().pendingWrites()).isZero();
+    rig.report("data", HEALTHY);
+    assertThat(rig.controller.snapshot().pendingWrites()).isOne();
+  }
+
+  @Test
+  void anOutdatedHealthyIsRemovedBeforeOtherPvcsAreMarked() {
+    rig.options.explicitHealth(true);
+    rig.restart();
+    store(HEALTHY);
+    rig.sent.clear();
+    rig.reportMany(2, HEALTHY);
+    store(UNKNOWN);
+    assertThat(rig.sent(PATCHES).get(0).request().path()).endsWith("/data/status");
+  }
+}

@@ -1,0 +1,243 @@
+package io.github.csihealth.reconcile.controller;
+
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.LEASES;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.T0;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.reconcile.ControllerRequest;
+import io.github.csihealth.reconcile.Freshness;
+import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.reconcile.fixtures.Cluster;
+import io.github.csihealth.reconcile.fixtures.ControllerRig;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When a controller writes its heartbeat, and what that says about its polls. */
+class HeartbeatLeaseTest {
+  private final ControllerRig rig = new ControllerRig("data", "other");
+
+  @BeforeEach
+  void start() {
+    rig.options.heartbeat("storage", Duration.ofMinutes(1));
+    rig.restart();
+  }
+
+  private void poll(String... confirmed) {
+    rig.controller.confirm(Set.of(confirmed)::contains, rig.now, rig.now);
+    rig.run(20);
+  }
+
+  private String annotation(String name) {
+    return rig.api.lease.at("/metadata/annotations").path("csihealth.github.io/" + name).asText();
+  }
+
+  private List<String> methods() {
+    return rig.sent(LEASES).stream().map(sent -> sent.request().method()).toList();
+  }
+
+  @Test
+  void theLeaseIsCreatedOnceAndThenUpdatedEveryTwentySeconds() {
+    rig.run(59);
+    assertThat(methods()).containsExactly("GET", "POST", "PUT", "PUT");
+    assertThat(rig.sent(LEASES).get(1).request().body()).doesNotContain("resourceVersion");
+    Heartbeat heartbeat = Heartbeat.parseList(rig.api.lease.toString()).get(0);
+    assertThat(heartbeat.renewTime()).isEqualTo(T0.plusSeconds(40));
+    assertThat(heartbeat.toString()).contains(Cluster.DRIVER, "storage");
+  }
+
+  @Test
+  void eachShardHasALeaseOfItsOwn() {
+    rig.options.shard("tier=gold");
+    rig.restart();
+    assertThat(rig.api.lease.at("/metadata/name").asText())
+        .isEqualTo(Heartbeat.leaseName(Cluster.DRIVER, "tier=gold"))
+        .isNotEqualTo(Heartbeat.leaseName(Cluster.DRIVER, ""))
+        .matches("[a-z0-9-]+");
+  }
+
+  @Test
+  void itVouchesSoonAfterTheFirstPollAndAfterAChangeOfAPvc() {
+    rig.controller.confirm(volume -> true, rig.now);
+    rig.run(1);
+    assertThat(rig.freshness("data")).isEqualTo(Freshness.FRESH);
+    rig.api.patch("data", "{'metadata': {'labels': {'team': 'till'}}}");
+    rig.run(5);
+    assertThat(rig.freshness("data")).isEqualTo(Freshness.FRESH);
+  }
+
+  @Test
+  void whatChangesNothingForReadersCausesNoExtraWrite() {
+    poll("data", "other");
+    rig.sent.clear();
+    rig.api.create("unbound");
+    rig.api.patch("unbound", "{'status': {'phase': 'Pending'}}");
+    rig.api.watch.remove();
+    for (int i = 0; i < 4; i++) {
+      rig.controller.confirm(volume -> true, rig.now);
+      rig.run(5);
+    }
+    assertThat(methods()).containsExactly("PUT");
+  }
+
+  @Test
+  void aVolumeThatIsCheckedAgainIsFreshWithinFiveSeconds() {
+    poll("data", "other");
+    rig.controller.reportFailure("data", rig.now);
+    rig.run(1);
+    rig.controller.confirm(volume -> true, rig.now);
+    rig.run(1);
+    assertThat(rig.freshness("data")).isEqualTo(Freshness.STALE);
+    rig.run(4);
+    assertThat(rig.freshness("data")).isEqualTo(Freshness.FRESH);
+  }
+
+  @Test
+  void aWithdrawalEndsItAtOnceButCannotOverwriteASuccessor() {
+    poll("data", "other");
+    ControllerRequest withdrawal = rig.controller.withdrawHeartbeat().orElseThrow();
+    assertThat(rig.api.handle(withdrawal).status()).isEqualTo(200);
+    assertThat(rig.freshness("data")).isEqualTo(Freshness.STALE);
+    ClaimHealthController predecessor = rig.controller;
+    rig.restart();
+    assertThat(rig.api.handle(predecessor.withdrawHeartbeat().orElseThrow()).status())
+        .isEqualTo(409);
+  }
+
+  @Test
+  void aHeartbeatThatWasNeverPublishedNeedsNoWithdrawal() {
+    assertThat(rig.options.build().withdrawHeartbeat()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {404, 409, 500})
+  void aFailedUpdateIsLoggedAndTheLeaseIsReadAgainWithBackoff(int code) {
+    for (int outage = 0; outage < 3; outage++) {
+      rig.sent.clear();
+      rig.now = rig.controller.nextWakeUp().orElseThrow();
+      rig.fail(LEASES, SimulatedApi.status(code));
+      rig.run(0);
+      rig.heal();
+      assertThat(methods()).containsExactly("PUT");
+      rig.run(2);
+      assertThat(methods()).containsExactly("PUT", "GET", "PUT");
+    }
+    assertThat(rig.warnings).singleElement().asString().contains("cannot publish the heartbeat");
+  }
+
+  @Test
+  void aPollWithoutAStartCountsFromTheEndOfThePollBefore() {
+    rig.controller.confirm(volume -> true, rig.now);
+    rig.run(60);
+    assertThat(Instant.parse(annotation("poll-start"))).isBefore(T0);
+    rig.controller.confirm(volume -> true, rig.now);
+    rig.run(20);
+    assertThat(annotation("poll-start")).isEqualTo(T0.toString());
+  }
+
+  @Test
+  void aVolumeIsUncheckedSinceItsFirstFailedPollAndListedForAnHourAfterItsLast() {
+    poll("other");
+    poll("other");
+    assertThat(annotation("unchecked")).matches("\\w+:" + T0.getEpochSecond() + "-");
+    poll("data", "other");
+    poll("data", "other");
+    assertThat(annotation("unchecked"))
+        .matches("\\w+:%d-%d".formatted(T0.getEpochSecond(), T0.getEpochSecond() + 40));
+    rig.now = rig.now.plusSeconds(3600);
+    poll("data", "other");
+    assertThat(annotation("unchecked")).isEmpty();
+  }
+
+  @Test
+  void aPvcThatCameDuringAPollIsNotUnchecked() {
+    rig.run(20);
+    rig.create("new");
+    rig.controller.confirm(Set.of("data", "other")::contains, T0, rig.now);
+    rig.run(20);
+    assertThat(annotation("unchecked")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"180, false", "181, true"})
+  void aTimeWithoutAWorkingVolumeCountsIfItLastsOverTwoIntervalsAndAMinute(
+      int seconds, boolean counts) {
+    poll("data");
+    poll();
+    assertThat(annotation("last-contact")).isEqualTo(T0.toString());
+    rig.now = T0.plusSeconds(seconds);
+    poll("data");
+    assertThat(annotation("contact-restored"))
+        .isEqualTo(counts ? T0.plusSeconds(seconds).toString() : "");
+  }
+
+  @Test
+  void aDriverWithoutVolumesHasNoOutage() {
+    rig.controller.observeAll(List.of(), List.of());
+    rig.run(60);
+    poll();
+    assertThat(annotation("last-contact")).isEqualTo(T0.plusSeconds(60).toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void afterARestoreOfTheClusterItDoesNotVouchForVersionsToCome(boolean isPvcInTheBackup) {
+    ObjectNode backup = rig.api.claims.get("other");
+    rig.api.patch("other", "{'metadata': {'labels': {'team': 'till'}}}");
+    poll("data", "other");
+    if (isPvcInTheBackup) {
+      rig.controller.observe(Claim.fromTree(backup));
+    } else {
+      rig.controller.forgetClaim(rig.api.claim("other").uid());
+    }
+    poll("data", "other");
+    Claim newest = isPvcInTheBackup ? Claim.fromTree(backup) : rig.api.claim("data");
+    assertThat(annotation("claims-up-to")).isEqualTo(newest.resourceVersion());
+  }
+
+  @Test
+  void otherLeasesAreOmittedAndOtherTextIsRejected() {
+    String list = "{\"kind\": \"LeaseList\", \"items\": [{\"metadata\": {}}, %s]}";
+    assertThat(Heartbeat.parseList(list.formatted(rig.api.lease))).hasSize(1);
+    assertThatThrownBy(() -> Heartbeat.parseList("{}")).hasMessageEndingWith("list of Leases");
+  }
+
+  @Test
+  void aFailedCallIsWithdrawnWithinASecondOfTheLastWrite() {
+    rig.controller.confirm(volume -> true, rig.now);
+    rig.run(1);
+    rig.controller.reportFailure("data", rig.now);
+    rig.run(1);
+    assertThat(rig.freshness("data")).isEqualTo(Freshness.STALE);
+  }
+
+  @Test
+  void aLeaseThatCannotBeReadIsNotCreatedAgain() {
+    rig.fail(LEASES, SimulatedApi.status(500));
+    rig.sent.clear();
+    rig.restart();
+    rig.run(5);
+    assertThat(methods()).containsOnly("GET");
+  }
+
+  @Test
+  void aVolumeThatWorksIsNotUncheckedWhileItsWriteIsPending() {
+    rig.fail(PATCHES, SimulatedApi.status(422));
+    rig.report("data", SLOW);
+    poll("data", "other");
+    assertThat(annotation("unchecked")).isEmpty();
+  }
+}

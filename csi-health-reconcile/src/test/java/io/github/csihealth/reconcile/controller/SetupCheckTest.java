@@ -1,0 +1,127 @@
+package io.github.csihealth.reconcile.controller;
+
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.StorageHealthReport;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeMode;
+import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.reconcile.NodeHealthController;
+import io.github.csihealth.reconcile.fixtures.Cluster;
+import io.github.csihealth.reconcile.fixtures.ControllerRig;
+import io.github.csihealth.reconcile.fixtures.NodeRig;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A setup that can never work says so once, and one that can is silent. */
+class SetupCheckTest {
+  private final ControllerRig rig = new ControllerRig();
+
+  @BeforeEach
+  void createPvc() {
+    rig.isWatching = false;
+    rig.api.create("data");
+  }
+
+  private List<String> warningsWith(Map<String, VolumeHealthReport> reports) {
+    for (int poll = 0; poll < 60; poll++) {
+      rig.controller.report(reports, rig.now);
+      rig.run(30);
+    }
+    return rig.warnings;
+  }
+
+  private void observeBoth() {
+    rig.controller.observeAll(List.of(rig.api.claim("data")), List.of(rig.api.volume("data")));
+  }
+
+  @Test
+  void aWrongDriverName() {
+    rig.controller = ClaimHealthController.builder("dsik.example.com").log(rig::log).build();
+    observeBoth();
+    assertThat(warningsWith(Map.of()))
+        .singleElement()
+        .asString()
+        .contains("dsik.example.com", Cluster.DRIVER, "spec.csi.driver");
+  }
+
+  @Test
+  void pvsThatAreNeverObserved() {
+    rig.controller.observe(rig.api.claim("data"));
+    assertThat(warningsWith(Map.of())).singleElement().asString().contains("no PersistentVolume");
+  }
+
+  @Test
+  void pvcsThatAreNeverObserved() {
+    rig.controller.observe(rig.api.volume("data"));
+    assertThat(warningsWith(Map.of("data", SLOW)))
+        .singleElement()
+        .asString()
+        .contains("no PVC was observed");
+  }
+
+  @Test
+  void reportsUnderTheWrongKey() {
+    observeBoth();
+    assertThat(warningsWith(Map.of("shop/data", SLOW)))
+        .singleElement()
+        .asString()
+        .contains("\"shop/data\"", "volumeHandle", "\"data\"");
+  }
+
+  @Test
+  void anEmptyClusterAHealthyOneAndALateInformerAreNoMistake() {
+    assertThat(warningsWith(Map.of())).isEmpty();
+    rig.controller.observe(rig.api.claim("data"));
+    rig.run(30);
+    observeBoth();
+    rig.isWatching = true;
+    assertThat(warningsWith(Map.of())).isEmpty();
+    assertThat(warningsWith(Map.of("data", SLOW, "of-another-cluster", SLOW))).isEmpty();
+  }
+
+  @Test
+  void aWrongNodeNameAndAMissingCsiNode() {
+    var node = new NodeRig();
+    node.controller =
+        NodeHealthController.builder("node-2")
+            .status(KubernetesVersion.V1_37)
+            .log(node::log)
+            .build();
+    node.createPod("web");
+    for (int i = 0; i < 2; i++) {
+      node.report("web", "data", Map.of("mount", SLOW));
+      node.controller.reportStorage("disk", StorageHealthReport.HEALTHY, node.now);
+    }
+    assertThat(node.warnings)
+        .satisfiesExactly(
+            line -> assertThat(line).contains("no pod of node \"node-2\""),
+            line -> assertThat(line).contains("observeCsiNode"));
+  }
+
+  @Test
+  void aPendingPvcOrVolumesWithoutCsiAreNoMistake() {
+    rig.controller.observe(Claim.parse("{\"metadata\": {\"uid\": \"pending\"}}"));
+    assertThat(warningsWith(Map.of())).isEmpty();
+    rig.controller.observe(PersistentVolume.parse("{\"metadata\": {\"name\": \"nfs\"}}"));
+    assertThat(warningsWith(Map.of())).isEmpty();
+    assertThat(warningsWith(Map.of("data", SLOW)))
+        .singleElement()
+        .asString()
+        .contains("no PV has the driver");
+  }
+
+  @Test
+  void aReleasedVolumeWithAReportIsNoMistake() {
+    rig.controller.observe(
+        new PersistentVolume("pv", Cluster.DRIVER, "old", "", false, Set.of(), VolumeMode.BLOCK));
+    assertThat(warningsWith(Map.of("old", SLOW))).isEmpty();
+  }
+}
