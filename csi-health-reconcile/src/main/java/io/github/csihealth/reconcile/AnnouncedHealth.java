@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.reconcile.internal.events.HealthEvent;
-import io.github.csihealth.reconcile.internal.queue.ResourceVersions;
+import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Collection;

@@ -10,7 +10,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.BaseEncoding;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.Heartbeat;
-import io.github.csihealth.reconcile.internal.queue.ResourceVersions;
+import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;

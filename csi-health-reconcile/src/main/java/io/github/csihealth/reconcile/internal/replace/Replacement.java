@@ -1,11 +1,11 @@
 package io.github.csihealth.reconcile.internal.replace;
 
+import static io.github.csihealth.reconcile.internal.objects.ObjectFields.isTerminating;
 import static io.github.csihealth.reconcile.internal.replace.Steps.blocked;
 import static io.github.csihealth.reconcile.internal.replace.Steps.declined;
 import static io.github.csihealth.reconcile.internal.replace.Steps.pause;
 import static io.github.csihealth.reconcile.internal.replace.Steps.step;
 import static io.github.csihealth.reconcile.internal.replace.Steps.waiting;
-import static io.github.csihealth.reconcile.internal.safety.ObjectFields.isTerminating;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.Claim;

@@ -2,6 +2,7 @@ package io.github.csihealth.reconcile.internal.safety;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Streams;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import java.util.List;
 import java.util.regex.Pattern;
 

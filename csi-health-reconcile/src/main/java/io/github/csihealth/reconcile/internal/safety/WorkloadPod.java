@@ -8,6 +8,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.github.csihealth.reconcile.internal.write;
 
-import static io.github.csihealth.reconcile.internal.queue.ResourceVersions.isOlder;
+import static io.github.csihealth.reconcile.internal.objects.ResourceVersions.isOlder;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Comparators;

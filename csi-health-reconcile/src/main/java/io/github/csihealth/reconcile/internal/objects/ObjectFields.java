@@ -1,4 +1,4 @@
-package io.github.csihealth.reconcile.internal.safety;
+package io.github.csihealth.reconcile.internal.objects;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.DateTimeException;

@@ -1,4 +1,4 @@
-package io.github.csihealth.reconcile.internal.queue;
+package io.github.csihealth.reconcile.internal.objects;
 
 /** Compares the resourceVersions of one kind of object, which are whole numbers without a limit. */
 public final class ResourceVersions {
