@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which patches bring a report into the status or the annotation of one PVC. */
@@ -76,7 +75,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     if (report != null && mustRead()) {
       writes.add(new ClaimPatch(observed(), NONE, NONE, HealthPlace.NONE, NONE));
     } else if (report != null) {
-      addWrites(report, writes);
+      writes.addAll(writesFor(report));
     }
     if (obsolete != HealthPlace.NONE) {
       writes.add(new ClaimPatch(newest(), ClaimStorage.visible(newest()), NONE, obsolete, NONE));
@@ -84,105 +83,164 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     return writes;
   }
 
+  /** Whether the PVC must be read first, because the cache is stale or may have dropped health. */
   private boolean mustRead() {
+    if (!isCacheCurrent()) {
+      return cacheLagLeft().isZero();
+    }
     String version = observed().resourceVersion();
-    return version.equals(newest().resourceVersion())
-        ? mayLackHealth && (version.isEmpty() || !version.equals(respondedVersion))
-        : cacheLagLeft().isZero();
+    return mayLackHealth && (version.isEmpty() || !version.equals(respondedVersion));
   }
 
-  private void addWrites(TimedReport report, List<ClaimPatch> writes) {
-    Claim claim = newest();
-    VolumeHealthStatus stored = storage.maintained(claim);
-    VolumeHealthStatus next = report.applyTo(stored, KubernetesVersion.V1_37);
-    var status =
-        ClaimPatch.toStatus(claim, stored, report.report().isUnknown() ? next : asOwn(claim, next));
+  private boolean isCacheCurrent() {
+    return observed().resourceVersion().equals(newest().resourceVersion());
+  }
+
+  /** The patches that the report still needs. Healthy and Unknown wait until no other is left. */
+  private List<ClaimPatch> writesFor(TimedReport report) {
+    ClaimPatch status = adverseStatus(report);
     if (!hasSent(status.health())) {
       transitioned();
     }
     if (!status.isFirst()) {
-      storage.gate.forget(claim);
+      storage.gate.forget(status.claim());
     }
-    if (!storage.annotates) {
-      writes.addAll(status.health().equals(stored) ? List.of() : List.of(status));
-    } else if (status.isFirst()) {
-      writes.add(status);
-      if (storage.gate.drops(claim)) {
-        Stream.of(status.toAnnotation()).filter(ClaimPatch::changesSomething).forEach(writes::add);
-      }
-    } else {
-      // Health goes to its new place before it leaves the old one, so readers always see it.
-      Stream<ClaimPatch> move =
-          status.isRemoval() || !storage.gate.isPaused(claim)
-              ? Stream.of(status, status.clearing(HealthPlace.ANNOTATION))
-              : Stream.of(status.toAnnotation(), status.clearing(HealthPlace.STATUS));
-      move.filter(ClaimPatch::changesSomething).limit(1).forEach(writes::add);
+    List<ClaimPatch> adverse = adverseWrites(status);
+    if (adverse.isEmpty() && storage.isExplicit) {
+      return explicitWrites(report, status.stored());
     }
-    if (storage.isExplicit && writes.isEmpty()) {
-      var explicit =
-          ClaimPatch.toStatus(claim, stored, report.applyTo(stored, KubernetesVersion.V1_38));
-      if (explicit.isExplicit() && explicit.change() != HealthChange.MESSAGES) {
-        writes.add(explicit);
-      }
+    return adverse;
+  }
+
+  /** The patch that brings the report's adverse conditions into the status. It may be a no-op. */
+  private ClaimPatch adverseStatus(TimedReport report) {
+    Claim claim = newest();
+    VolumeHealthStatus stored = storage.maintained(claim);
+    VolumeHealthStatus next = report.applyTo(stored, KubernetesVersion.V1_37);
+    if (!report.report().isUnknown()) {
+      next = withoutRestoredTime(claim, next);
     }
+    return ClaimPatch.toStatus(claim, stored, next);
   }
 
   /**
-   * Confirmed conditions whose time came with a restore get a new one, so that readers trust it.
+   * Gives confirmed conditions a new time if theirs came with a restore, so that readers trust it.
    */
-  private VolumeHealthStatus asOwn(Claim claim, VolumeHealthStatus confirmed) {
+  private VolumeHealthStatus withoutRestoredTime(Claim claim, VolumeHealthStatus confirmed) {
     Instant created = claim.healthNotBefore();
-    return created != null && TimedReport.isOlder(confirmed, created)
-        ? confirmed.since(Comparators.max(time.wall(), created))
-        : confirmed;
+    if (created == null || !TimedReport.isOlder(confirmed, created)) {
+      return confirmed;
+    }
+    return confirmed.since(Comparators.max(time.wall(), created));
+  }
+
+  /** Chooses between the status and the annotation for the health of this status patch. */
+  private List<ClaimPatch> adverseWrites(ClaimPatch status) {
+    if (!storage.annotates) {
+      return status.health().equals(status.stored()) ? List.of() : List.of(status);
+    }
+    if (status.isFirst()) {
+      return firstWrites(status);
+    }
+    if (status.isRemoval() || !storage.gate.isPaused(status.claim())) {
+      return nextStepOfMove(status, status.clearing(HealthPlace.ANNOTATION));
+    }
+    return nextStepOfMove(status.toAnnotation(), status.clearing(HealthPlace.STATUS));
+  }
+
+  /** Tries the status, and adds the annotation if the feature gate is expected to drop that. */
+  private List<ClaimPatch> firstWrites(ClaimPatch status) {
+    if (storage.gate.drops(status.claim())) {
+      ClaimPatch annotation = status.toAnnotation();
+      if (annotation.changesSomething()) {
+        return List.of(status, annotation);
+      }
+    }
+    return List.of(status);
+  }
+
+  /** Writes health to its new place before it clears the old one, so readers always see it. */
+  private static List<ClaimPatch> nextStepOfMove(ClaimPatch writeNew, ClaimPatch clearOld) {
+    if (writeNew.changesSomething()) {
+      return List.of(writeNew);
+    }
+    if (clearOld.changesSomething()) {
+      return List.of(clearOld);
+    }
+    return List.of();
+  }
+
+  /** The patch that stores Healthy or Unknown, unless it would change no more than a message. */
+  private List<ClaimPatch> explicitWrites(TimedReport report, VolumeHealthStatus stored) {
+    VolumeHealthStatus next = report.applyTo(stored, KubernetesVersion.V1_38);
+    ClaimPatch patch = ClaimPatch.toStatus(newest(), stored, next);
+    if (patch.isExplicit() && patch.change() != HealthChange.MESSAGES) {
+      return List.of(patch);
+    }
+    return List.of();
   }
 
   @Override
   protected Step<ClaimPatch> admit(ClaimPatch write) {
-    Claim claim = write.claim();
-    Duration delay = Duration.ZERO;
-    if (write.isExplicit()) {
-      delay = time.until(storage.explicitWaitsUntil);
-      delay = delay.isZero() ? storage.explicitGate.delay(claim) : delay;
-    } else if (write.isFirst()) {
-      delay = storage.gate.delay(claim);
-    }
+    Duration delay = gateDelay(write);
     if (delay.isZero()) {
-      lastSent = write.isRead() ? lastSent : write.health();
+      if (!write.isRead()) {
+        lastSent = write.health();
+      }
       return Step.send(write);
-    } else if (write.isExplicit() || storage.gate.drops(claim)) {
+    }
+    if (write.isExplicit() || storage.gate.drops(write.claim())) {
       return Step.after(delay, storage.annotates ? Reason.UP_TO_DATE : Reason.GATE_CLOSED);
     }
     storage.explicitWaitsUntil = time.after(delay.multipliedBy(2));
     return Step.after(delay, Reason.BUSY);
   }
 
+  /** How long a write that the feature gate may drop must wait for its turn. */
+  private Duration gateDelay(ClaimPatch write) {
+    if (write.isExplicit()) {
+      Duration behindAdverse = time.until(storage.explicitWaitsUntil);
+      return behindAdverse.isZero() ? storage.explicitGate.delay(write.claim()) : behindAdverse;
+    }
+    if (write.isFirst()) {
+      return storage.gate.delay(write.claim());
+    }
+    return Duration.ZERO;
+  }
+
   @Override
   protected Step<ClaimPatch> upToDate() {
-    if (observed().resourceVersion().equals(newest().resourceVersion())
-        && isIncomplete(observed(), newest())) {
-      return once(Step.done(Reason.CLIENT_DROPS_HEALTH), CLIENT_PROBLEM, "");
+    if (isCacheCurrent() && isIncomplete(observed(), newest())) {
+      return withProblemOnce(Step.done(Reason.CLIENT_DROPS_HEALTH), CLIENT_PROBLEM, "");
     }
-    Reason reason =
-        report != null && report.report().isUnknown() ? Reason.UNKNOWN_STATUS : Reason.UP_TO_DATE;
-    return report == null || storage.maintained(newest()).equals(storage.maintained(observed()))
-        ? Step.done(reason)
-        : Step.after(cacheLagLeft(), reason);
+    if (report == null) {
+      return Step.done(Reason.UP_TO_DATE);
+    }
+    Reason reason = report.report().isUnknown() ? Reason.UNKNOWN_STATUS : Reason.UP_TO_DATE;
+    if (hasSameHealth(newest(), observed())) {
+      return Step.done(reason);
+    }
+    return Step.after(cacheLagLeft(), reason);
+  }
+
+  private boolean hasSameHealth(Claim one, Claim other) {
+    return storage.maintained(one).equals(storage.maintained(other));
   }
 
   @Override
   protected Step<ClaimPatch> accepted(ClaimPatch write, Claim response) {
     respondedVersion = response.resourceVersion();
-    VolumeHealthStatus kept = response.healthIn(write.place());
     if (write.isRead()) {
-      return storage.maintained(response).equals(storage.maintained(write.claim()))
-          ? Step.after(Duration.ZERO, Reason.BUSY)
-          : once(Step.after(Duration.ZERO, Reason.CLIENT_DROPS_HEALTH), CLIENT_PROBLEM, "");
-    } else if (write.isExplicit() && kept.state() != write.health().state()) {
+      return afterRead(write.claim(), response);
+    }
+    VolumeHealthStatus kept = response.healthIn(write.place());
+    if (write.isExplicit() && kept.state() != write.health().state()) {
       return fallBack(write, false, "the API server dropped it");
-    } else if (!write.isRemoval() && kept.equals(NONE)) {
+    }
+    if (!write.isRemoval() && kept.equals(NONE)) {
       return dropped(write);
-    } else if (write.isExplicit() || write.isFirst()) {
+    }
+    if (write.isExplicit() || write.isFirst()) {
       gateOf(write).stored(response);
     }
     boolean needsMore =
@@ -191,17 +249,27 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     return needsMore ? Step.after(Duration.ZERO, Reason.STORED) : Step.done(Reason.STORED);
   }
 
+  /** Plans again at once, and reports a client whose copy had other health than the response. */
+  private Step<ClaimPatch> afterRead(Claim cached, Claim response) {
+    if (hasSameHealth(response, cached)) {
+      return Step.after(Duration.ZERO, Reason.BUSY);
+    }
+    return withProblemOnce(
+        Step.after(Duration.ZERO, Reason.CLIENT_DROPS_HEALTH), CLIENT_PROBLEM, "");
+  }
+
   private Step<ClaimPatch> dropped(ClaimPatch write) {
     if (write.place() == HealthPlace.ANNOTATION) {
       return backOff(write, Reason.REFUSED, Response.none(""), Duration.ZERO)
           .because("the API server dropped the annotation " + HealthAnnotation.HEALTH);
     }
     storage.gate.dropped(write.claim(), false);
-    return storage.annotates
-        ? Step.after(Duration.ZERO, Reason.GATE_CLOSED) // The annotation comes next.
-        : Step.<ClaimPatch>after(ClaimStorage.BETWEEN_TRIALS, Reason.GATE_CLOSED)
-            .because(
-                "the API server dropped the health: enable its feature gate CSIVolumeHealth (alpha), or look for a mutating admission webhook with older API types");
+    if (storage.annotates) {
+      return Step.after(Duration.ZERO, Reason.GATE_CLOSED); // The annotation comes next.
+    }
+    return Step.<ClaimPatch>after(ClaimStorage.BETWEEN_TRIALS, Reason.GATE_CLOSED)
+        .because(
+            "the API server dropped the health: enable its feature gate CSIVolumeHealth (alpha), or look for a mutating admission webhook with older API types");
   }
 
   @Override
@@ -211,23 +279,28 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     boolean isForbidden = reason == Reason.FORBIDDEN && (isCleanup || write.isExplicit());
     if (reason != Reason.REFUSED && !isForbidden) {
       return super.failed(write, reason, response);
-    } else if (write.isExplicit()) {
+    }
+    if (write.isExplicit()) {
       boolean isUnsupported = response.hasCause("reason", "FieldValueNotSupported");
       return fallBack(write, isUnsupported, id().problem(write, response));
     }
     Step<ClaimPatch> step = backOff(write, reason, response, ClaimStorage.AFTER_REJECTION);
-    return isCleanup
-        ? step.because("cannot remove its unmaintained health: " + step.problem().orElseThrow())
-        : step;
+    if (isCleanup) {
+      return step.because("cannot remove its unmaintained health: " + step.problem().orElseThrow());
+    }
+    return step;
   }
 
+  /** Falls back to adverse conditions only, because Healthy or Unknown was not stored. */
   private Step<ClaimPatch> fallBack(ClaimPatch write, boolean isConclusive, String cause) {
     storage.explicitGate.dropped(write.claim(), isConclusive);
     Reason reason = write.health().isHealthy() ? Reason.UP_TO_DATE : Reason.UNKNOWN_STATUS;
-    return once(Step.after(ClaimStorage.AFTER_REJECTION, reason), EXPLICIT_PROBLEM, cause);
+    return withProblemOnce(
+        Step.after(ClaimStorage.AFTER_REJECTION, reason), EXPLICIT_PROBLEM, cause);
   }
 
-  private Step<ClaimPatch> once(Step<ClaimPatch> step, String problem, String cause) {
+  /** Adds a problem that concerns all PVCs to the step, unless it was reported before. */
+  private Step<ClaimPatch> withProblemOnce(Step<ClaimPatch> step, String problem, String cause) {
     return storage.reported.add(problem) ? step.because(problem + cause) : step;
   }
 
