@@ -12,10 +12,10 @@ import io.github.csihealth.model.WorkloadHealth;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.FormerPods.OwnedPod;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.Owner;
-import io.github.csihealth.reconcile.internal.safety.WorkloadPod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -194,10 +194,12 @@ public final class ClusterView {
             now);
       }
       case PODS -> {
-        if (WorkloadPod.hasEnded(object)) {
-          pods.putEnded(Pod.fromTree(object), Owner.of(object));
+        Pod pod = Pod.fromTree(object);
+        Owner owner = Owner.controllerOrFirst(object);
+        if (ObjectFields.hasEnded(object)) {
+          pods.putEnded(pod, owner);
         } else {
-          pods.put(Pod.fromTree(object), Owner.of(object), isListed, now);
+          pods.put(pod, owner, isListed, now);
         }
       }
       case CSI_NODES -> pods.putNode(name, CsiNode.parse(object.toString()), isListed, now);

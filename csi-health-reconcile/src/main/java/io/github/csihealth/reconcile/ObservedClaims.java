@@ -33,12 +33,11 @@ final class ObservedClaims {
   private record Metadata(
       Instant created, boolean isTerminating, Owner owner, Map<String, String> labels) {
     static Metadata read(JsonNode claim) {
-      JsonNode json = claim.path("metadata");
       return new Metadata(
-          ObjectFields.time(json.path("creationTimestamp")),
+          ObjectFields.creationTime(claim),
           ObjectFields.isTerminating(claim),
-          Owner.of(claim),
-          json.path("labels").properties().stream()
+          Owner.controllerOrFirst(claim),
+          claim.at("/metadata/labels").properties().stream()
               .collect(toUnmodifiableMap(Map.Entry::getKey, label -> label.getValue().asText())));
     }
   }

@@ -16,6 +16,7 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.HealthChange;
 import io.github.csihealth.reconcile.internal.events.EventSubject;
 import io.github.csihealth.reconcile.internal.events.HealthEvent;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.queue.Priority;
 import io.github.csihealth.reconcile.internal.write.AdverseHealth;
 import io.github.csihealth.reconcile.internal.write.ObjectId;
@@ -211,8 +212,7 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
     return new Copy(
         Pod.fromTree(json),
         Pod.hasMountedVolumes(json)
-            || (node.keepsTerminatingPods()
-                && json.path("metadata").hasNonNull("deletionTimestamp")),
+            || (node.keepsTerminatingPods() && ObjectFields.isTerminating(json)),
         node.place() == HealthPlace.STATUS ? json.toString() : "");
   }
 

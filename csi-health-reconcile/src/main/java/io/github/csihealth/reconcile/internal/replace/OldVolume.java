@@ -91,7 +91,7 @@ public record OldVolume(JsonNode json) {
   }
 
   boolean isBound() {
-    return json.at("/status/phase").asText().equals("Bound");
+    return ObjectFields.hasPhase(json, "Bound");
   }
 
   boolean isTerminating() {
@@ -118,7 +118,7 @@ public record OldVolume(JsonNode json) {
 
   /** Whether the PVC is that of a generic ephemeral volume, which comes and goes with its pod. */
   boolean isEphemeral() {
-    return Owner.of(Response.parse(newClaim())).kind().equals("Pod");
+    return Owner.controllerOrFirst(Response.parse(newClaim())).kind().equals("Pod");
   }
 
   private JsonNode annotations() {

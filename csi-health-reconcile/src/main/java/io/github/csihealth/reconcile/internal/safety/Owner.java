@@ -1,7 +1,7 @@
 package io.github.csihealth.reconcile.internal.safety;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Iterables;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import java.util.Set;
 
 /**
@@ -18,10 +18,8 @@ public record Owner(String kind, String name, String uid, boolean isCustom) {
   /** The owners of pods that an administrator starts to rescue or copy data. */
   private static final Set<String> ONE_OFF = Set.of("", "Job");
 
-  public static Owner of(JsonNode object) {
-    JsonNode owners = object.at("/metadata/ownerReferences");
-    JsonNode owner =
-        Iterables.tryFind(owners, each -> each.path("controller").asBoolean()).or(owners.path(0));
+  public static Owner controllerOrFirst(JsonNode object) {
+    JsonNode owner = ObjectFields.controllerOrFirstOwner(object);
     return new Owner(
         owner.path("kind").asText(),
         owner.path("name").asText(),

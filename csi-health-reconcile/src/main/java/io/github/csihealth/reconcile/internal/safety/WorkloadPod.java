@@ -18,20 +18,16 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
 
   public static List<WorkloadPod> allOf(List<JsonNode> pods) {
     return pods.stream()
-        .map(json -> new WorkloadPod(Pod.fromTree(json), Owner.of(json), json))
+        .map(json -> new WorkloadPod(Pod.fromTree(json), Owner.controllerOrFirst(json), json))
         .toList();
   }
 
-  public static boolean hasEnded(JsonNode pod) {
-    return Set.of("Succeeded", "Failed").contains(pod.at("/status/phase").asText());
-  }
-
   boolean hasEnded() {
-    return hasEnded(json);
+    return ObjectFields.hasEnded(json);
   }
 
   boolean hasPhase(String phase) {
-    return json.at("/status/phase").asText().equals(phase);
+    return ObjectFields.hasPhase(json, phase);
   }
 
   public String name() {
@@ -39,7 +35,7 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
   }
 
   Instant created() {
-    return ObjectFields.time(json.at("/metadata/creationTimestamp"));
+    return ObjectFields.creationTime(json);
   }
 
   public boolean isReady() {
@@ -52,7 +48,7 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
 
   /** Whether it is Terminating, and its grace period is over. */
   public boolean isOverdue(Instant now) {
-    return ObjectFields.time(json.at("/metadata/deletionTimestamp")).isBefore(now);
+    return ObjectFields.deletionTime(json).isBefore(now);
   }
 
   /**
