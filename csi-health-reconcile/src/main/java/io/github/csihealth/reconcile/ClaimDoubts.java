@@ -60,42 +60,54 @@ final class ClaimDoubts {
     lastFreshByClaim.remove(claimKey);
   }
 
-  /** Notes which PVCs are still fresh, so that their grace period begins late. */
-  void refresh(Instant now) {
+  /**
+   * Notes which PVCs are still fresh, so that their grace period begins late.
+   *
+   * @param skippedKeys the PVCs that the caller passes to {@link #about}, which notes that too
+   */
+  void refresh(Set<String> skippedKeys, Instant now) {
     for (String key : List.copyOf(lastFreshByClaim.keySet())) {
-      var unused = claims.get(key).flatMap(claim -> about(claim, now));
+      if (!skippedKeys.contains(key)) {
+        var unused = claims.get(key).flatMap(claim -> about(claim, now));
+      }
     }
   }
 
   /** Whether the caller has declared that nothing monitors the volume. */
   boolean isUnmonitored(Claim claim) {
-    return volumeOf(claim)
-        .filter(pv -> options.unmonitoredDrivers.contains(pv.driver()))
-        .isPresent();
+    return volumeOf(claim).filter(this::hasUnmonitoredDriver).isPresent();
+  }
+
+  private boolean hasUnmonitoredDriver(PersistentVolume volume) {
+    return options.unmonitoredDrivers.contains(volume.driver());
   }
 
   /** Why the stored health of a bound PVC may be outdated. */
   Optional<VolumeHealthCondition> about(Claim claim, Instant now) {
-    if (!claim.isBound() || isUnmonitored(claim)) {
+    if (!claim.isBound()) {
       return Optional.empty();
     }
+    Optional<PersistentVolume> volume = volumeOf(claim);
+    if (volume.filter(this::hasUnmonitoredDriver).isPresent()) {
+      return Optional.empty();
+    }
+    String key = key(claim);
     if (!isWatched) {
-      forget(key(claim));
+      forget(key);
       return Optional.of(WATCH_DOWN);
     }
-    if (options.areVolumesForbidden && volumeOf(claim).isEmpty()) {
+    if (options.areVolumesForbidden && volume.isEmpty()) {
       return Optional.of(DRIVER_UNKNOWN);
     }
-    Freshness freshness =
-        volumeOf(claim).map(pv -> freshness(claim, pv, now)).orElse(Freshness.STALE);
+    Freshness freshness = volume.map(pv -> freshness(claim, pv, now)).orElse(Freshness.STALE);
     if (freshness == Freshness.FRESH) {
-      lastFreshByClaim.put(key(claim), now);
+      lastFreshByClaim.put(key, now);
     }
-    Instant fresh = lastFreshByClaim.get(key(claim));
+    Instant fresh = lastFreshByClaim.get(key);
     if (fresh != null && now.isBefore(fresh.plus(STALE_GRACE))) {
       return Optional.empty();
     }
-    forget(key(claim));
+    forget(key);
     return Optional.of(freshness == Freshness.STALE ? STALE : NO_HEARTBEAT);
   }
 

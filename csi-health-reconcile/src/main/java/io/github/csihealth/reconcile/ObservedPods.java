@@ -196,7 +196,7 @@ final class ObservedPods {
   }
 
   void refresh(Instant now) {
-    doubts.refresh(now);
+    doubts.refresh(byClaim.keySet(), now); // show() refreshes the PVCs that have a pod.
     byNamespaceAndName.values().forEach(entry -> show(entry, now));
   }
 

@@ -79,9 +79,14 @@ final class WorkloadSelection {
             .filter(claim -> selector.matches(claims.labels(claim)))
             .toList();
     Set<String> names = selected.stream().map(Claim::name).collect(toSet());
+    var visitedPods = new HashSet<String>();
     for (Claim claim : selected) {
       List<Pod> users = pods.usersOf(claim);
-      users.forEach(pod -> add(pod.name(), pods.healthOf(pod, names::contains, now)));
+      for (Pod pod : users) {
+        if (visitedPods.add(pod.name())) {
+          add(pod.name(), pods.healthOf(pod, names::contains, now));
+        }
+      }
       if (users.isEmpty()) {
         add(nameOf(claim), pods.withDoubts(standIn(claim), reportedOn(claim), now));
       }
