@@ -168,15 +168,7 @@ public final class EventHistory implements RequestQueue.Task {
   }
 
   private void add(JsonNode json) {
-    JsonNode object = json.path("involvedObject");
     JsonNode metadata = json.path("metadata");
-    var subject =
-        new EventSubject(
-            object.path("kind").asText(),
-            object.path("kind").asText().equals("Node") ? "" : metadata.path("namespace").asText(),
-            object.path("name").asText(),
-            object.path("uid").asText(),
-            object.path("fieldPath").asText());
     var event =
         new HealthEvent(
             json.path("reason").asText(), "", json.path("message").asText(), Priority.ROUTINE);
@@ -190,7 +182,7 @@ public final class EventHistory implements RequestQueue.Task {
             Math.max(1, json.path("count").asInt()),
             sentAt(json));
     latest.merge(
-        subject,
+        EventSubject.ofEvent(json),
         new Listed(
             occurrence,
             metadata.path("annotations").path(HealthEvent.CONDITIONS).asText(),

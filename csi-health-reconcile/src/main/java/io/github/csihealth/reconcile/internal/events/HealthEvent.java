@@ -5,9 +5,11 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
+import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -36,16 +39,10 @@ public record HealthEvent(String reason, String conditions, String message, Prio
   private static final String UNKNOWN = "UnknownVolumeHealthCondition";
   private static final String BACKEND_ABNORMAL = "StorageHealthAbnormal";
   private static final String BACKEND_RECOVERED = "StorageHealthRecovered";
-  private static final Map<String, VolumeHealthStatusType> STATUSES =
-      ImmutableMap.of(
-          "DataLoss", VolumeHealthStatusType.DATA_LOSS,
-          "Inaccessible", VolumeHealthStatusType.INACCESSIBLE,
-          "Degraded", VolumeHealthStatusType.DEGRADED,
-          "StorageUnreachable", VolumeHealthStatusType.INACCESSIBLE,
-          "StorageDegraded", VolumeHealthStatusType.DEGRADED);
+  private static final Map<String, VolumeHealthStatusType> SEVERITIES = severitiesByStatus();
   private static final Pattern CONDITION =
       Pattern.compile(
-          ",? (" + String.join("|", STATUSES.keySet()) + ")/([\\w,:]*\\w)(?:: | (?=\\w+Mode=))?");
+          ",? (" + String.join("|", SEVERITIES.keySet()) + ")/([\\w,:]*\\w)(?:: | (?=\\w+Mode=))?");
   private static final HealthEvent RECOVERED =
       new HealthEvent(
           "VolumeHealthRecovered", "", "The driver reports no condition", Priority.RECOVERY);
@@ -70,7 +67,7 @@ public record HealthEvent(String reason, String conditions, String message, Prio
     return health.isHealthy() ? RECOVERED : of("The driver reports", health);
   }
 
-  /** The same with another start of the message, such as {@code Volume data has}. */
+  /** The Event for this health, whose message has this start, such as {@code Volume data has}. */
   public static HealthEvent of(String start, VolumeHealthStatus health) {
     return health.isHealthy()
         ? new HealthEvent(RECOVERED.reason, "", start + " no condition", Priority.RECOVERY)
@@ -85,16 +82,15 @@ public record HealthEvent(String reason, String conditions, String message, Prio
     String start = "The storage backend of driver " + driver + " has ";
     List<StorageHealthCondition> known =
         health.conditions().stream().filter(StorageHealthCondition::isKnown).toList();
+    if (known.isEmpty()) {
+      return new HealthEvent(BACKEND_RECOVERED, "", start + "no condition", Priority.RECOVERY);
+    }
     // One backend serves many volumes, so it does not queue behind them.
-    return known.isEmpty()
-        ? new HealthEvent(BACKEND_RECOVERED, "", start + "no condition", Priority.RECOVERY)
-        : new HealthEvent(
-            BACKEND_ABNORMAL,
-            known.stream()
-                .map(condition -> condition.statusText() + "/" + condition.reason())
-                .collect(Collectors.joining(", ")),
-            start + Joiner.on(", ").join(known),
-            Priority.DATA_LOSS);
+    return new HealthEvent(
+        BACKEND_ABNORMAL,
+        keys(known, StorageHealthCondition::statusText),
+        start + Joiner.on(", ").join(known),
+        Priority.DATA_LOSS);
   }
 
   public static HealthEvent unknown(VolumeHealthStatus lastKnown) {
@@ -148,7 +144,7 @@ public record HealthEvent(String reason, String conditions, String message, Prio
     for (MatchResult match : CONDITION.matcher(message).results().toList()) {
       var next =
           new VolumeHealthCondition(
-              requireNonNull(STATUSES.get(match.group(1))), match.group(2), "");
+              requireNonNull(SEVERITIES.get(match.group(1))), match.group(2), "");
       if (last != null) {
         if (!match.group().startsWith(",")
             || next.compareTo(last) <= 0
@@ -167,9 +163,31 @@ public record HealthEvent(String reason, String conditions, String message, Prio
   }
 
   private static String keys(VolumeHealthStatus health) {
-    return health.conditions().stream()
-        .map(condition -> condition.statusText() + "/" + condition.reason())
+    return keys(health.conditions(), VolumeHealthCondition::statusText);
+  }
+
+  /** Such as {@code DataLoss/Corrupt, Degraded/Slow}. */
+  private static <C extends HealthCondition<C>> String keys(
+      List<C> conditions, Function<C, String> statusText) {
+    return conditions.stream()
+        .map(condition -> statusText.apply(condition) + "/" + condition.reason())
         .collect(Collectors.joining(", "));
+  }
+
+  /** The severity of each known status of a volume or a storage backend, by its name in the API. */
+  private static Map<String, VolumeHealthStatusType> severitiesByStatus() {
+    var severities = ImmutableMap.<String, VolumeHealthStatusType>builder();
+    for (VolumeHealthStatusType status : VolumeHealthStatusType.values()) {
+      if (status != VolumeHealthStatusType.UNKNOWN) {
+        severities.put(status.value(), status);
+      }
+    }
+    for (StorageHealthStatusType status : StorageHealthStatusType.values()) {
+      if (status != StorageHealthStatusType.UNKNOWN) {
+        severities.put(status.value(), status.severity());
+      }
+    }
+    return severities.build();
   }
 
   boolean isWarning() {
