@@ -3,6 +3,7 @@ package io.github.csihealth.model;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,6 +27,9 @@ public record CsiNode(
     List<String> problems) {
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("CSINode");
+
+  /** What the name of a node or a driver is read as if it cannot be parsed. */
+  private static final String UNREADABLE_NAME = "";
 
   public CsiNode {
     drivers = ImmutableSet.copyOf(drivers);
@@ -66,14 +70,38 @@ public record CsiNode(
       health.put(driver.text("name"), StorageHealthStatus.read(driver));
     }
     // What has no readable name may be about any driver.
-    if (drivers.contains("")) {
+    if (drivers.contains(UNREADABLE_NAME)) {
       drivers.addAll(health.keySet());
     }
-    if (health.containsKey("")) {
+    if (health.containsKey(UNREADABLE_NAME)) {
       var unknown = StorageHealthStatus.read(node.unreadable());
       drivers.forEach(
           driver -> health.merge(driver, unknown, (own, any) -> own.isHealthy() ? any : own));
     }
     return new CsiNode(node.object("metadata").text("name"), drivers, health, node.problems());
+  }
+
+  /** Whether the name could not be parsed, so that this may be the CSINode of any node. */
+  boolean hasUnreadableName() {
+    return name.equals(UNREADABLE_NAME) && !problems.isEmpty();
+  }
+
+  /** The health of a driver's storage backend; absent unless the driver may be registered. */
+  StorageHealthStatus backendOf(String driver) {
+    Map<String, StorageHealthStatus> backends = registeredBackends();
+    // If the list of drivers is unreadable too, the unknown health has no name.
+    StorageHealthStatus ofAnyDriver =
+        backends.getOrDefault(UNREADABLE_NAME, StorageHealthStatus.ABSENT);
+    return backends.getOrDefault(driver, ofAnyDriver);
+  }
+
+  /** Whether the storage backend of any registered driver has a condition. */
+  boolean hasBackendConditions() {
+    return !registeredBackends().values().stream().allMatch(Health::isHealthy);
+  }
+
+  /** By driver. Nobody updates the health of a driver that is no longer registered. */
+  private Map<String, StorageHealthStatus> registeredBackends() {
+    return Maps.filterKeys(storageHealth, drivers::contains);
   }
 }

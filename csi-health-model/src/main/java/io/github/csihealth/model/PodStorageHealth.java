@@ -209,10 +209,7 @@ public record PodStorageHealth(
     var nodesByName = Multimaps.index(csiNodes, CsiNode::name);
     // One whose name cannot be read may be that of any node that has none.
     CsiNode unreadable =
-        nodesByName.get("").stream()
-            .filter(node -> !node.problems().isEmpty())
-            .findFirst()
-            .orElse(null);
+        csiNodes.stream().filter(CsiNode::hasUnreadableName).findFirst().orElse(null);
     return pods.stream()
         .map(
             pod ->

@@ -4,7 +4,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 
 import com.google.common.collect.Comparators;
-import com.google.common.collect.Maps;
 import io.github.csihealth.model.PodStorageHealth.Finding;
 import io.github.csihealth.model.PodStorageHealth.Source;
 import java.time.Instant;
@@ -23,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 /** Collects the findings of one {@link PodStorageHealth}. */
 final class PodStorageJoin {
 
+  private static final CsiNode NO_NODE = new CsiNode("", Set.of(), Map.of(), List.of());
+
   private final Pod pod;
   private final Function<String, Collection<Claim>> claims;
   private final Function<String, Collection<PersistentVolume>> persistentVolumes;
-
-  /** By driver. Nobody updates the health of a driver that is no longer registered. */
-  private final Map<String, StorageHealthStatus> backends;
+  private final CsiNode node;
 
   private final List<Finding> findings = new ArrayList<>();
   private final Set<String> reportedHealthy = new HashSet<>();
@@ -44,16 +43,15 @@ final class PodStorageJoin {
     this.claims = claims;
     this.persistentVolumes = volumes;
     if (node == null || pod.nodeName().isEmpty()) {
-      backends = Map.of();
+      this.node = NO_NODE;
     } else {
       checkArgument(
-          node.name().equals(pod.nodeName())
-              || (node.name().isEmpty() && !node.problems().isEmpty()),
+          node.name().equals(pod.nodeName()) || node.hasUnreadableName(),
           "pod %s runs on node \"%s\", but the CSINode is \"%s\"; pass that of the pod's node, or null",
           pod.name(),
           pod.nodeName(),
           node.name());
-      backends = Maps.filterKeys(node.storageHealth(), node.drivers()::contains);
+      this.node = node;
     }
   }
 
@@ -67,37 +65,37 @@ final class PodStorageJoin {
           pod.annotatedHealth().getOrDefault(volume.name(), VolumeHealthStatus.ABSENT),
           null);
       if (volume.claimName().isEmpty()) {
-        // These are the modes in which the kubelet mounts an inline volume.
-        addBackend(
-            volume,
-            volume.inlineDriver(),
-            Set.of(AccessMode.READ_WRITE_ONCE),
-            VolumeMode.FILESYSTEM);
+        addInlineVolume(volume);
       } else {
-        claims.apply(volume.claimName()).stream()
-            .filter(
-                claim ->
-                    claim.name().equals(volume.claimName())
-                        && claim.namespace().equals(pod.namespace()))
-            .findFirst()
+        claimOf(volume)
             .ifPresentOrElse(
                 claim -> addClaim(volume, claim),
                 () -> addUnknown(volume, "ClaimNotFound", "the PVC is not among those given"));
       }
     }
-    pod.volumeHealth()
-        .forEach(
-            (name, health) ->
-                add(
-                    volumes.getOrDefault(name, new Pod.Volume(name, "", false, "")),
-                    Source.NODE,
-                    health,
-                    null));
+    for (Map.Entry<String, VolumeHealthStatus> reported : pod.volumeHealth().entrySet()) {
+      String name = reported.getKey();
+      Pod.Volume volume = volumes.getOrDefault(name, new Pod.Volume(name, "", false, ""));
+      add(volume, Source.NODE, reported.getValue(), null);
+    }
     return new PodStorageHealth(
         pod.uid(),
         findings,
         !reportedHealthy.isEmpty() && reportedHealthy.containsAll(volumes.keySet()),
         recoveries.isEmpty() ? null : Collections.max(recoveries));
+  }
+
+  private Optional<Claim> claimOf(Pod.Volume volume) {
+    return claims.apply(volume.claimName()).stream()
+        .filter(claim -> claim.name().equals(volume.claimName()))
+        .filter(claim -> claim.namespace().equals(pod.namespace()))
+        .findFirst();
+  }
+
+  private void addInlineVolume(Pod.Volume volume) {
+    // These are the modes in which the kubelet mounts an inline volume.
+    addBackend(
+        volume, volume.inlineDriver(), Set.of(AccessMode.READ_WRITE_ONCE), VolumeMode.FILESYSTEM);
   }
 
   private void addClaim(Pod.Volume volume, Claim claim) {
@@ -123,7 +121,7 @@ final class PodStorageJoin {
             .filter(pv -> pv.name().equals(claim.volumeName()) && pv.claimUid().equals(claim.uid()))
             .findFirst();
     bound.ifPresent(pv -> addBackend(volume, pv.driver(), pv.accessModes(), pv.volumeMode()));
-    if (bound.isEmpty() && !backends.values().stream().allMatch(Health::isHealthy)) {
+    if (bound.isEmpty() && node.hasBackendConditions()) {
       addUnknown(
           volume,
           "PersistentVolumeNotFound",
@@ -166,9 +164,7 @@ final class PodStorageJoin {
 
   private void addBackend(
       Pod.Volume volume, String driver, Set<AccessMode> accessModes, VolumeMode volumeMode) {
-    // If the list of drivers is unreadable too, the unknown health has no name.
-    StorageHealthStatus backend =
-        backends.getOrDefault(driver, backends.getOrDefault("", StorageHealthStatus.ABSENT));
+    StorageHealthStatus backend = node.backendOf(driver);
     for (StorageHealthCondition condition : backend.conditions()) {
       if (condition.mayAffect(accessModes, volumeMode)) {
         findings.add(
