@@ -170,7 +170,7 @@ final class ObservedClaims {
         .toList();
   }
 
-  /** The same for the pod's volumes with these names. */
+  /** The existing PVCs of the pod's volumes with these names. */
   List<Claim> of(Pod pod, Set<String> volumes) {
     return pod.volumes().stream()
         .filter(volume -> volumes.contains(volume.name()))

@@ -35,7 +35,7 @@ class ClientThatDropsHealthTest {
     return cluster.claim().replaceAll("\"healthStatus\": .*}}", "\"capacity\": {}}}");
   }
 
-  /** The same, if the client also returns who wrote which fields. */
+  /** The claim without its health, from a client that also returns who wrote which fields. */
   private String claimWithOwners() {
     return claim()
         .replace(

@@ -39,7 +39,7 @@ public record ClaimPatch(
     return new ClaimPatch(claim, stored, health, HealthPlace.STATUS, health);
   }
 
-  /** The same health for the annotation, without its messages if there is no space for them. */
+  /** A patch with this health for the annotation, without messages if they do not fit. */
   ClaimPatch toAnnotation() {
     var annotations = new HashMap<String, @Nullable String>(claim.annotations());
     annotations.putAll(HealthAnnotation.of(health, claim.uid()));

@@ -24,7 +24,7 @@ public final class ClaimStorage {
   public final Timeline time;
   final FeatureGate gate;
 
-  /** The same for Healthy and Unknown, which need Kubernetes v1.38. */
+  /** Whether the API server stores Healthy and Unknown, which need Kubernetes v1.38. */
   final FeatureGate explicitGate;
 
   /** Until then, adverse conditions wait for a trial, and Healthy must not overtake them. */

@@ -33,7 +33,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   /** The time between two writes if the heartbeat can vouch for more PVCs. */
   private static final Duration EXTENSION = Duration.ofSeconds(5);
 
-  /** The same if it must stop vouching for one. */
+  /** The time between two writes if the heartbeat must stop vouching for a PVC. */
   private static final Duration WITHDRAWAL = Duration.ofSeconds(1);
 
   /** Its times are by the wall clock. */
