@@ -12,10 +12,10 @@ import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.PodStorageHealth;
-import io.github.csihealth.reconcile.internal.queue.ResourceVersions;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
 import io.github.csihealth.reconcile.internal.replace.OldVolume;
 import io.github.csihealth.reconcile.internal.safety.FailureDomains;
-import io.github.csihealth.reconcile.internal.safety.ObjectFields;
 import io.github.csihealth.reconcile.internal.safety.Owner;
 import java.time.Instant;
 import java.util.Collection;
@@ -33,12 +33,11 @@ final class ObservedClaims {
   private record Metadata(
       Instant created, boolean isTerminating, Owner owner, Map<String, String> labels) {
     static Metadata read(JsonNode claim) {
-      JsonNode json = claim.path("metadata");
       return new Metadata(
-          ObjectFields.time(json.path("creationTimestamp")),
+          ObjectFields.creationTime(claim),
           ObjectFields.isTerminating(claim),
-          Owner.of(claim),
-          json.path("labels").properties().stream()
+          Owner.controllerOrFirst(claim),
+          claim.at("/metadata/labels").properties().stream()
               .collect(toUnmodifiableMap(Map.Entry::getKey, label -> label.getValue().asText())));
     }
   }
@@ -171,7 +170,7 @@ final class ObservedClaims {
         .toList();
   }
 
-  /** The same for the pod's volumes with these names. */
+  /** The existing PVCs of the pod's volumes with these names. */
   List<Claim> of(Pod pod, Set<String> volumes) {
     return pod.volumes().stream()
         .filter(volume -> volumes.contains(volume.name()))

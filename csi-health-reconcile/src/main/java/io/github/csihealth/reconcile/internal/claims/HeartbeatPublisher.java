@@ -5,10 +5,10 @@ import static java.util.stream.Collectors.toSet;
 import com.google.common.base.Strings;
 import com.google.common.collect.Comparators;
 import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
 import io.github.csihealth.reconcile.internal.queue.Priority;
 import io.github.csihealth.reconcile.internal.queue.Request;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
-import io.github.csihealth.reconcile.internal.queue.ResourceVersions;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.reconcile.internal.queue.Retry;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
@@ -33,7 +33,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   /** The time between two writes if the heartbeat can vouch for more PVCs. */
   private static final Duration EXTENSION = Duration.ofSeconds(5);
 
-  /** The same if it must stop vouching for one. */
+  /** The time between two writes if the heartbeat must stop vouching for a PVC. */
   private static final Duration WITHDRAWAL = Duration.ofSeconds(1);
 
   /** Its times are by the wall clock. */

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Comparators;
 import com.google.common.net.UrlEscapers;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
 import io.github.csihealth.reconcile.internal.queue.Priority;
 import io.github.csihealth.reconcile.internal.queue.Request;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
-import io.github.csihealth.reconcile.internal.queue.ResourceVersions;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.reconcile.internal.queue.Retry;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
@@ -168,15 +168,7 @@ public final class EventHistory implements RequestQueue.Task {
   }
 
   private void add(JsonNode json) {
-    JsonNode object = json.path("involvedObject");
     JsonNode metadata = json.path("metadata");
-    var subject =
-        new EventSubject(
-            object.path("kind").asText(),
-            object.path("kind").asText().equals("Node") ? "" : metadata.path("namespace").asText(),
-            object.path("name").asText(),
-            object.path("uid").asText(),
-            object.path("fieldPath").asText());
     var event =
         new HealthEvent(
             json.path("reason").asText(), "", json.path("message").asText(), Priority.ROUTINE);
@@ -190,7 +182,7 @@ public final class EventHistory implements RequestQueue.Task {
             Math.max(1, json.path("count").asInt()),
             sentAt(json));
     latest.merge(
-        subject,
+        EventSubject.ofEvent(json),
         new Listed(
             occurrence,
             metadata.path("annotations").path(HealthEvent.CONDITIONS).asText(),
