@@ -1,12 +1,9 @@
 package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.base.Ascii;
 import com.google.common.collect.Streams;
-import com.google.common.hash.Hashing;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.internal.claims.HeartbeatLease;
 import io.github.csihealth.reconcile.internal.queue.Response;
@@ -29,7 +26,7 @@ import java.util.stream.Stream;
  */
 public final class Heartbeat {
   /** The key of the label that every heartbeat Lease has, for use as a label selector. */
-  public static final String LABEL = "csihealth.github.io/heartbeat";
+  public static final String LABEL = HeartbeatLease.LABEL;
 
   final HeartbeatLease lease;
 
@@ -69,10 +66,7 @@ public final class Heartbeat {
    *     usually empty
    */
   public static String leaseName(String driver, String shard) {
-    return "volume-health-"
-        + Ascii.toLowerCase(driver).replaceAll("[^a-z0-9]", "-")
-        + "-"
-        + Hashing.sha256().hashString(driver + "/" + shard, UTF_8).toString().substring(0, 8);
+    return HeartbeatLease.name(driver, shard);
   }
 
   /** Returns the namespace of the Lease. */

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Ascii;
 import com.google.common.hash.Hashing;
 import com.google.common.io.BaseEncoding;
 import io.github.csihealth.model.Claim;
@@ -38,6 +39,7 @@ public record HeartbeatLease(
     BackendContact contact,
     Optional<LastPoll> lastPoll) {
   public static final Duration DURATION = Duration.ofMinutes(1);
+  public static final String LABEL = "csihealth.github.io/heartbeat";
   public static final String DRIVER = "csihealth.github.io/driver";
 
   static final int FILTER_BITS = 1 << 16;
@@ -46,6 +48,14 @@ public record HeartbeatLease(
   private static final String EXCEPT = "csihealth.github.io/claims-except";
   private static final DateTimeFormatter MICRO_TIME =
       new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
+
+  /** The name of the Lease of a driver's shard. */
+  public static String name(String driver, String shard) {
+    return "volume-health-"
+        + Ascii.toLowerCase(driver).replaceAll("[^a-z0-9]", "-")
+        + "-"
+        + Hashing.sha256().hashString(driver + "/" + shard, UTF_8).toString().substring(0, 8);
+  }
 
   public static HeartbeatLease read(JsonNode lease) {
     JsonNode annotations = lease.at("/metadata/annotations");
@@ -119,7 +129,7 @@ public record HeartbeatLease(
     if (!resourceVersion.isEmpty()) {
       metadata.put("resourceVersion", resourceVersion);
     }
-    metadata.putObject("labels").put(Heartbeat.LABEL, "true");
+    metadata.putObject("labels").put(LABEL, "true");
     metadata
         .putObject("annotations")
         .put(DRIVER, driver)

@@ -78,7 +78,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     this.driver = driver;
     this.queue = queue;
     time = queue.time;
-    name = Heartbeat.leaseName(driver, shard);
+    name = HeartbeatLease.name(driver, shard);
     retry = new Retry(time, name);
     maxPollAge = pollInterval.multipliedBy(2).plusMinutes(1);
     sendWithin(RENEWAL);
