@@ -79,7 +79,7 @@ enum Generation {
       var page =
           ControllerListVolumeHealthResponse.newBuilder().setNextToken(answer.getNextToken());
       for (var entry : answer.getEntriesList()) {
-        HealthMapping.fromVolumeCondition(entry.getVolume().getVolumeId(), entry.getStatus())
+        LegacyCondition.read(entry.getVolume().getVolumeId(), entry.getStatus())
             .ifPresentOrElse(
                 page::addEntries, () -> withoutHealth.accept(entry.getVolume().getVolumeId()));
       }
@@ -94,7 +94,7 @@ enum Generation {
           controller.controllerGetVolume(
               ControllerGetVolumeRequest.newBuilder().setVolumeId(volume).build()),
           // Some drivers answer with a part of the id, or with no volume if it is lost.
-          answer -> HealthMapping.fromVolumeCondition(volume, answer.getStatus()),
+          answer -> LegacyCondition.read(volume, answer.getStatus()),
           MoreExecutors.directExecutor());
     }
   };

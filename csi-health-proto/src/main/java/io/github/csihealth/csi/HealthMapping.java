@@ -1,13 +1,6 @@
 package io.github.csihealth.csi;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.joining;
 
-import com.google.common.collect.Iterables;
-import com.google.common.hash.Hashing;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
@@ -18,7 +11,6 @@ import io.github.csihealth.csi.v1.VolumeCapability.BlockVolume;
 import io.github.csihealth.csi.v1.VolumeCapability.MountVolume;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
-import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.Alpha;
 import io.github.csihealth.model.HealthCondition;
@@ -29,15 +21,11 @@ import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.VolumeMode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,14 +49,7 @@ public final class HealthMapping {
   private static final AtomicReferenceArray<@Nullable VolumeHealthReport> RECENT =
       new AtomicReferenceArray<>(256);
 
-  private static final int MAX_STRING_BYTES = 128;
   private static final int MAX_BACKENDS = 16;
-
-  /** Of {@code VolumeStatus} and of {@code VolumeCondition}, before CSI v1.13. */
-  private static final int VOLUME_CONDITION = 2;
-
-  private static final int ABNORMAL = 1;
-  private static final int MESSAGE = 2;
 
   /** Beside other entries, these say that a check has failed, so that more may be wrong. */
   private static final VolumeHealthEntry CHECK_FAILED =
@@ -96,7 +77,8 @@ public final class HealthMapping {
         health.getHealthStatusesList().stream()
             .map(
                 entry ->
-                    new VolumeHealthCondition(status(entry), entry.getReason(), entry.getMessage()))
+                    new VolumeHealthCondition(
+                        EntryFields.statusOf(entry), entry.getReason(), entry.getMessage()))
             .toList();
     VolumeHealthReport report = VolumeHealthReport.of(conditions);
     return shared(
@@ -120,36 +102,6 @@ public final class HealthMapping {
     }
     RECENT.set(place, report);
     return report;
-  }
-
-  /**
-   * Whether a message says what a report says, in the same order. It is found out without making
-   * another report; false does not mean that they differ.
-   */
-  static boolean isSame(VolumeHealthReport report, VolumeHealth health) {
-    List<VolumeHealthCondition> conditions = report.conditions();
-    if (conditions.size() != health.getHealthStatusesCount() || !report.problems().isEmpty()) {
-      return false;
-    }
-    for (int i = 0; i < conditions.size(); i++) {
-      VolumeHealthCondition condition = conditions.get(i);
-      VolumeHealthEntry entry = health.getHealthStatuses(i);
-      if (condition.status() != status(entry)
-          || !condition.reason().equals(entry.getReason())
-          || !condition.message().equals(entry.getMessage())) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private static VolumeHealthStatusType status(VolumeHealthEntry entry) {
-    return switch (entry.getStatusValue()) {
-      case VolumeHealthErrorType.DATA_LOSS_VALUE -> VolumeHealthStatusType.DATA_LOSS;
-      case VolumeHealthErrorType.INACCESSIBLE_VALUE -> VolumeHealthStatusType.INACCESSIBLE;
-      case VolumeHealthErrorType.DEGRADED_VALUE -> VolumeHealthStatusType.DEGRADED;
-      default -> VolumeHealthStatusType.UNKNOWN;
-    };
   }
 
   /**
@@ -227,20 +179,11 @@ public final class HealthMapping {
     for (VolumeHealthCondition condition : report.conditions()) {
       message
           .addHealthStatusesBuilder()
-          .setStatus(type(condition.status()))
-          .setReason(shortReason(condition.reason()))
-          .setMessageBytes(shortMessage(condition.message()));
+          .setStatus(EntryFields.toErrorType(condition.status()))
+          .setReason(EntryFields.shortReason(condition.reason()))
+          .setMessageBytes(EntryFields.shortMessage(condition.message()));
     }
     return (report.isUnknown() ? message.addHealthStatuses(CHECK_FAILED) : message).build();
-  }
-
-  private static VolumeHealthErrorType type(VolumeHealthStatusType status) {
-    return switch (status) {
-      case DATA_LOSS -> VolumeHealthErrorType.DATA_LOSS;
-      case INACCESSIBLE -> VolumeHealthErrorType.INACCESSIBLE;
-      case DEGRADED -> VolumeHealthErrorType.DEGRADED;
-      case UNKNOWN -> VolumeHealthErrorType.UNKNOWN_VOLUME_HEALTH_TYPE;
-    };
   }
 
   /**
@@ -251,58 +194,7 @@ public final class HealthMapping {
    *     the {@code VolumeStatus} in a {@code ListVolumes} or {@code ControllerGetVolume} response
    */
   public static UnknownFieldSet toVolumeCondition(VolumeHealth health) {
-    boolean isAbnormal = health.getHealthStatusesCount() > 0;
-    String message =
-        health.getHealthStatusesList().stream()
-            .map(
-                entry ->
-                    entry.getReason()
-                        + (entry.getMessage().isEmpty() ? "" : ": " + entry.getMessage()))
-            .collect(joining("; "));
-    var condition =
-        UnknownFieldSet.newBuilder()
-            .mergeVarintField(ABNORMAL, isAbnormal ? 1 : 0)
-            .mergeLengthDelimitedField(MESSAGE, shortMessage(isAbnormal ? message : "healthy"));
-    return UnknownFieldSet.newBuilder()
-        .mergeLengthDelimitedField(VOLUME_CONDITION, condition.build().toByteString())
-        .build();
-  }
-
-  /**
-   * What the {@code VolumeCondition} in a {@code VolumeStatus} or {@code
-   * NodeGetVolumeStatsResponse} (field 2 of both) says about a volume; empty if there is none, or
-   * none that can be read.
-   */
-  static Optional<VolumeHealth> fromVolumeCondition(String volumeId, Message volumeStatus) {
-    List<ByteString> parts =
-        volumeStatus.getUnknownFields().getField(VOLUME_CONDITION).getLengthDelimitedList();
-    var condition = UnknownFieldSet.newBuilder();
-    try {
-      for (ByteString part : parts) {
-        condition.mergeFrom(part);
-      }
-    } catch (InvalidProtocolBufferException e) {
-      return Optional.empty();
-    }
-    UnknownFieldSet fields = condition.build();
-    List<Long> abnormal = fields.getField(ABNORMAL).getVarintList();
-    // A bool that is false is left out. One of another type says nothing.
-    if (parts.isEmpty() || (abnormal.isEmpty() && fields.hasField(ABNORMAL))) {
-      return Optional.empty();
-    }
-    var health = VolumeHealth.newBuilder().setVolumeId(volumeId);
-    if (Iterables.getLast(abnormal, 0L) != 0) {
-      List<ByteString> message = fields.getField(MESSAGE).getLengthDelimitedList();
-      var said =
-          VolumeHealthCondition.abnormal(
-              Iterables.getLast(message, ByteString.EMPTY).toStringUtf8());
-      health
-          .addHealthStatusesBuilder()
-          .setStatus(type(said.status()))
-          .setReason(said.reason())
-          .setMessage(said.message());
-    }
-    return Optional.of(health.build());
+    return LegacyCondition.write(health);
   }
 
   /**
@@ -337,8 +229,8 @@ public final class HealthMapping {
                   case STORAGE_DEGRADED -> StorageHealthErrorType.STORAGE_DEGRADED;
                   case UNKNOWN -> StorageHealthErrorType.UNKNOWN_STORAGE_HEALTH_ERROR_TYPE;
                 })
-            .setReason(shortReason(condition.reason()))
-            .setMessageBytes(shortMessage(condition.message()))
+            .setReason(EntryFields.shortReason(condition.reason()))
+            .setMessageBytes(EntryFields.shortMessage(condition.message()))
             .build();
     return condition.accessMode() == null && condition.volumeMode() == null
         ? Stream.of(all)
@@ -390,21 +282,5 @@ public final class HealthMapping {
           .withDescription("the driver reports only unknown conditions for " + what)
           .asRuntimeException();
     }
-  }
-
-  /** The reason itself, or a shorter one made from it alone: distinct reasons stay distinct. */
-  private static String shortReason(String reason) {
-    if (reason.length() <= MAX_STRING_BYTES) {
-      return reason;
-    }
-    String hash = Hashing.sha256().hashString(reason, UTF_8).toString().substring(0, 8);
-    return reason.substring(0, MAX_STRING_BYTES - 9) + "_" + hash;
-  }
-
-  /** As much of the message as fits, cut between code points. */
-  private static ByteString shortMessage(String message) {
-    ByteBuffer bytes = ByteBuffer.allocate(MAX_STRING_BYTES);
-    UTF_8.newEncoder().encode(CharBuffer.wrap(message), bytes, true);
-    return ByteString.copyFrom(bytes.flip());
   }
 }

@@ -3,6 +3,8 @@ package io.github.csihealth.csi;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,7 +54,7 @@ final class ListedHealth {
     if (!isNamedAgain) {
       volume.list = list;
       volumesInList++;
-      if (HealthMapping.isSame(volume.report, health)) {
+      if (isSame(volume.report, health)) {
         return;
       }
     }
@@ -60,6 +62,27 @@ final class ListedHealth {
     VolumeHealthReport report = isNamedAgain ? volume.report.plus(said) : said;
     isChanged |= !report.equals(volume.report);
     volume.report = report;
+  }
+
+  /**
+   * Whether a message says what a report says, in the same order. It is found out without making
+   * another report; false does not mean that they differ.
+   */
+  private static boolean isSame(VolumeHealthReport report, VolumeHealth health) {
+    List<VolumeHealthCondition> conditions = report.conditions();
+    if (conditions.size() != health.getHealthStatusesCount() || !report.problems().isEmpty()) {
+      return false;
+    }
+    for (int i = 0; i < conditions.size(); i++) {
+      VolumeHealthCondition condition = conditions.get(i);
+      VolumeHealthEntry entry = health.getHealthStatuses(i);
+      if (condition.status() != EntryFields.statusOf(entry)
+          || !condition.reason().equals(entry.getReason())
+          || !condition.message().equals(entry.getMessage())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private Volume nextVolume(String id) {

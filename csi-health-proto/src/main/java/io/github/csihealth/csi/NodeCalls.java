@@ -82,7 +82,7 @@ record NodeCalls(Channel channel, Set<Integer> capabilities) {
             .setStagingTargetPath(stagingPath(volume));
     return Futures.transform(
         node.nodeGetVolumeStats(request.build()),
-        response -> HealthMapping.fromVolumeCondition(volume.id(), response),
+        response -> LegacyCondition.read(volume.id(), response),
         MoreExecutors.directExecutor());
   }
 

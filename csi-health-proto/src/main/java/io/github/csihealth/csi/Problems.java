@@ -100,7 +100,7 @@ final class Problems {
         groups.entrySet().stream()
             .map(entry -> text(entry.getKey(), entry.getValue()))
             .reduce((one, other) -> one + "; " + other)
-            .map(all -> RedactedText.withoutEntries(secrets).apply(all));
+            .map(all -> Redactor.ofEntries(secrets).apply(all));
     groups.clear();
     secrets.clear();
     return text.map(Problems::shortLine); // Only now: a truncated secret might not be recognized.

@@ -18,7 +18,7 @@ final class RedactedHealth {
 
   RedactedHealth(Map<String, String> secrets) {
     this.secrets = secrets;
-    this.withoutSecrets = Suppliers.memoize(() -> RedactedText.withoutValues(secrets));
+    this.withoutSecrets = Suppliers.memoize(() -> Redactor.ofEntries(secrets.entrySet()));
   }
 
   /** It must be made before a report, which holds cut texts and hashes of reasons. */

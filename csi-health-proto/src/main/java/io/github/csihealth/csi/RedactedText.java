@@ -6,8 +6,6 @@ import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.github.csihealth.csi.v1.CsiProto;
-import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * generated CSI message directly, because its {@code toString} prints its secrets.
  */
 public final class RedactedText {
-
-  private static final String REDACTED = "***";
 
   private static final ExtensionRegistry CSI_OPTIONS = ExtensionRegistry.newInstance();
 
@@ -48,8 +44,7 @@ public final class RedactedText {
    * texts, it is faster than calling that method for each.
    */
   public static UnaryOperator<String> without(Collection<String> secrets) {
-    var finder = new SecretFinder(secrets, List.of());
-    return text -> redacted(text, finder.find(text));
+    return Redactor.ofCredentials(secrets);
   }
 
   /**
@@ -60,18 +55,7 @@ public final class RedactedText {
    * entry {@code pool: replicated}, the reason {@code UnderReplicated} is kept.
    */
   public static UnaryOperator<String> withoutValues(Map<String, String> secrets) {
-    return withoutEntries(secrets.entrySet());
-  }
-
-  /** The same for the entries of several Secrets, whose keys may repeat. */
-  static UnaryOperator<String> withoutEntries(Collection<Map.Entry<String, String>> entries) {
-    var credentials = new ArrayList<String>();
-    var names = new ArrayList<String>();
-    for (Map.Entry<String, String> entry : entries) {
-      (isCredential(entry.getKey(), entry.getValue()) ? credentials : names).add(entry.getValue());
-    }
-    var finder = new SecretFinder(credentials, names);
-    return text -> redacted(text, finder.find(text));
+    return Redactor.ofEntries(secrets.entrySet());
   }
 
   /**
@@ -79,17 +63,7 @@ public final class RedactedText {
    * name, as {@code pool} and {@code userID} do, and the value is short and made of plain words.
    */
   public static boolean isCredential(String key, String value) {
-    return !SecretShapes.isName(key, value);
-  }
-
-  private static String redacted(String text, BitSet hidden) {
-    var redacted = new StringBuilder();
-    int done = 0;
-    for (int secret = hidden.nextSetBit(0); secret >= 0; secret = hidden.nextSetBit(done)) {
-      redacted.append(text, done, secret).append(REDACTED);
-      done = hidden.nextClearBit(secret);
-    }
-    return redacted.append(text, done, text.length()).toString();
+    return Redactor.isCredential(key, value);
   }
 
   /**
@@ -108,7 +82,7 @@ public final class RedactedText {
     for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
       text.append(separator).append(field.getKey().getName()).append(": ");
       if (isSecret(field.getKey())) {
-        text.append(REDACTED);
+        text.append(Redactor.MASK);
       } else {
         appendValue(text, field.getValue());
       }

@@ -63,7 +63,7 @@ class HealthMappingTest {
   void aVolumeConditionThatCannotBeReadSaysNothing(String hex, String expected) throws Exception {
     var status = VolumeStatus.parseFrom(HexFormat.of().parseHex(hex.replace(" ", "")));
     String said =
-        HealthMapping.fromVolumeCondition("v1", status)
+        LegacyCondition.read("v1", status)
             .map(HealthMapping::toReport)
             .map(
                 report ->

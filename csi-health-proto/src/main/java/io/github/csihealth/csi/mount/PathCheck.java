@@ -36,7 +36,8 @@ final class PathCheck {
 
     /** Whether a check may cause I/O on this device. */
     boolean mayRead(Device device, Round round) throws IOException {
-      return modes.contains(Mode.READ_ALL_DEVICES) || !QueuingDevices.mayQueue(device, round);
+      return modes.contains(Mode.READ_ALL_DEVICES)
+          || !new QueuingDevices(round.table, round.devices).mayQueue(device);
     }
   }
 

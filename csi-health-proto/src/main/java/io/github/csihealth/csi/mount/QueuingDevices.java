@@ -16,9 +16,15 @@ import java.util.Optional;
  */
 final class QueuingDevices {
 
-  private QueuingDevices() {}
+  private final MountTable table;
+  private final DeviceStack stack;
 
-  static boolean mayQueue(Device device, Round round) throws IOException {
+  QueuingDevices(MountTable table, DeviceStack stack) {
+    this.table = table;
+    this.stack = stack;
+  }
+
+  boolean mayQueue(Device device) throws IOException {
     if (device.queues() || device.isMultipath()) {
       return true;
     }
@@ -27,21 +33,21 @@ final class QueuingDevices {
     }
     String node = device.node();
     if (node.startsWith("dm-") || node.startsWith("md") || device.isPartition()) {
-      return mayAnyQueue(device.parts(), round);
+      return mayAnyQueue(device.parts());
     }
     if (node.startsWith("nvme")) { // A controller that is not a link is on the PCIe bus.
       return device.parts().size() != 1 || device.parts().get(0).link() != Device.Link.NONE;
     }
     Path home = device.home().orElseThrow();
     if (node.startsWith("loop")) {
-      return mayFileQueue(common(home, "loop/backing_file"), round);
+      return mayFileQueue(common(home, "loop/backing_file"));
     }
     return !node.startsWith("sd") || !Disks.timesOut(home);
   }
 
-  private static boolean mayAnyQueue(List<Device> devices, Round round) throws IOException {
+  private boolean mayAnyQueue(List<Device> devices) throws IOException {
     for (Device device : devices) {
-      if (mayQueue(device, round)) {
+      if (mayQueue(device)) {
         return true;
       }
     }
@@ -49,20 +55,20 @@ final class QueuingDevices {
   }
 
   /** The name is from when and where the loop device was set up, so it may lead elsewhere now. */
-  private static boolean mayFileQueue(String name, Round round) throws IOException {
+  private boolean mayFileQueue(String name) throws IOException {
     Path file;
     try {
       file = Path.of(name);
     } catch (InvalidPathException e) {
       return true;
     }
-    if (round.table.isBelowServedMount(file)) {
+    if (table.isBelowServedMount(file)) {
       return true;
     }
-    Optional<Mount> mount = round.table.containing(file);
+    Optional<Mount> mount = table.containing(file);
     if (mount.isPresent() && mount.get().isOnDisk()) {
-      Optional<Device> disk = round.devices.under(mount.get(), Map.of());
-      return disk.isEmpty() || mayAnyQueue(disk.get().members(), round) || Files.notExists(file);
+      Optional<Device> disk = stack.under(mount.get(), Map.of());
+      return disk.isEmpty() || mayAnyQueue(disk.get().members()) || Files.notExists(file);
     }
     return mount.filter(each -> each.type().equals("tmpfs")).isEmpty() || Files.notExists(file);
   }
