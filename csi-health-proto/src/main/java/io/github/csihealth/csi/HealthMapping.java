@@ -1,7 +1,8 @@
 package io.github.csihealth.csi;
 
-
 import com.google.protobuf.UnknownFieldSet;
+import io.github.csihealth.csi.internal.mapping.EntryFields;
+import io.github.csihealth.csi.internal.mapping.LegacyCondition;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import io.github.csihealth.csi.v1.StorageHealthErrorType;

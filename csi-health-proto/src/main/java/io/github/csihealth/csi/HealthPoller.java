@@ -8,6 +8,16 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.github.csihealth.csi.internal.poll.Audit;
+import io.github.csihealth.csi.internal.poll.Capabilities;
+import io.github.csihealth.csi.internal.poll.GetCalls;
+import io.github.csihealth.csi.internal.poll.HealthRpcs;
+import io.github.csihealth.csi.internal.poll.ListCalls;
+import io.github.csihealth.csi.internal.poll.ListSchedule;
+import io.github.csihealth.csi.internal.poll.MissingVolumes;
+import io.github.csihealth.csi.internal.poll.Options;
+import io.github.csihealth.csi.internal.poll.PollOrder;
+import io.github.csihealth.csi.internal.poll.Problems;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.model.Alpha;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -56,7 +66,7 @@ public final class HealthPoller {
    * The input of one poll. Its volumes are a view that may have duplicates, as a copy is costly.
    */
   private record Poll(
-      Generation generation,
+      HealthRpcs generation,
       boolean canList,
       FluentIterable<String> volumes,
       Collection<String> unhealthy,
@@ -66,7 +76,7 @@ public final class HealthPoller {
   private final Options options;
   private final Problems problems = new Problems();
   private final ListCalls listCalls;
-  private final Turns<String> turns = new Turns<>();
+  private final PollOrder<String> turns = new PollOrder<>();
   private final ProvenHealth health = new ProvenHealth();
   private final ListSchedule listSchedule = new ListSchedule();
   private final MissingVolumes missing;
@@ -227,7 +237,7 @@ public final class HealthPoller {
       problems.add("ControllerGetCapabilities", e.getStatus());
       return told(health.failed(Map.of(), unhealthy));
     }
-    Generation generation = Generation.of(capabilities);
+    HealthRpcs generation = HealthRpcs.of(capabilities);
     lists = capabilities.contains(generation.listCapability);
     boolean gets = capabilities.contains(generation.getCapability);
     if (!gets && !(lists && generation.listsAll)) {

@@ -3,6 +3,11 @@ package io.github.csihealth.csi;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableMap;
+import io.github.csihealth.csi.internal.poll.Capabilities;
+import io.github.csihealth.csi.internal.poll.GetCalls;
+import io.github.csihealth.csi.internal.poll.Options;
+import io.github.csihealth.csi.internal.poll.PollOrder;
+import io.github.csihealth.csi.internal.poll.Problems;
 import io.github.csihealth.model.Alpha;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -82,7 +87,7 @@ public final class NodeHealthPoller {
   private final Options options;
   private final Supplier<Map<String, String>> secrets;
   private final Problems problems = new Problems();
-  private final Turns<Volume> turns = new Turns<>();
+  private final PollOrder<Volume> turns = new PollOrder<>();
   private boolean offersVolumeHealth = true;
   private boolean offersStorageHealth = true;
 

@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.github.csihealth.csi.internal.redact.Redactor;
 import io.github.csihealth.csi.v1.CsiProto;
 import java.util.Collection;
 import java.util.List;

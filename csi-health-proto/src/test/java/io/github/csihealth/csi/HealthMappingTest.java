@@ -2,6 +2,7 @@ package io.github.csihealth.csi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.csi.internal.mapping.LegacyCondition;
 import io.github.csihealth.csi.v1.ListVolumesResponse.VolumeStatus;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;

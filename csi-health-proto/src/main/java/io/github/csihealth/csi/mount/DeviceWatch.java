@@ -4,10 +4,15 @@ import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.collect.Comparators;
-import io.github.csihealth.csi.mount.Device.State;
-import io.github.csihealth.csi.mount.Stalls.Stall;
 import io.github.csihealth.csi.mount.Watchdog.Kind;
 import io.github.csihealth.csi.mount.Watchdog.Step;
+import io.github.csihealth.csi.mount.internal.device.Activity;
+import io.github.csihealth.csi.mount.internal.device.Device;
+import io.github.csihealth.csi.mount.internal.device.Device.State;
+import io.github.csihealth.csi.mount.internal.device.DeviceStack;
+import io.github.csihealth.csi.mount.internal.device.Stalls;
+import io.github.csihealth.csi.mount.internal.device.Stalls.Stall;
+import io.github.csihealth.csi.mount.internal.errno.SystemError;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -5,6 +5,11 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import com.google.common.collect.Maps;
 import io.github.csihealth.csi.mount.Finding.Content;
+import io.github.csihealth.csi.mount.internal.device.Device;
+import io.github.csihealth.csi.mount.internal.device.Sysfs;
+import io.github.csihealth.csi.mount.internal.errno.SystemError;
+import io.github.csihealth.csi.mount.internal.table.KubeletPaths;
+import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;

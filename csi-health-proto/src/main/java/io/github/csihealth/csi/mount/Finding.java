@@ -2,6 +2,8 @@ package io.github.csihealth.csi.mount;
 
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 
+import io.github.csihealth.csi.mount.internal.device.Device;
+import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;

@@ -1,6 +1,9 @@
 package io.github.csihealth.csi.mount;
 
 import com.google.common.cache.CacheBuilder;
+import io.github.csihealth.csi.mount.internal.device.Stalls;
+import io.github.csihealth.csi.mount.internal.table.Mount;
+import io.github.csihealth.csi.mount.internal.table.MountTable;
 import java.nio.file.FileStore;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.mount;
 
+import io.github.csihealth.csi.mount.internal.table.MountTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,6 +5,8 @@ import static io.github.csihealth.csi.mount.FilesystemCheck.DIRECTORY;
 import static io.github.csihealth.csi.mount.FilesystemCheck.SYMBOLIC_LINK;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.github.csihealth.csi.mount.internal.errno.SystemError;
+import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,7 @@
 package io.github.csihealth.csi.mount;
 
+import io.github.csihealth.csi.mount.internal.device.DeviceStack;
+import io.github.csihealth.csi.mount.internal.table.MountTable;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,6 +1,8 @@
 package io.github.csihealth.csi.mount;
 
-import io.github.csihealth.csi.mount.Device.Link;
+import io.github.csihealth.csi.mount.internal.device.Device;
+import io.github.csihealth.csi.mount.internal.device.Device.Link;
+import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatusType;

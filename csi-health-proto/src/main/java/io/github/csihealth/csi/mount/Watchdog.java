@@ -10,6 +10,8 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.github.csihealth.csi.mount.internal.table.Mount;
+import io.github.csihealth.csi.mount.internal.table.MountTable;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import java.nio.file.Path;

@@ -6,6 +6,8 @@ import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.google.common.hash.Hashing;
+import io.github.csihealth.csi.mount.internal.errno.SystemError;
+import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
 import java.nio.ByteBuffer;

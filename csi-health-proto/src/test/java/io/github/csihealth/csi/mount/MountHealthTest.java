@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.csi.driver.HealthRequest;
+import io.github.csihealth.csi.mount.internal.errno.SystemError;
+import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Ticker;
 import io.github.csihealth.csi.mount.Watchdog.Kind;
+import io.github.csihealth.csi.mount.internal.table.MountTable;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,0 +1,5 @@
+/** The parts of converting between CSI messages and reports that several packages share. */
+@NullMarked
+package io.github.csihealth.csi.internal.mapping;
+
+import org.jspecify.annotations.NullMarked;

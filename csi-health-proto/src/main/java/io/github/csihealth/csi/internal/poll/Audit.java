@@ -1,0 +1,53 @@
+package io.github.csihealth.csi.internal.poll;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Picks a few unlisted volumes per poll to check that they exist: a health list omits healthy and
+ * deleted volumes alike.
+ */
+public final class Audit {
+
+  private static final int MAX_VOLUMES = 32;
+
+  /** Per-volume calls may never work, for example without secrets. That must not raise alerts. */
+  private static final int SKIPS_AFTER_FAILURE = 60;
+
+  private String last = "";
+  private boolean callsWork;
+  private int skips;
+
+  /**
+   * The next volumes in alphabetical order, wrapping around. Only one until calls are known to
+   * work.
+   */
+  public Set<String> next(Stream<String> unlisted) {
+    if (skips > 0) {
+      skips--;
+      return Set.of();
+    }
+    Comparator<String> order =
+        Comparator.comparing((String volume) -> volume.compareTo(last) <= 0)
+            .thenComparing(Comparator.naturalOrder());
+    List<String> next = unlisted.collect(Comparators.least(callsWork ? MAX_VOLUMES : 1, order));
+    last = Iterables.getLast(next, last);
+    return ImmutableSet.copyOf(next);
+  }
+
+  /** Takes the responses to all per-volume calls of the poll. */
+  public void completed(Set<String> audited, GetCalls.Result<String> responses) {
+    if (!responses.reports().isEmpty() || !responses.notFound().isEmpty()) {
+      callsWork = true;
+      skips = 0;
+    } else if (!audited.isEmpty()) {
+      skips = callsWork ? 0 : SKIPS_AFTER_FAILURE;
+      callsWork = false;
+    }
+  }
+}

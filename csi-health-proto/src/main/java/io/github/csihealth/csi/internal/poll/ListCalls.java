@@ -1,0 +1,134 @@
+package io.github.csihealth.csi.internal.poll;
+
+import com.google.common.collect.ImmutableMap;
+import io.github.csihealth.csi.v1.ControllerGrpc.ControllerBlockingStub;
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Fetches the pages of a list. */
+public final class ListCalls {
+
+  static final int MAX_PAGE_SIZE = 1000;
+
+  /** With pages of this size, a list can still have more than a million volumes. */
+  private static final int MIN_PAGE_SIZE = MAX_PAGE_SIZE / 8;
+
+  private static final int MAX_PAGES = 10_000;
+
+  private final ControllerBlockingStub controller;
+  private final Options options;
+  private final Problems problems;
+  private final ListedHealth listed = new ListedHealth();
+  private int pageSize = MAX_PAGE_SIZE;
+
+  public ListCalls(ControllerBlockingStub controller, Options options, Problems problems) {
+    this.controller = controller;
+    this.options = options;
+    this.problems = problems;
+  }
+
+  public enum Outcome {
+    COMPLETE,
+    FAILED,
+    THROTTLED
+  }
+
+  /**
+   * What was listed.
+   *
+   * @param reports by volume id. The same map as last time if nothing changed
+   * @param withoutHealth the other volumes that a complete list names
+   */
+  public record Result(
+      ImmutableMap<String, VolumeHealthReport> reports,
+      Set<String> withoutHealth,
+      Outcome outcome) {
+    boolean names(String volume) {
+      return reports.containsKey(volume) || withoutHealth.contains(volume);
+    }
+
+    boolean namesTheSame(Result other) {
+      // An unchanged list is the same map, and so equal at once.
+      return (reports.equals(other.reports) || reports.keySet().equals(other.reports.keySet()))
+          && withoutHealth.equals(other.withoutHealth);
+    }
+
+    public boolean isEmpty() {
+      return reports.isEmpty() && withoutHealth.isEmpty();
+    }
+  }
+
+  /**
+   * Lists all volumes. If a token expires, the list starts again once. If a page is too large for a
+   * message, the list starts again with smaller ones.
+   */
+  public Result list(HealthRpcs generation) {
+    Map<String, String> secrets;
+    try {
+      secrets = generation.hasSecrets ? Map.copyOf(options.listSecrets().get()) : Map.of();
+    } catch (RuntimeException e) {
+      problems.add("the secrets for lists", e);
+      return new Result(ImmutableMap.of(), Set.of(), Outcome.FAILED);
+    }
+    problems.hide(secrets);
+    var redacted = new RedactedHealth(secrets);
+    pageSize = Math.min(MAX_PAGE_SIZE, 2 * pageSize); // It may have been made smaller last time.
+    boolean hasExpired = false;
+    while (true) {
+      listed.startList();
+      Set<String> withoutHealth = new HashSet<>();
+      Set<String> tokens = new HashSet<>();
+      String token = "";
+      try {
+        do {
+          var page = page(generation, token, secrets, withoutHealth::add);
+          page.getEntriesList().forEach(health -> listed.add(redacted.of(health)));
+          token = page.getNextToken();
+          if (!token.isEmpty() && (!tokens.add(token) || tokens.size() >= MAX_PAGES)) {
+            problems.add(generation.listName, "pagination does not terminate");
+            return new Result(listed.abandon(), Set.of(), Outcome.FAILED);
+          }
+        } while (!token.isEmpty());
+        return new Result(listed.complete(), withoutHealth, Outcome.COMPLETE);
+      } catch (StatusRuntimeException e) {
+        Status status = e.getStatus();
+        if (Failure.of(status) == Failure.TOO_LARGE && pageSize > MIN_PAGE_SIZE) {
+          pageSize /= 2;
+        } else if (status.getCode() == Status.Code.ABORTED && !token.isEmpty() && !hasExpired) {
+          hasExpired = true;
+        } else {
+          problems.add(generation.listName, status);
+          return new Result(
+              listed.abandon(),
+              Set.of(),
+              Failure.of(status) == Failure.BUSY ? Outcome.THROTTLED : Outcome.FAILED);
+        }
+      }
+    }
+  }
+
+  private ControllerListVolumeHealthResponse page(
+      HealthRpcs generation,
+      String token,
+      Map<String, String> secrets,
+      Consumer<String> withoutHealth) {
+    if (Thread.currentThread().isInterrupted()) {
+      throw Status.CANCELLED.withDescription("the poll was interrupted").asRuntimeException();
+    }
+    return generation.list(
+        controller.withDeadline(options.deadline()),
+        ControllerListVolumeHealthRequest.newBuilder()
+            .setMaxEntries(pageSize)
+            .setStartingToken(token)
+            .putAllSecrets(secrets)
+            .build(),
+        withoutHealth);
+  }
+}

@@ -1,0 +1,101 @@
+package io.github.csihealth.csi.internal.poll;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import com.google.common.collect.Comparators;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.grpc.Deadline;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * How a poller asks a driver.
+ *
+ * @param timeout how long a call may take
+ * @param maxCalls how many calls there may be at the same time
+ * @param spread the time over which the calls of a poll without lists are spread
+ * @param secrets the secrets to send when one volume is asked for
+ * @param listSecrets the secrets to send with lists
+ * @param onReport takes each report as soon as it is certain
+ * @param onFailure takes each volume whose own call has failed
+ * @param isCentral whether the controller knows all polled volumes
+ */
+public record Options(
+    Duration timeout,
+    int maxCalls,
+    Duration spread,
+    Function<String, Map<String, String>> secrets,
+    Supplier<Map<String, String>> listSecrets,
+    BiConsumer<String, VolumeHealthReport> onReport,
+    Consumer<String> onFailure,
+    boolean isCentral) {
+
+  /** The longest deadline of gRPC. Much longer times overflow as nanoseconds. */
+  private static final Duration FOREVER = Duration.ofDays(100 * 365);
+
+  public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
+
+  public Options {
+    checkArgument(maxCalls > 0, "maxCalls must be positive, not %s", maxCalls);
+    timeout = clamp(timeout);
+    spread = clamp(spread);
+  }
+
+  public Options(Duration timeout) {
+    this(
+        timeout,
+        32,
+        Duration.ZERO,
+        volume -> Map.of(),
+        Map::of,
+        (volume, report) -> {},
+        volume -> {},
+        false);
+  }
+
+  private static Duration clamp(Duration time) {
+    return time.isNegative() ? Duration.ZERO : Comparators.min(time, FOREVER);
+  }
+
+  /** The deadline of a call that starts now. */
+  public Deadline deadline() {
+    return Deadline.after(timeout.toNanos(), NANOSECONDS);
+  }
+
+  public Options withMaxCalls(int value) {
+    return new Options(
+        timeout, value, spread, secrets, listSecrets, onReport, onFailure, isCentral);
+  }
+
+  public Options withSpread(Duration value) {
+    return new Options(
+        timeout, maxCalls, value, secrets, listSecrets, onReport, onFailure, isCentral);
+  }
+
+  public Options withSecrets(Function<String, Map<String, String>> value) {
+    return new Options(
+        timeout, maxCalls, spread, value, listSecrets, onReport, onFailure, isCentral);
+  }
+
+  public Options withListSecrets(Supplier<Map<String, String>> value) {
+    return new Options(timeout, maxCalls, spread, secrets, value, onReport, onFailure, isCentral);
+  }
+
+  public Options withOnReport(BiConsumer<String, VolumeHealthReport> value) {
+    return new Options(
+        timeout, maxCalls, spread, secrets, listSecrets, value, onFailure, isCentral);
+  }
+
+  public Options withOnFailure(Consumer<String> value) {
+    return new Options(timeout, maxCalls, spread, secrets, listSecrets, onReport, value, isCentral);
+  }
+
+  public Options withCentral(boolean value) {
+    return new Options(timeout, maxCalls, spread, secrets, listSecrets, onReport, onFailure, value);
+  }
+}

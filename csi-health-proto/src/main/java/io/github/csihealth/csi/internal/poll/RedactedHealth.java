@@ -1,0 +1,48 @@
+package io.github.csihealth.csi.internal.poll;
+
+import com.google.common.base.Supplier;
+import com.google.common.base.Suppliers;
+import io.github.csihealth.csi.internal.redact.Redactor;
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
+import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/** What a driver says, without the secrets that it was sent. */
+public final class RedactedHealth {
+
+  private final Map<String, String> secrets;
+
+  /** Made only for answers with text, and then once for all of them. */
+  private final Supplier<UnaryOperator<String>> withoutSecrets;
+
+  public RedactedHealth(Map<String, String> secrets) {
+    this.secrets = secrets;
+    this.withoutSecrets = Suppliers.memoize(() -> Redactor.ofEntries(secrets.entrySet()));
+  }
+
+  /** It must be made before a report, which holds cut texts and hashes of reasons. */
+  public VolumeHealth of(VolumeHealth health) {
+    if (secrets.isEmpty() || health.getHealthStatusesCount() == 0) {
+      return health;
+    }
+    VolumeHealth.Builder redacted = health.toBuilder();
+    for (VolumeHealthEntry.Builder entry : redacted.getHealthStatusesBuilderList()) {
+      entry
+          .setReason(withoutSecrets.get().apply(entry.getReason()))
+          .setMessage(withoutSecrets.get().apply(entry.getMessage()));
+    }
+    return redacted.build();
+  }
+
+  public NodeGetStorageHealthResponse of(NodeGetStorageHealthResponse storage) {
+    var redacted = storage.toBuilder();
+    for (var backend : redacted.getBackendHealthBuilderList()) {
+      backend
+          .setReason(withoutSecrets.get().apply(backend.getReason()))
+          .setMessage(withoutSecrets.get().apply(backend.getMessage()));
+    }
+    return redacted.build();
+  }
+}

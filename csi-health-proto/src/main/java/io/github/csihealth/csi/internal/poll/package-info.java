@@ -1,0 +1,5 @@
+/** The calls of a poll: which to make, in what order, and what their results prove. */
+@NullMarked
+package io.github.csihealth.csi.internal.poll;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,70 @@
+package io.github.csihealth.csi.internal.redact;
+
+import com.google.common.base.Ascii;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Distinguishes the parts of a Secret that ordinary text may share from those that look random. */
+final class SecretShapes {
+
+  static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9]+");
+
+  private static final Pattern WORD = Pattern.compile("[A-Z]?[a-z]+|[A-Z]+");
+
+  /** As in {@code replicated}, {@code ssdPool2}, {@code GOLD} or {@code k8s}. */
+  private static final Pattern WORDS =
+      Pattern.compile("([a-z]{0,15}([A-Z][a-z]{3,14}){0,4}|[A-Z]{1,15})[0-9]{0,4}|[a-z0-9]{3}");
+
+  private static final Pattern UNPRONOUNCEABLE =
+      Pattern.compile("(?i)[a-z&&[^aeiouy]]{5}|q[a-z&&[^ul]]");
+
+  /** A bare {@code admin} or {@code account} may be the user whose password is the value. */
+  private static final Pattern NAME_KEY =
+      Pattern.compile(
+          "(?i)(?!.*(pass|pw|secret|key|token|cred)).*(name|user|(admin|account)[-_.]?id|tenant|project|domain"
+              + "|pool|cluster|backend|bucket|group|namespace|region|zone|host|protocol|type|mode|tier"
+              + "|dataset|transport|policy|profile|class|provider|driver|storage|filesystem|volume|share|export|target"
+              + "|server|array|site|location|network|interface|scheme|format|organization|environment|role|prefix|insecure)"
+              + "([-_.]?id)?");
+
+  private static final Pattern NAME = Pattern.compile("(?!(.*[0-9]){4})[\\w.-]{1,24}");
+
+  /** Quoted text, the rest of a line after a key, and anything between delimiters, except keys. */
+  private static final List<Pattern> FIELDS =
+      List.of(
+          Pattern.compile("[\"'>]([^\"'<>\\n]{8,}+)(?=[\"'<](?!\\s*:))"),
+          Pattern.compile("[:=] *+(.{8,})"),
+          Pattern.compile("[:=]([^\\s:=,;@&/]{8,})"),
+          Pattern.compile("(?<![^\\s\"':=,;@&/|])([^\\s\"':=,;@&/|]{8,}+)(?![\"']? *[:=])"));
+
+  private SecretShapes() {}
+
+  /** Whether a token of letters and digits reads like words, perhaps with a number at the end. */
+  static boolean isWordLike(String token) {
+    return WORDS.matcher(token).matches() && !UNPRONOUNCEABLE.matcher(token).find();
+  }
+
+  /** The words of a word-like token, in lower case. */
+  static List<String> words(String token) {
+    return WORD.matcher(token).results().map(word -> Ascii.toLowerCase(word.group())).toList();
+  }
+
+  static boolean hasOnlyWords(String value) {
+    return TOKEN.matcher(value).results().allMatch(token -> isWordLike(token.group()));
+  }
+
+  /** Key and value must agree: a key alone never makes a credential a name. */
+  static boolean isName(String key, String value) {
+    return NAME.matcher(value.strip()).matches()
+        && NAME_KEY.matcher(key).matches()
+        && hasOnlyWords(value);
+  }
+
+  /** What may be a password within a configuration file, a URL or a connection string. */
+  static Stream<String> fields(String value) {
+    return FIELDS.stream()
+        .flatMap(field -> field.matcher(value).results())
+        .map(field -> field.group(1));
+  }
+}

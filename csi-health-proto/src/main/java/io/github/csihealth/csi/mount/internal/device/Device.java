@@ -1,0 +1,234 @@
+package io.github.csihealth.csi.mount.internal.device;
+
+import io.github.csihealth.csi.mount.MountFault;
+import io.github.csihealth.csi.mount.StorageLayer;
+import io.github.csihealth.model.VolumeHealthReport;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A block device or a path to one, and the rules by which its state follows from its parts.
+ *
+ * @param node its name in {@code /dev}; empty for a btrfs pool, which is no device itself
+ * @param home its directory in sysfs; empty if it is gone, or no block device
+ * @param name what users call it
+ * @param problem why it is not up, or what it has lost; otherwise empty
+ * @param loss the fault of a device that works although it has lost a part
+ */
+public record Device(
+    String node,
+    Optional<Path> home,
+    String name,
+    String type,
+    State state,
+    String problem,
+    @Nullable MountFault loss,
+    Link link,
+    List<Device> parts) {
+
+  /** From best to worst. */
+  public enum State {
+    UP,
+    /** Queues I/O, as it does for a moment in each resize or snapshot. */
+    SUSPENDED,
+    /** Queues I/O until a connection returns. */
+    WAITING,
+    FAILED,
+    DETACHED
+  }
+
+  /** The state of the connection to the storage system, if this device is one. */
+  public enum Link {
+    NONE,
+    UP,
+    DOWN
+  }
+
+  static final String MULTIPATH = "multipath";
+  static final String PARTITION = "partition";
+
+  private static final int NAMES_IN_A_MESSAGE = 4;
+
+  static Device of(Path home, String name, String type, List<Device> parts) {
+    return up(Sysfs.name(home), Optional.of(home), name, type, parts);
+  }
+
+  static Device of(Path home, String type, List<Device> parts) {
+    return of(home, Sysfs.name(home), type, parts);
+  }
+
+  static Device pool(String name, List<Device> members) {
+    return up("", Optional.empty(), name, "btrfs pool", members);
+  }
+
+  public static Device server(String share, String type) {
+    return up(share, Optional.empty(), share, type, List.of());
+  }
+
+  static Device detached(String name) {
+    return up(name, Optional.empty(), name, "disk", List.of())
+        .in(State.DETACHED, "device " + name + " is detached");
+  }
+
+  private static Device up(
+      String node, Optional<Path> home, String name, String type, List<Device> parts) {
+    return new Device(node, home, name, type, State.UP, "", null, Link.NONE, parts);
+  }
+
+  public Device in(State state, String problem) {
+    return new Device(node, home, name, type, state, problem, null, link, parts);
+  }
+
+  public Device ifResumed() {
+    return state == State.SUSPENDED ? in(State.UP, "") : this;
+  }
+
+  public Device asLink(boolean isUp) {
+    return new Device(
+        node, home, name, type, state, problem, loss, isUp ? Link.UP : Link.DOWN, parts);
+  }
+
+  /** For a device that needs one of its paths. Without any, it queues I/O, or may. */
+  Device onAnyPath() {
+    List<Device> down = down(parts);
+    if (down.isEmpty()) {
+      return parts.isEmpty() ? in(State.WAITING, name + " has no paths left") : this;
+    }
+    String text = count(down.size(), parts.size(), "path", down);
+    return down.size() == parts.size()
+        ? in(State.WAITING, text)
+        : losing(MountFault.PATH_DOWN, text);
+  }
+
+  /** For a device whose parts each hold some of its data. The rest can still be read. */
+  Device onAllParts() {
+    if (!parts.isEmpty() && parts.stream().allMatch(part -> part.state == State.SUSPENDED)) {
+      return in(State.SUSPENDED, parts.get(0).problem);
+    }
+    List<Device> down = down(parts);
+    if (down.isEmpty()) {
+      return this;
+    }
+    String text =
+        parts.size() == 1 ? down.get(0).problem : count(down.size(), parts.size(), "device", down);
+    return down.size() == parts.size()
+        ? in(best(down), text)
+        : losing(MountFault.MEMBER_FAILED, text);
+  }
+
+  /**
+   * For an array.
+   *
+   * @param down the members that are down
+   * @param absent how many more it lacks
+   * @param tolerance how many it can do without
+   */
+  Device asArray(List<Device> down, int absent, int size, int tolerance) {
+    int lost = down.size() + absent;
+    if (lost == 0) {
+      return this;
+    }
+    String text = count(lost, size, "RAID member", down);
+    return lost <= tolerance ? losing(MountFault.RAID_DEGRADED, text) : in(best(down), text);
+  }
+
+  public Device losing(@Nullable MountFault fault, String text) {
+    return new Device(node, home, name, type, state, text, fault, link, parts);
+  }
+
+  public boolean isPool() {
+    return node.isEmpty();
+  }
+
+  public boolean isUp() {
+    return state == State.UP;
+  }
+
+  /** A suspension is no fault by itself, since ordinary maintenance needs it. */
+  public boolean isDown() {
+    return state != State.UP && state != State.SUSPENDED;
+  }
+
+  boolean isMultipath() {
+    return type.equals(MULTIPATH);
+  }
+
+  boolean isPartition() {
+    return type.equals(PARTITION);
+  }
+
+  boolean isBottom() {
+    return parts.isEmpty();
+  }
+
+  /** The block devices that a file system on this one uses. */
+  public List<Device> members() {
+    return isPool() ? parts : List.of(this);
+  }
+
+  boolean queues() {
+    return state == State.SUSPENDED || state == State.WAITING;
+  }
+
+  /** This device and all below it. */
+  public Stream<Device> all() {
+    return Stream.concat(Stream.of(this), parts.stream().flatMap(Device::all));
+  }
+
+  /** A device that queues I/O is reported like a call that hangs. */
+  public VolumeHealthReport report(boolean hasQueuedForLong) {
+    return switch (state) {
+      case DETACHED -> MountFault.DEVICE_MISSING.report(problem);
+      case FAILED -> MountFault.DEVICE_UNREADABLE.report(problem);
+      case SUSPENDED, WAITING ->
+          hasQueuedForLong
+              ? MountFault.HUNG.report(problem + "; no I/O for more than a minute")
+              : MountFault.UNRESPONSIVE.report(problem);
+      case UP -> losses();
+    };
+  }
+
+  private VolumeHealthReport losses() {
+    VolumeHealthReport all = loss == null ? VolumeHealthReport.HEALTHY : loss.report(problem);
+    for (Device part : parts) {
+      VolumeHealthReport below = part.isDown() ? VolumeHealthReport.HEALTHY : part.losses();
+      all = below.isHealthy() ? all : all.plus(below);
+    }
+    return all;
+  }
+
+  public StorageLayer toLayer() {
+    boolean isInherited = parts.stream().anyMatch(part -> part.problem.equals(problem));
+    return new StorageLayer(
+        name, type, isInherited ? "" : problem, parts.stream().map(Device::toLayer).toList());
+  }
+
+  static List<Device> down(List<Device> devices) {
+    return devices.stream().filter(Device::isDown).toList();
+  }
+
+  /** Such as "1 of 2 paths is down (sdb)". */
+  public static String count(int lost, int size, String noun, List<Device> down) {
+    String names =
+        down.stream().map(Device::name).limit(NAMES_IN_A_MESSAGE).collect(Collectors.joining(", "));
+    return "%s of %s %s %s down%s"
+        .formatted(
+            lost,
+            size,
+            size == 1 ? noun : noun + "s",
+            lost == 1 ? "is" : "are",
+            down.isEmpty()
+                ? ""
+                : " (" + names + (down.size() > NAMES_IN_A_MESSAGE ? ", ...)" : ")"));
+  }
+
+  /** While a part may return, I/O waits for it. */
+  private static State best(List<Device> down) {
+    return down.stream().map(Device::state).min(Comparator.naturalOrder()).orElse(State.FAILED);
+  }
+}

@@ -1,0 +1,294 @@
+package io.github.csihealth.csi.mount.internal.device;
+
+import static io.github.csihealth.csi.mount.internal.device.Sysfs.common;
+import static io.github.csihealth.csi.mount.internal.device.Sysfs.list;
+import static io.github.csihealth.csi.mount.internal.device.Sysfs.name;
+import static io.github.csihealth.csi.mount.internal.device.Sysfs.number;
+import static io.github.csihealth.csi.mount.internal.device.Sysfs.text;
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.common.math.LongMath;
+import com.google.common.primitives.Longs;
+import io.github.csihealth.csi.mount.MountFault;
+import io.github.csihealth.csi.mount.internal.device.Device.State;
+import io.github.csihealth.csi.mount.internal.table.Mount;
+import io.github.csihealth.csi.mount.internal.table.MountTable;
+import java.io.IOException;
+import java.math.RoundingMode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows a device down to its {@link Disks} in sysfs, which needs no privilege and does no I/O. It
+ * reads each device once, so use one instance for one round.
+ */
+public final class DeviceStack {
+
+  /** Listing their slaves would only cost time. */
+  private static final Pattern NEVER_STACKED = Pattern.compile("sd|vd|xvd|nvme|loop|rbd");
+
+  private static final Pattern LVM_IMAGE = Pattern.compile(".*_[rm]image_[0-9]+");
+
+  /** LVM's RAID 0 has images too, but no metadata. */
+  private static final Pattern LVM_REDUNDANCY = Pattern.compile(".*_([rm]meta|mimage)_[0-9]+");
+
+  private final Path root;
+  private final MountTable table;
+  private final Disks disks = new Disks();
+  private final Map<Path, Device> known = new ConcurrentHashMap<>();
+  private @Nullable Map<String, Path> linksByNumber;
+  private @Nullable BtrfsPools btrfs;
+
+  /** The root is where {@code sys} and {@code dev} are. */
+  public DeviceStack(Path root, MountTable table) {
+    this.root = root;
+    this.table = table;
+  }
+
+  /** The device with this {@code major:minor}. */
+  public Device numbered(String number) throws IOException {
+    Path link = root.resolve("sys/dev/block/" + number);
+    Device device = at(link);
+    if (device.home().isPresent()) {
+      return device;
+    }
+    if (Files.isSymbolicLink(link) && !Files.exists(link)) {
+      throw new IOException("the directory of " + device.name() + " is hidden");
+    }
+    return at(linkTo(number));
+  }
+
+  /** Some container runtimes hide {@code dev/block}, but not {@code class/block}. */
+  public Path linkTo(String number) throws IOException {
+    Path link = root.resolve("sys/dev/block/" + number);
+    if (link.toFile().exists() || !list(root, "sys/dev/block").isEmpty()) {
+      return link;
+    }
+    return linksByNumber().getOrDefault(number, link);
+  }
+
+  private synchronized Map<String, Path> linksByNumber() throws IOException {
+    if (linksByNumber == null) {
+      var links = new HashMap<String, Path>();
+      for (Path link : list(root, "sys/class/block")) {
+        links.put(text(link, "dev"), link);
+      }
+      links.remove("");
+      if (links.isEmpty()) {
+        throw new IOException("dev/block and class/block are empty or hidden");
+      }
+      linksByNumber = links;
+    }
+    return linksByNumber;
+  }
+
+  /**
+   * Empty if the mount is one of several btrfs file systems, all of which work.
+   *
+   * @param tested the members of a btrfs about which more is known than sysfs shows, by name
+   */
+  public Optional<Device> under(Mount mount, Map<String, Device> tested) throws IOException {
+    if (mount.type().equals("btrfs")) {
+      return pool(mount, tested);
+    }
+    Device device = numbered(mount.device());
+    // Only the mount table still knows the name of a device that is gone.
+    boolean isNameless =
+        !device.isUp()
+            && device.name().equals(mount.device())
+            && mount.source().startsWith("/dev/");
+    return Optional.of(
+        isNameless ? Device.detached(mount.source().substring("/dev/".length())) : device);
+  }
+
+  private Optional<Device> pool(Mount mount, Map<String, Device> tested) throws IOException {
+    var pools = new ArrayList<Device>();
+    for (Path pool : btrfs().candidates(mount)) {
+      List<Device> members =
+          allAt(list(pool, "devices")).stream()
+              .map(member -> tested.getOrDefault(member.node(), member))
+              .toList();
+      pools.add(BtrfsPools.read(pool, members));
+    }
+    if (pools.size() == 1) {
+      return Optional.of(pools.get(0));
+    }
+    if (!pools.isEmpty() && pools.stream().allMatch(pool -> pool.report(false).isHealthy())) {
+      return Optional.empty();
+    }
+    throw new IOException("cannot tell which btrfs is on " + mount.source());
+  }
+
+  private synchronized BtrfsPools btrfs() throws IOException {
+    if (btrfs == null) {
+      btrfs = new BtrfsPools(root, table);
+    }
+    return btrfs;
+  }
+
+  /** A link to a device stays while something holds the device, but dangles once that is gone. */
+  private Device at(Path link) throws IOException {
+    Path home = Sysfs.target(link);
+    Device device = known.get(home);
+    if (device == null) {
+      device = read(home);
+      known.put(home, device);
+    }
+    return device;
+  }
+
+  private List<Device> allAt(List<Path> links) throws IOException {
+    var devices = new ArrayList<Device>();
+    for (Path link : links) {
+      devices.add(at(link));
+    }
+    return devices;
+  }
+
+  private Device read(Path home) throws IOException {
+    String node = name(home);
+    if (home.resolve("partition").toFile().exists()) {
+      Device disk = at(requireNonNull(home.getParent()));
+      return Device.of(home, Device.PARTITION, List.of(disk)).onAllParts();
+    }
+    String size = common(home, "size");
+    if (size.equals("0") && node.startsWith("dm-")) { // A table that is being loaded may name it.
+      return Device.of(home, "device-mapper", List.of())
+          .in(State.SUSPENDED, node + " has no active table");
+    }
+    if (size.isEmpty() || size.equals("0")) {
+      return Device.detached(node);
+    }
+    if (node.startsWith("dm-")) {
+      return mapper(home);
+    }
+    if (node.startsWith("md")) {
+      return array(home);
+    }
+    if (NEVER_STACKED.matcher(node).lookingAt()) {
+      return disks.read(home);
+    }
+    List<Device> parts = allAt(list(home, "slaves"));
+    return parts.isEmpty() ? disks.read(home) : stacked(home, parts);
+  }
+
+  /** Such as bcache. DRBD alone keeps working without its disk, since it has a peer. */
+  private static Device stacked(Path home, List<Device> parts) {
+    String type = name(home).replaceFirst("[0-9]+$", "");
+    Device device = Device.of(home, type, parts);
+    List<Device> down = Device.down(parts);
+    if (type.equals("drbd") && !down.isEmpty()) {
+      return device.losing(MountFault.RAID_DEGRADED, down.get(0).problem());
+    }
+    return device.onAllParts();
+  }
+
+  /** Only root may read the table, so the UUID and the names of the parts tell what it does. */
+  private Device mapper(Path home) throws IOException {
+    String name = common(home, "dm/name");
+    String uuid = common(home, "dm/uuid");
+    List<Device> parts = allAt(list(home, "slaves"));
+    Device device;
+    // Multipath is the only target that has request queues.
+    if (uuid.startsWith("mpath-") || home.resolve("mq").toFile().exists()) {
+      List<Device> paths =
+          parts.stream()
+              .map(path -> path.link() == Device.Link.NONE ? path.asLink(!path.isDown()) : path)
+              .toList();
+      device = Device.of(home, name, Device.MULTIPATH, paths).onAnyPath();
+    } else {
+      String type =
+          uuid.startsWith("LVM-")
+              ? "LVM"
+              : uuid.startsWith("CRYPT-") ? "dm-crypt" : "device-mapper";
+      device = Device.of(home, name, type, parts);
+      // A table without devices has the target "error", or "zero", which sparse snapshots sit on.
+      boolean isError =
+          parts.isEmpty()
+              && Files.isDirectory(home.resolve("slaves"))
+              && !name.matches(".*(zero|_vorigin).*");
+      device =
+          isError ? device.in(State.FAILED, name + " maps to no device") : mapping(home, device);
+    }
+    return device.isUp() && common(home, "dm/suspended").equals("1")
+        ? device.in(State.SUSPENDED, name + " is suspended")
+        : device;
+  }
+
+  /** Sysfs does not show the level of an LVM RAID, but its size tells how many images it needs. */
+  private static Device mapping(Path home, Device device) throws IOException {
+    List<Device> images = named(device, LVM_IMAGE);
+    List<Device> down = Device.down(images);
+    if (down.isEmpty() || images.size() < 2 || named(device, LVM_REDUNDANCY).isEmpty()) {
+      return device.onAllParts();
+    }
+    long imageSize = 1;
+    for (Device image : images) {
+      imageSize = Math.max(imageSize, sectors(home.resolve("slaves/" + image.node())));
+    }
+    long needed = Math.max(1, LongMath.divide(sectors(home), imageSize, RoundingMode.HALF_UP));
+    return device.asArray(down, 0, images.size(), (int) Math.max(0, images.size() - needed));
+  }
+
+  private static long sectors(Path home) throws IOException {
+    return requireNonNullElse(Longs.tryParse(text(home, "size")), 0L);
+  }
+
+  private static List<Device> named(Device device, Pattern pattern) {
+    return device.parts().stream().filter(part -> pattern.matcher(part.name()).matches()).toList();
+  }
+
+  /** An idle array has not noticed that a member is gone, so each member is asked too. */
+  private Device array(Path home) throws IOException {
+    var members = new ArrayList<Device>();
+    var down = new ArrayList<Device>();
+    int unnoticed = 0;
+    for (Device member : allAt(list(home, "slaves"))) {
+      String role = text(home, "md/dev-" + member.node() + "/state");
+      boolean isFaulty = role.contains("faulty");
+      members.add(
+          isFaulty && !member.isDown()
+              ? member.in(State.FAILED, member.name() + " is faulty")
+              : member);
+      if (isFaulty || (role.contains("in_sync") && member.isDown())) {
+        down.add(members.get(members.size() - 1));
+        unnoticed += isFaulty ? 0 : 1;
+      }
+    }
+    String level = text(home, "md/level");
+    Device array = Device.of(home, "MD " + level, members);
+    if (!level.startsWith("raid")) {
+      return array.onAllParts();
+    }
+    int size = number(home, "md/raid_disks");
+    int lost = unnoticed + number(home, "md/degraded");
+    int tolerance =
+        switch (level) {
+          case "raid0" -> 0;
+          case "raid4", "raid5" -> 1;
+          case "raid6" -> 2;
+          default -> size - 1; // For RAID 10 it depends on which are lost; a read will tell.
+        };
+    // A faulty member stays listed after a spare has replaced it.
+    List<Device> named = down.subList(0, Math.min(lost, down.size()));
+    Device judged = array.asArray(named, lost - named.size(), size, tolerance);
+    if (judged.loss() != null
+        && named.isEmpty()
+        && text(home, "md/sync_action").equals("recover")) {
+      return array.losing(
+          MountFault.RAID_DEGRADED,
+          "%s is rebuilding, with %s of %s RAID members in sync"
+              .formatted(array.name(), size - lost, size));
+    }
+    return judged;
+  }
+}

@@ -1,0 +1,146 @@
+package io.github.csihealth.csi.mount.internal.device;
+
+import static io.github.csihealth.csi.mount.internal.device.Sysfs.list;
+import static io.github.csihealth.csi.mount.internal.device.Sysfs.name;
+import static io.github.csihealth.csi.mount.internal.device.Sysfs.text;
+
+import io.github.csihealth.csi.mount.internal.device.Device.State;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The bottom of a {@link DeviceStack}: SCSI disks with their sessions, and NVMe controllers. */
+final class Disks {
+
+  private static final Pattern NAMESPACE = Pattern.compile("(nvme[0-9]+)(n[0-9]+)");
+  private static final Pattern CONTROLLER = Pattern.compile("nvme[0-9]+");
+  private static final Pattern SESSION = Pattern.compile("(.*/(session[0-9]+))/target.*");
+
+  /** The drivers of virtio-scsi and Hyper-V leave timeouts to the host. */
+  private static final Pattern OF_A_HYPERVISOR = Pattern.compile("/virtio[0-9]|VMBUS|MSFT1000");
+
+  /** A subsystem's directory also lists all of its namespaces. */
+  private final Map<Path, List<Path>> controllersBySubsystem = new ConcurrentHashMap<>();
+
+  Device read(Path home) throws IOException {
+    Matcher namespace = NAMESPACE.matcher(name(home));
+    return namespace.matches() ? nvme(home, namespace) : scsi(home);
+  }
+
+  /** Whether a SCSI disk fails a request that gets no response, sooner or later. */
+  static boolean timesOut(Path home) throws IOException {
+    return !OF_A_HYPERVISOR.matcher(home.toString()).find()
+        && !ofSession(home, "recovery_tmo").startsWith("-");
+  }
+
+  /** Whether ALUA says that a path is not serving now, but could. */
+  static boolean isStandby(Path home) throws IOException {
+    return Set.of("standby", "transitioning").contains(accessState(home));
+  }
+
+  /** Without a device handler, the file exists but cannot be read. */
+  private static String accessState(Path home) throws IOException {
+    return text(home, "device/dh_state").equals("detached")
+        ? ""
+        : text(home, "device/access_state");
+  }
+
+  /** An attribute of the disk's iSCSI session; empty for other disks. */
+  private static String ofSession(Path home, String attribute) throws IOException {
+    Matcher iscsi = SESSION.matcher(home.toString());
+    return iscsi.matches()
+        ? text(Path.of(iscsi.group(1)), "iscsi_session/" + iscsi.group(2) + "/" + attribute)
+        : "";
+  }
+
+  /** Other disks have no state, or one that is none of these. */
+  private static Device scsi(Path home) throws IOException {
+    String name = name(home);
+    String state = text(home, "device/state");
+    boolean isIscsi =
+        home.toString().contains("/session") && SESSION.matcher(home.toString()).matches();
+    String session = isIscsi ? ofSession(home, "state") : "";
+    String access = state.isEmpty() ? "" : accessState(home);
+    boolean isUnavailable = access.equals("unavailable") || access.equals("offline");
+    boolean isSessionLost = !session.isEmpty() && !session.equals("LOGGED_IN");
+    boolean isFibreChannel = home.toString().contains("/rport-");
+    String why = isSessionLost ? ": its iSCSI session is lost" : "";
+    Device disk =
+        Device.of(home, isIscsi ? "iSCSI" : isFibreChannel ? "Fibre Channel" : "disk", List.of());
+    if (isIscsi || isFibreChannel) {
+      boolean isLost = isSessionLost || state.matches(".*blocked|transport-offline");
+      disk = disk.asLink(!isLost && !isUnavailable);
+    }
+    if (isUnavailable) {
+      disk = disk.in(State.FAILED, "the ALUA state of " + name + " is " + access);
+    }
+    return switch (state) {
+      case "offline", "transport-offline", "dead" ->
+          disk.in(State.FAILED, "device " + name + " is offline" + why);
+      case "cancel", "deleted" -> Device.detached(name);
+      case "blocked", "created-blocked" ->
+          disk.in(State.WAITING, "device " + name + " is blocked" + why);
+      default ->
+          isSessionLost ? disk.in(State.WAITING, "device " + name + " is blocked" + why) : disk;
+    };
+  }
+
+  /** With native multipath, its parent is a subsystem. Otherwise it is the one controller. */
+  private Device nvme(Path home, Matcher namespace) throws IOException {
+    Path parent = Sysfs.target(home.resolve("device"));
+    if (CONTROLLER.matcher(name(parent)).matches()) {
+      return Device.of(home, "NVMe", List.of(controller(parent, home))).onAllParts();
+    }
+    List<Path> controllers = controllersBySubsystem.get(parent);
+    if (controllers == null) {
+      controllers =
+          list(parent, "").stream()
+              .filter(each -> CONTROLLER.matcher(name(each)).matches())
+              .toList();
+      controllersBySubsystem.put(parent, controllers);
+    }
+    var paths = new ArrayList<Device>();
+    boolean hasActivePath = false;
+    for (Path each : controllers) {
+      Path path =
+          each.resolve(namespace.group(1) + name(each).replace("nvme", "c") + namespace.group(2));
+      if (path.toFile().exists()) {
+        String access = text(path, "ana_state");
+        Device controller = controller(each, path);
+        paths.add(
+            access.equals("persistent-loss")
+                ? controller.in(State.FAILED, name(each) + " has lost the namespace")
+                : controller);
+        // A standby path is no fault, as long as another one is active.
+        hasActivePath |= controller.isUp() && (access.isEmpty() || access.endsWith("optimized"));
+      }
+    }
+    Device device = Device.of(home, "NVMe", paths);
+    device = paths.size() == 1 ? device.onAllParts() : device.onAnyPath();
+    return device.isUp() && !hasActivePath
+        ? device.in(State.WAITING, name(home) + " has only standby paths left")
+        : device;
+  }
+
+  /** The path is the block device that counts the requests through it. */
+  private static Device controller(Path home, Path path) throws IOException {
+    String state = text(home, "state");
+    String transport = text(home, "transport");
+    Device controller = Device.of(path, name(home), "NVMe controller, " + transport, List.of());
+    if (!transport.equals("pcie")) {
+      controller = controller.asLink(state.equals("live"));
+    }
+    String problem = "controller " + name(home) + " is " + (state.isEmpty() ? "gone" : state);
+    return switch (state) {
+      case "live" -> controller;
+      case "new", "connecting", "resetting" -> controller.in(State.WAITING, problem);
+      default -> controller.in(State.FAILED, problem);
+    };
+  }
+}

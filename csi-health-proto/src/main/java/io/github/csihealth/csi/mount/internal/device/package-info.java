@@ -1,0 +1,5 @@
+/** Block devices: their stack and counters in sysfs, the rules for redundancy, and direct reads. */
+@NullMarked
+package io.github.csihealth.csi.mount.internal.device;
+
+import org.jspecify.annotations.NullMarked;

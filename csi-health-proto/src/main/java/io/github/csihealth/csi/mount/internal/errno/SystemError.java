@@ -1,0 +1,87 @@
+package io.github.csihealth.csi.mount.internal.errno;
+
+import io.github.csihealth.csi.mount.MountFault;
+import io.github.csihealth.model.VolumeHealthReport;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The kinds of errno that matter here. Java exposes them only as the texts of glibc or musl. */
+public enum SystemError {
+  STALE("Stale file handle|Stale NFS file handle"),
+  DISCONNECTED(
+      ".*not connected|Host is (down|unreachable)|No route to host|.*[Cc]onnection (abort|reset|refused).*"
+          + "|.*timed out|Cannot send after .*shutdown|Network is (down|unreachable)|Link has been severed"),
+  IO("Input/output error|.*I/O error|Structure needs cleaning|Bad message|No data available"),
+  /** A SCSI or NVMe reservation excludes this host. */
+  RESERVED("Invalid exchange"),
+  NO_DEVICE("No such device.*|No medium found"),
+  NO_SPACE("No space left on device|.*[Qq]uota exceeded"),
+  READ_ONLY("Read-only file system"),
+  DENIED("Permission denied|Operation not permitted"),
+  UNSUPPORTED("Function not implemented|(Operation n|N)ot supported"),
+  /** Says nothing about the volume. */
+  OF_THIS_PROCESS(
+      ".*memory|Too many .*|Symbolic link loop|Not a directory|File ?name too long"
+          + "|Interrupted system call|File exists"),
+  /** From a server or from this process: only what worked before can tell. */
+  AMBIGUOUS(".*[Kk]ey .*|No such file or directory|Resource temporarily unavailable"),
+  /** Includes every translated text. */
+  OTHER("(?s).*");
+
+  private final Pattern texts;
+
+  SystemError(String texts) {
+    this.texts = Pattern.compile(texts);
+  }
+
+  public static SystemError of(IOException error) {
+    return Stream.of(values())
+        .filter(kind -> kind.texts.matcher(text(error)).matches())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** The text without the path, which would use up the 128 bytes of a CSI message. */
+  public static String text(IOException error) {
+    if (error instanceof AccessDeniedException) {
+      return "Permission denied";
+    }
+    if (error instanceof NoSuchFileException) {
+      return "No such file or directory";
+    }
+    if (error instanceof FileAlreadyExistsException) {
+      return "File exists";
+    }
+    String text = error instanceof FileSystemException file ? file.getReason() : error.getMessage();
+    if (text == null) {
+      return error.getClass().getSimpleName();
+    }
+    // For extended attributes, Java puts a sentence before it.
+    return text.startsWith("Unable to get size")
+        ? text.substring(text.lastIndexOf(": ") + 2)
+        : text;
+  }
+
+  /** What a failed read-only call says about a file system. */
+  public static VolumeHealthReport report(String call, IOException error) {
+    return report(call, error, false);
+  }
+
+  /** The same, for a call that the server or daemon may have allowed before. */
+  public static VolumeHealthReport report(String call, IOException error, boolean hasWorked) {
+    MountFault fault =
+        switch (of(error)) {
+          case STALE -> MountFault.STALE;
+          case DISCONNECTED -> MountFault.DISCONNECTED;
+          case IO, NO_DEVICE, RESERVED -> MountFault.UNREADABLE;
+          case OF_THIS_PROCESS -> MountFault.CHECK_FAILED;
+          default -> hasWorked ? MountFault.ACCESS_LOST : MountFault.CHECK_FAILED;
+        };
+    return fault.report(call + " failed: " + text(error));
+  }
+}

@@ -1,0 +1,164 @@
+package io.github.csihealth.csi.mount.internal.table;
+
+import com.google.common.base.Splitter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A line of {@code mountinfo}; see proc_pid_mountinfo(5).
+ *
+ * @param device the major and minor number, which identify the file system
+ * @param root the directory of the file system that is mounted
+ * @param source may hold credentials, so show only the {@link #share}
+ * @param flags the options of the superblock that have no value. The others may hold credentials
+ */
+public record Mount(
+    String id,
+    String parent,
+    String device,
+    String root,
+    String point,
+    boolean isReadOnly,
+    boolean isPropagated,
+    String type,
+    String source,
+    Set<String> flags) {
+
+  private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
+
+  /** The device number in the mount table is that of their disk, except for btrfs. */
+  private static final Set<String> ON_DISK =
+      Set.of(
+          "ext2", "ext3", "ext4", "xfs", "btrfs", "f2fs", "jfs", "vfat", "exfat", "ntfs3",
+          "fuseblk", "gfs2", "ocfs2");
+
+  private static final Set<String> OTHERWISE_LOCAL =
+      Set.of(
+          "tmpfs",
+          "ramfs",
+          "devtmpfs",
+          "hugetlbfs",
+          "rootfs",
+          "proc",
+          "sysfs",
+          "overlay",
+          "zfs",
+          "bcachefs",
+          "squashfs",
+          "erofs",
+          "iso9660",
+          "udf");
+
+  private static final Set<String> ON_NETWORK =
+      Set.of("nfs", "nfs4", "cifs", "smb3", "ceph", "lustre");
+
+  /** Each names itself in the subtype or in the source. */
+  private static final Pattern OBJECT_STORE_CLIENT =
+      Pattern.compile(
+          "(fuse\\.)?(mountpoint-s3|mount-s3|s3fs|goofys|geesefs|tigrisfs|gcsfuse|blobfuse2?|cloudfuse"
+              + "|rclone|ossfs2?|cosfs|obsfs|bosfs)");
+
+  /**
+   * A directory or device file, whichever mount shows it. The NFS mounts of one export differ only
+   * in their source.
+   */
+  public record Place(String device, String type, String source, String path) {}
+
+  static Mount parse(String line) throws IOException {
+    List<String> fields = Splitter.on(' ').splitToList(line);
+    int separator = fields.indexOf("-");
+    if (separator < 6 || separator + 3 >= fields.size()) {
+      throw new IOException("a line is not in the format of mountinfo");
+    }
+    return new Mount(
+        fields.get(0),
+        fields.get(1),
+        fields.get(2),
+        unescape(fields.get(3)),
+        unescape(fields.get(4)),
+        fields.get(5).startsWith("ro"),
+        fields.subList(6, separator).stream()
+            .anyMatch(tag -> tag.startsWith("shared:") || tag.startsWith("master:")),
+        fields.get(separator + 1),
+        unescape(fields.get(separator + 2)),
+        Splitter.on(',')
+            .splitToStream(fields.get(separator + 3))
+            .filter(option -> !option.contains("="))
+            .collect(Collectors.toUnmodifiableSet()));
+  }
+
+  private static String unescape(String field) {
+    return field.indexOf('\\') < 0
+        ? field
+        : ESCAPE
+            .matcher(field)
+            .replaceAll(
+                octal ->
+                    Matcher.quoteReplacement(
+                        Character.toString(Integer.parseInt(octal.group(1), 8))));
+  }
+
+  public boolean isAt(Path path) {
+    return point.equals(path.toString());
+  }
+
+  public Place place() {
+    return new Place(device, type, source, root);
+  }
+
+  /** The place of a path in this mount. */
+  public Place placeOf(Path path) {
+    return new Place(device, type, source, root + path.toString().substring(point.length()));
+  }
+
+  public boolean isSourceUnlinked() {
+    return root.endsWith("//deleted");
+  }
+
+  /** Whether the file system is read-only, whatever this mount of it says. */
+  public boolean isSuperblockReadOnly() {
+    return flags.contains("ro") || flags.contains("emergency_ro");
+  }
+
+  public boolean isOnDisk() {
+    return ON_DISK.contains(type);
+  }
+
+  public boolean isOnNetwork() {
+    return ON_NETWORK.contains(type);
+  }
+
+  /** Whether a server or a daemon decides what is allowed, and not only this kernel. */
+  public boolean isServed() {
+    return !isOnDisk() && !OTHERWISE_LOCAL.contains(type);
+  }
+
+  public boolean isFuse() {
+    return type.startsWith("fuse");
+  }
+
+  /** Each write is an upload, and the capacity is made up or that of a local cache. */
+  public boolean isObjectStore() {
+    return isFuse()
+        && (OBJECT_STORE_CLIENT.matcher(type).matches()
+            || OBJECT_STORE_CLIENT.matcher(source).matches());
+  }
+
+  /** The server and share of a network file system, without a user name or password. */
+  public String share() {
+    return source.replaceFirst("^(/*).*@", "$1");
+  }
+
+  public boolean isExt() {
+    return type.equals("ext4") || type.equals("ext3");
+  }
+
+  public boolean isNfs() {
+    return type.startsWith("nfs");
+  }
+}

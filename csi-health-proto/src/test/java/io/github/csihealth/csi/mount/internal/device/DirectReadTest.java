@@ -1,0 +1,93 @@
+package io.github.csihealth.csi.mount.internal.device;
+
+import static com.google.common.util.concurrent.Uninterruptibles.awaitUninterruptibly;
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DirectReadTest {
+
+  private static final int BLOCK = 64 << 10;
+
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final CountDownLatch devicesRespond = new CountDownLatch(1);
+
+  @AfterEach
+  void endReads() {
+    devicesRespond.countDown();
+    threads.shutdown();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void noReadChangesTheBufferOfOneThatHangs(boolean hangsInItsRetry) throws Exception {
+    var hungReads = new ArrayList<Future<?>>();
+    for (byte disk = 1; disk <= 20; disk++) {
+      hungReads.add(startHungRead(disk, hangsInItsRetry));
+      DirectRead.readBlock((buffer, position) -> buffer.put(blockOf((byte) 0)), 0);
+    }
+
+    devicesRespond.countDown();
+
+    assertThat(hungReads).allSatisfy(read -> assertThat(read).succeedsWithin(1, MINUTES));
+  }
+
+  @Test
+  void eachAttemptGetsAWholeAlignedBlock() {
+    assertThatIOException()
+        .isThrownBy(
+            () ->
+                DirectRead.readBlock(
+                    (buffer, position) -> {
+                      assertThat(buffer.remaining()).isEqualTo(BLOCK);
+                      assertThat(buffer.alignmentOffset(buffer.position(), BLOCK)).isZero();
+                      buffer.put((byte) 1);
+                      throw new IOException("Input/output error");
+                    },
+                    0));
+  }
+
+  /** Like the kernel, the read verifies the data in its buffer when the device responds. */
+  private Future<?> startHungRead(byte disk, boolean failsOnce) throws InterruptedException {
+    var hangs = new CountDownLatch(1);
+    var fails = new AtomicBoolean(failsOnce);
+    DirectRead.Source device =
+        (buffer, position) -> {
+          if (fails.getAndSet(false)) {
+            throw new IOException("Input/output error");
+          }
+          buffer.put(blockOf(disk));
+          hangs.countDown();
+          awaitUninterruptibly(devicesRespond);
+          assertThat(buffer.flip()).isEqualTo(ByteBuffer.wrap(blockOf(disk)));
+        };
+    Future<?> read =
+        threads.submit(
+            () -> {
+              DirectRead.readBlock(device, 0);
+              return null;
+            });
+    assertThat(hangs.await(1, MINUTES)).isTrue();
+    return read;
+  }
+
+  private static byte[] blockOf(byte value) {
+    byte[] block = new byte[BLOCK];
+    Arrays.fill(block, value);
+    return block;
+  }
+}
