@@ -2,40 +2,20 @@ package io.github.csihealth.csi;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.FluentIterable;
-import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
-import io.github.csihealth.csi.internal.poll.Audit;
-import io.github.csihealth.csi.internal.poll.Capabilities;
-import io.github.csihealth.csi.internal.poll.GetCalls;
-import io.github.csihealth.csi.internal.poll.HealthRpcs;
-import io.github.csihealth.csi.internal.poll.ListCalls;
-import io.github.csihealth.csi.internal.poll.ListSchedule;
-import io.github.csihealth.csi.internal.poll.MissingVolumes;
+import io.github.csihealth.csi.internal.poll.ControllerPoller;
 import io.github.csihealth.csi.internal.poll.Options;
-import io.github.csihealth.csi.internal.poll.PollOrder;
-import io.github.csihealth.csi.internal.poll.Problems;
-import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.model.Alpha;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.reconcile.ProvenHealth;
 import io.grpc.Channel;
-import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Polls the controller plugin of a CSI driver for the health of its volumes. Depending on the
@@ -62,34 +42,14 @@ import java.util.stream.Stream;
 @Alpha("the health calls are alpha in CSI v1.14")
 public final class HealthPoller {
 
-  /**
-   * The input of one poll. Its volumes are a view that may have duplicates, as a copy is costly.
-   */
-  private record Poll(
-      HealthRpcs generation,
-      boolean canList,
-      FluentIterable<String> volumes,
-      Collection<String> unhealthy,
-      Duration spread) {}
-
   private final Channel channel;
   private final Options options;
-  private final Problems problems = new Problems();
-  private final ListCalls listCalls;
-  private final PollOrder<String> turns = new PollOrder<>();
-  private final ProvenHealth health = new ProvenHealth();
-  private final ListSchedule listSchedule = new ListSchedule();
-  private final MissingVolumes missing;
-  private final Audit audit = new Audit();
-  private boolean lists;
-  private Predicate<String> confirmed = volume -> false;
-  private Optional<String> problem = Optional.empty();
+  private final ControllerPoller poller;
 
   private HealthPoller(Channel channel, Options options) {
     this.channel = channel;
     this.options = options;
-    this.missing = new MissingVolumes(options.isCentral());
-    this.listCalls = new ListCalls(ControllerGrpc.newBlockingStub(channel), options, problems);
+    this.poller = new ControllerPoller(channel, options);
   }
 
   /** Returns a poller for the driver on this channel, with a timeout of 15 seconds per call. */
@@ -206,17 +166,7 @@ public final class HealthPoller {
    */
   public Map<String, VolumeHealthReport> poll(
       Collection<String> volumes, Collection<String> unhealthy) {
-    return poll(volumes, unhealthy, options.spread());
-  }
-
-  private Map<String, VolumeHealthReport> poll(
-      Collection<String> volumes, Collection<String> unhealthy, Duration spread) {
-    confirmed = volume -> false;
-    try {
-      return ask(volumes, unhealthy, spread);
-    } finally {
-      problem = problems.end();
-    }
+    return poller.poll(volumes, unhealthy, options.spread());
   }
 
   /**
@@ -225,201 +175,7 @@ public final class HealthPoller {
    */
   public Map<String, VolumeHealthReport> pollNow(
       Collection<String> volumes, Collection<String> unhealthy) {
-    return poll(volumes, unhealthy, Duration.ZERO);
-  }
-
-  private Map<String, VolumeHealthReport> ask(
-      Collection<String> volumes, Collection<String> unhealthy, Duration spread) {
-    Set<Integer> capabilities;
-    try {
-      capabilities = Capabilities.ofController(channel, options.deadline());
-    } catch (StatusRuntimeException e) {
-      problems.add("ControllerGetCapabilities", e.getStatus());
-      return told(health.failed(Map.of(), unhealthy));
-    }
-    HealthRpcs generation = HealthRpcs.of(capabilities);
-    lists = capabilities.contains(generation.listCapability);
-    boolean gets = capabilities.contains(generation.getCapability);
-    if (!gets && !(lists && generation.listsAll)) {
-      problems.add(
-          lists
-              ? "the driver offers LIST_VOLUME_HEALTH without GET_VOLUME_HEALTH, which the CSI"
-                  + " specification forbids"
-              : "the driver does not offer GET_VOLUME_HEALTH");
-      return ImmutableMap.of();
-    }
-    var poll =
-        new Poll(
-            generation,
-            lists,
-            FluentIterable.from(lists ? Iterables.concat(volumes, unhealthy) : volumes),
-            unhealthy,
-            spread);
-    missing.retain(poll.volumes);
-    if (!lists || (gets && !listSchedule.next())) {
-      return pollEach(poll);
-    }
-    ListCalls.Result list = listCalls.list(generation);
-    if (list.outcome() == ListCalls.Outcome.COMPLETE) {
-      return gets ? completeByGet(poll, list) : useListAlone(poll, list.reports());
-    }
-    return gets
-            && list.outcome() == ListCalls.Outcome.FAILED
-            && !Thread.currentThread().isInterrupted()
-        ? fallBack(poll, list.reports())
-        : told(health.failed(list.reports(), Map.of(), poll.volumes.toSet(), unhealthy));
-  }
-
-  private Map<String, VolumeHealthReport> useListAlone(
-      Poll poll, Map<String, VolumeHealthReport> list) {
-    poll.volumes
-        .filter(volume -> !list.containsKey(volume))
-        .toSet()
-        .forEach(volume -> problems.add("no report", "the driver lists none", volume));
-    return confirm(health.completed(told(list), Map.of(), List.of()));
-  }
-
-  /** Calls for the volumes that a complete list leaves in doubt. */
-  private Map<String, VolumeHealthReport> completeByGet(Poll poll, ListCalls.Result list) {
-    if (listSchedule.isFailing()) {
-      turns.resetBackoff(); // An outage has ended. Its failures must not delay recoveries.
-    }
-    boolean listsAll = poll.generation.listsAll;
-    missing.listed(poll.volumes, list, poll.generation);
-    Map<String, VolumeHealthReport> listed = told(list.reports());
-    // If healthy volumes are listed too, one that is omitted may have any health.
-    Set<String> inDoubt =
-        Stream.concat(
-                poll.unhealthy.stream(), listsAll ? poll.volumes.stream() : missing.suspects())
-            .filter(volume -> !listed.containsKey(volume))
-            .collect(ImmutableSet.toImmutableSet());
-    // Some drivers list all volumes, but tell the health only if they are asked for one.
-    lists = !listsAll || inDoubt.size() <= listed.size();
-    boolean audits = options.isCentral() && !listsAll;
-    Set<String> audited =
-        audits
-            ? audit.next(
-                poll.volumes.stream()
-                    .filter(volume -> !listed.containsKey(volume) && !inDoubt.contains(volume)))
-            : Set.of();
-    GetCalls.Result<String> responses = get(poll, inDoubt, audited);
-    audit.completed(audited, responses);
-    boolean foundAny = !list.isEmpty() || !responses.reports().isEmpty();
-    listSchedule.completed(!listsAll || !listed.isEmpty() || !foundAny);
-    if (!responses.notFound().isEmpty()) {
-      // A list of only unhealthy volumes does not show that the backend can find the audited ones.
-      boolean foundOthers =
-          audits
-              ? !responses.reports().isEmpty() || listed.containsValue(VolumeHealthReport.HEALTHY)
-              : foundAny;
-      missing.notFound(responses.notFound(), foundOthers);
-    }
-
-    // Healthy audited volumes are left out, so that the result does not vary with the sample.
-    Map<String, VolumeHealthReport> found =
-        Maps.filterEntries(
-            responses.reports(),
-            entry -> inDoubt.contains(entry.getKey()) || !entry.getValue().isHealthy());
-    Map<String, VolumeHealthReport> reports =
-        health.completed(
-            listed,
-            found,
-            listsAll ? List.of() : Sets.difference(responses.unimplemented(), audited));
-    told(Maps.filterKeys(reports, responses.unimplemented()::contains));
-    Set<String> omitted =
-        Maps.filterValues(found, report -> !report.conditions().isEmpty()).keySet();
-    // A list that omits one unhealthy volume does not prove that the others are healthy.
-    boolean provesAbsent = !listsAll && (!audits || omitted.isEmpty());
-    if (audits) {
-      omitted.forEach(volume -> problems.add("the list", "it omits an unhealthy volume", volume));
-    }
-    Set<String> unproven = Sets.union(inDoubt, responses.notFound());
-    confirmed =
-        volume ->
-            reports.containsKey(volume)
-                || responses.reports().containsKey(volume)
-                || (provesAbsent && !unproven.contains(volume));
-    return reports;
-  }
-
-  /** Calls for each volume after a list that failed with this part. */
-  private Map<String, VolumeHealthReport> fallBack(
-      Poll poll, Map<String, VolumeHealthReport> part) {
-    listSchedule.failed();
-    Map<String, VolumeHealthReport> responses = confirm(getEach(poll));
-    lists = responses.isEmpty();
-    Map<String, VolumeHealthReport> reports =
-        health.failed(part, responses, poll.volumes.toSet(), poll.unhealthy);
-    told(Maps.filterKeys(reports, volume -> !responses.containsKey(volume)));
-    return reports;
-  }
-
-  private Map<String, VolumeHealthReport> pollEach(Poll poll) {
-    return confirm(health.completed(ImmutableMap.of(), getEach(poll), List.of()));
-  }
-
-  private Map<String, VolumeHealthReport> getEach(Poll poll) {
-    lists = false;
-    GetCalls.Result<String> responses = get(poll, poll.volumes.toSet(), Set.of());
-    boolean foundAny = !responses.reports().isEmpty();
-    // While lists fail, NOT_FOUND proves nothing, and they back off only if Get replaces them.
-    boolean needsList =
-        listSchedule.isFailing() ? !foundAny : missing.notFound(responses.notFound(), foundAny);
-    if (needsList) {
-      listSchedule.listInNextPoll();
-    }
-    return responses.reports();
-  }
-
-  private Map<String, VolumeHealthReport> confirm(Map<String, VolumeHealthReport> reports) {
-    confirmed = reports::containsKey;
-    return reports;
-  }
-
-  /** Of audited volumes, only bad news is passed on: the list vouches for the rest. */
-  private GetCalls.Result<String> get(Poll poll, Set<String> volumes, Set<String> audited) {
-    BiConsumer<String, VolumeHealthReport> onReport =
-        (volume, report) -> {
-          if (!audited.contains(volume) || !report.isHealthy()) {
-            tell(volume, report);
-          }
-        };
-    Options calls =
-        options.withOnFailure(
-            volume -> {
-              if (!audited.contains(volume)) {
-                tellFailure(volume);
-              }
-            });
-    GetCalls.Result<String> responses =
-        new GetCalls<>(poll.generation.getRpc(channel, options), calls, turns, problems, onReport)
-            .get(Sets.union(volumes, audited), lists ? Duration.ZERO : poll.spread);
-    if (poll.canList) {
-      missing.found(responses.reports().keySet(), poll.generation);
-    }
-    return responses;
-  }
-
-  private Map<String, VolumeHealthReport> told(Map<String, VolumeHealthReport> reports) {
-    reports.forEach(this::tell);
-    return reports;
-  }
-
-  private void tell(String volume, VolumeHealthReport report) {
-    missing.reported(volume);
-    try {
-      options.onReport().accept(volume, report);
-    } catch (RuntimeException e) {
-      problems.add("onReport", e, volume);
-    }
-  }
-
-  private void tellFailure(String volume) {
-    try {
-      options.onFailure().accept(volume);
-    } catch (RuntimeException e) {
-      problems.add("onFailure", e, volume);
-    }
+    return poller.poll(volumes, unhealthy, Duration.ZERO);
   }
 
   /**
@@ -431,7 +187,7 @@ public final class HealthPoller {
    * no report, but is confirmed.
    */
   public boolean isConfirmed(String volumeHandle) {
-    return confirmed.test(volumeHandle);
+    return poller.isConfirmed(volumeHandle);
   }
 
   /**
@@ -443,7 +199,7 @@ public final class HealthPoller {
    * not have been seen. It stays missing until the driver reports its health again.
    */
   public Set<String> missingVolumes() {
-    return missing.missing();
+    return poller.missingVolumes();
   }
 
   /**
@@ -451,7 +207,7 @@ public final class HealthPoller {
    * was complete. The secrets that the poll sent are redacted.
    */
   public Optional<String> problem() {
-    return problem;
+    return poller.problem();
   }
 
   /**
@@ -465,6 +221,6 @@ public final class HealthPoller {
    * the state of this one.
    */
   public boolean lists() {
-    return lists;
+    return poller.lists();
   }
 }

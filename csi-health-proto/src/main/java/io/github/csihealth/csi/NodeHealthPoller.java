@@ -87,7 +87,7 @@ public final class NodeHealthPoller {
   private final Options options;
   private final Supplier<Map<String, String>> secrets;
   private final Problems problems = new Problems();
-  private final PollOrder<Volume> turns = new PollOrder<>();
+  private final PollOrder<Volume> order = new PollOrder<>();
   private boolean offersVolumeHealth = true;
   private boolean offersStorageHealth = true;
 
@@ -156,7 +156,7 @@ public final class NodeHealthPoller {
         new GetCalls<>(
                 calls.volumeRpc(sent.orElse(Map.of())),
                 options,
-                turns,
+                order,
                 problems,
                 (volume, report) -> {})
             .get(offersVolumeHealth ? volumes : List.of(), Duration.ZERO);

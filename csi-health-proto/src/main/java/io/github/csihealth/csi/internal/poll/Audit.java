@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * Picks a few unlisted volumes per poll to check that they exist: a health list omits healthy and
  * deleted volumes alike.
  */
-public final class Audit {
+final class Audit {
 
   private static final int MAX_VOLUMES = 32;
 
@@ -27,7 +27,7 @@ public final class Audit {
    * The next volumes in alphabetical order, wrapping around. Only one until calls are known to
    * work.
    */
-  public Set<String> next(Stream<String> unlisted) {
+  Set<String> next(Stream<String> unlisted) {
     if (skips > 0) {
       skips--;
       return Set.of();
@@ -41,7 +41,7 @@ public final class Audit {
   }
 
   /** Takes the responses to all per-volume calls of the poll. */
-  public void completed(Set<String> audited, GetCalls.Result<String> responses) {
+  void completed(Set<String> audited, GetCalls.Result<String> responses) {
     if (!responses.reports().isEmpty() || !responses.notFound().isEmpty()) {
       callsWork = true;
       skips = 0;

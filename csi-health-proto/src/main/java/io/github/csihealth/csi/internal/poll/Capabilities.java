@@ -23,7 +23,7 @@ public final class Capabilities {
 
   private Capabilities() {}
 
-  public static Set<Integer> ofController(Channel channel, Deadline deadline) {
+  static Set<Integer> ofController(Channel channel, Deadline deadline) {
     return call(
             channel,
             deadline,

@@ -28,15 +28,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one poll that ask for single volumes. Each of them ends within the poll, so that no
- * answer can come too late.
+ * The per-volume calls of one poll. Each ends within the poll, so that no response arrives late.
  *
  * @param <V> what a call is about: a volume handle, or a volume at one of its paths
  */
 public final class GetCalls<V> {
 
-  /** Calls without an answer that one poll takes, for each call that may run at the same time. */
-  private static final long MAX_SILENCE = 4;
+  /** How many unanswered calls a poll tolerates, as a multiple of {@link Options#maxCalls}. */
+  private static final long MAX_UNANSWERED = 4;
 
   /** Starts a call. Its result is empty if the response has no health. */
   public interface Sender<V> {
@@ -60,7 +59,7 @@ public final class GetCalls<V> {
 
   private final Rpc<V> rpc;
   private final Options options;
-  private final PollOrder<V> turns;
+  private final PollOrder<V> order;
   private final Problems problems;
   private final BiConsumer<V, VolumeHealthReport> onReport;
 
@@ -72,31 +71,31 @@ public final class GetCalls<V> {
   private final Set<V> notFound = new HashSet<>();
 
   /** The ids of the volumes whose call got no response. The driver may still be working on it. */
-  private final Set<String> silent = new HashSet<>();
+  private final Set<String> unanswered = new HashSet<>();
 
-  private int silentInARow;
+  private int unansweredInARow;
   private boolean isBusy;
 
   public GetCalls(
       Rpc<V> rpc,
       Options options,
-      PollOrder<V> turns,
+      PollOrder<V> order,
       Problems problems,
       BiConsumer<V, VolumeHealthReport> onReport) {
     this.rpc = rpc;
     this.options = options;
-    this.turns = turns;
+    this.order = order;
     this.problems = problems;
     this.onReport = onReport;
   }
 
   /**
-   * Asks for these volumes.
+   * Calls the driver for each of these volumes, and blocks until all calls have ended.
    *
    * @param spread the time over which the calls are spread
    */
   public Result<V> get(Collection<V> volumes, Duration spread) {
-    waiting = turns.next(volumes);
+    waiting = order.next(volumes);
     long pause = spread.toNanos() / Math.max(1, waiting.size());
     Deadline next = Deadline.after(0, NANOSECONDS);
     try {
@@ -113,35 +112,35 @@ public final class GetCalls<V> {
           end(call);
         }
       }
-      notAsked(waiting, isBusy ? "the driver is busy" : "the driver does not respond");
+      reportSkipped(waiting, isBusy ? "the driver is busy" : "the driver does not respond");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       running.values().forEach(call -> waiting.addFirst(call.volume));
-      notAsked(waiting, "the poll was interrupted");
+      reportSkipped(waiting, "the poll was interrupted");
     } finally {
       running.values().forEach(call -> call.response.cancel(true));
     }
-    turns.notReached(waiting);
-    notAsked(turns.resting(), "its last calls failed");
+    order.notReached(waiting);
+    reportSkipped(order.skipped(), "its last calls failed");
     return new Result<>(reports, unimplemented, notFound);
   }
 
   private boolean mayCall() {
     return running.size() < options.maxCalls()
-        && silentInARow < options.maxCalls()
-        && silent.size() < MAX_SILENCE * options.maxCalls()
+        && unansweredInARow < options.maxCalls()
+        && unanswered.size() < MAX_UNANSWERED * options.maxCalls()
         && !isBusy
         && nextVolume().isPresent();
   }
 
-  private void notAsked(Collection<V> volumes, String why) {
+  private void reportSkipped(Collection<V> volumes, String why) {
     volumes.forEach(volume -> problems.add("no report", why, id(volume)));
   }
 
   /** CSI allows one call at a time for a volume, at however many paths it is published. */
   private Optional<V> nextVolume() {
     for (V volume : waiting) {
-      if (!running.containsKey(id(volume)) && !silent.contains(id(volume))) {
+      if (!running.containsKey(id(volume)) && !unanswered.contains(id(volume))) {
         return Optional.of(volume);
       }
     }
@@ -176,16 +175,16 @@ public final class GetCalls<V> {
       fail(call.volume, Status.fromThrowable(e));
       return;
     }
-    silentInARow = 0;
+    unansweredInARow = 0;
     String fault = fault(id(call.volume), answer);
     if (fault == null) {
-      turns.answered(call.volume);
+      order.succeeded(call.volume);
       VolumeHealth health = new RedactedHealth(call.secrets).of(answer.orElseThrow());
       VolumeHealthReport report = HealthMapping.toReport(health);
       reports.put(call.volume, report);
       onReport.accept(call.volume, report);
     } else {
-      turns.failed(call.volume);
+      order.failed(call.volume);
       problems.add(rpc.name, fault, id(call.volume));
       options.onFailure().accept(id(call.volume));
     }
@@ -205,10 +204,10 @@ public final class GetCalls<V> {
     options.onFailure().accept(id(volume));
     Failure failure = Failure.of(status);
     if (failure == Failure.NO_ANSWER) {
-      silent.add(id(volume));
-      silentInARow++;
+      unanswered.add(id(volume));
+      unansweredInARow++;
     } else {
-      silentInARow = 0;
+      unansweredInARow = 0;
     }
     isBusy |= failure == Failure.BUSY;
     if (failure == Failure.NOT_FOUND) {
@@ -217,7 +216,7 @@ public final class GetCalls<V> {
     if (failure == Failure.NOT_IMPLEMENTED) {
       unimplemented.add(volume); // This costs the storage system nothing, so it is no failure.
     } else {
-      turns.failed(volume);
+      order.failed(volume);
     }
   }
 }

@@ -21,10 +21,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The calls by which a driver tells the health of its volumes. The older calls are made and
- * answered in the messages of the newer ones, so that all else is the same.
+ * The two generations of a controller plugin's health RPCs. The older one is adapted to the
+ * messages of the newer one, so that callers handle both alike.
  */
-public enum HealthRpcs {
+enum HealthRpcs {
 
   /** Since CSI v1.13. */
   VOLUME_HEALTH(
@@ -104,12 +104,12 @@ public enum HealthRpcs {
   private static final int HAS_VOLUME_CONDITION = 11;
 
   final String listName;
-  public final int listCapability;
+  final int listCapability;
   final String getName;
-  public final int getCapability;
+  final int getCapability;
 
   /** Whether lists name healthy volumes too, so that a missing volume is not a healthy one. */
-  public final boolean listsAll;
+  final boolean listsAll;
 
   /** Whether the requests have a field for secrets. */
   final boolean hasSecrets;
@@ -130,7 +130,7 @@ public enum HealthRpcs {
   }
 
   /** The calls to make to a driver: the newer ones, unless it offers only the older ones. */
-  public static HealthRpcs of(Set<Integer> capabilities) {
+  static HealthRpcs of(Set<Integer> capabilities) {
     return capabilities.contains(HAS_VOLUME_CONDITION)
             && !capabilities.contains(VOLUME_HEALTH.listCapability)
             && !capabilities.contains(VOLUME_HEALTH.getCapability)
@@ -138,7 +138,7 @@ public enum HealthRpcs {
         : VOLUME_HEALTH;
   }
 
-  public GetCalls.Rpc<String> getRpc(Channel channel, Options options) {
+  GetCalls.Rpc<String> getRpc(Channel channel, Options options) {
     var controller = ControllerGrpc.newFutureStub(channel);
     return new GetCalls.Rpc<>(
         getName,

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Fetches the pages of a list. */
-public final class ListCalls {
+final class ListCalls {
 
   static final int MAX_PAGE_SIZE = 1000;
 
@@ -28,13 +28,13 @@ public final class ListCalls {
   private final ListedHealth listed = new ListedHealth();
   private int pageSize = MAX_PAGE_SIZE;
 
-  public ListCalls(ControllerBlockingStub controller, Options options, Problems problems) {
+  ListCalls(ControllerBlockingStub controller, Options options, Problems problems) {
     this.controller = controller;
     this.options = options;
     this.problems = problems;
   }
 
-  public enum Outcome {
+  enum Outcome {
     COMPLETE,
     FAILED,
     THROTTLED
@@ -46,7 +46,7 @@ public final class ListCalls {
    * @param reports by volume id. The same map as last time if nothing changed
    * @param withoutHealth the other volumes that a complete list names
    */
-  public record Result(
+  record Result(
       ImmutableMap<String, VolumeHealthReport> reports,
       Set<String> withoutHealth,
       Outcome outcome) {
@@ -60,7 +60,7 @@ public final class ListCalls {
           && withoutHealth.equals(other.withoutHealth);
     }
 
-    public boolean isEmpty() {
+    boolean isEmpty() {
       return reports.isEmpty() && withoutHealth.isEmpty();
     }
   }
@@ -69,10 +69,10 @@ public final class ListCalls {
    * Lists all volumes. If a token expires, the list starts again once. If a page is too large for a
    * message, the list starts again with smaller ones.
    */
-  public Result list(HealthRpcs generation) {
+  Result list(HealthRpcs rpcs) {
     Map<String, String> secrets;
     try {
-      secrets = generation.hasSecrets ? Map.copyOf(options.listSecrets().get()) : Map.of();
+      secrets = rpcs.hasSecrets ? Map.copyOf(options.listSecrets().get()) : Map.of();
     } catch (RuntimeException e) {
       problems.add("the secrets for lists", e);
       return new Result(ImmutableMap.of(), Set.of(), Outcome.FAILED);
@@ -88,11 +88,11 @@ public final class ListCalls {
       String token = "";
       try {
         do {
-          var page = page(generation, token, secrets, withoutHealth::add);
+          var page = page(rpcs, token, secrets, withoutHealth::add);
           page.getEntriesList().forEach(health -> listed.add(redacted.of(health)));
           token = page.getNextToken();
           if (!token.isEmpty() && (!tokens.add(token) || tokens.size() >= MAX_PAGES)) {
-            problems.add(generation.listName, "pagination does not terminate");
+            problems.add(rpcs.listName, "pagination does not terminate");
             return new Result(listed.abandon(), Set.of(), Outcome.FAILED);
           }
         } while (!token.isEmpty());
@@ -104,7 +104,7 @@ public final class ListCalls {
         } else if (status.getCode() == Status.Code.ABORTED && !token.isEmpty() && !hasExpired) {
           hasExpired = true;
         } else {
-          problems.add(generation.listName, status);
+          problems.add(rpcs.listName, status);
           return new Result(
               listed.abandon(),
               Set.of(),
@@ -115,14 +115,11 @@ public final class ListCalls {
   }
 
   private ControllerListVolumeHealthResponse page(
-      HealthRpcs generation,
-      String token,
-      Map<String, String> secrets,
-      Consumer<String> withoutHealth) {
+      HealthRpcs rpcs, String token, Map<String, String> secrets, Consumer<String> withoutHealth) {
     if (Thread.currentThread().isInterrupted()) {
       throw Status.CANCELLED.withDescription("the poll was interrupted").asRuntimeException();
     }
-    return generation.list(
+    return rpcs.list(
         controller.withDeadline(options.deadline()),
         ControllerListVolumeHealthRequest.newBuilder()
             .setMaxEntries(pageSize)

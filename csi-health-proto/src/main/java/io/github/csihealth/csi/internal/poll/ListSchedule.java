@@ -3,7 +3,7 @@ package io.github.csihealth.csi.internal.poll;
 import com.google.common.math.IntMath;
 
 /** Decides which polls skip the list, because it fails or carries no health. */
-public final class ListSchedule {
+final class ListSchedule {
 
   /** An upgraded driver may list health, and new volumes must be listed once to be missed later. */
   private static final int SKIPS_WITHOUT_HEALTH = 60;
@@ -12,27 +12,27 @@ public final class ListSchedule {
   private int skips;
 
   /** Begins a poll, and returns whether it lists. */
-  public boolean next() {
+  boolean next() {
     boolean isDue = skips == 0;
     skips = Math.max(0, skips - 1);
     return isDue;
   }
 
-  public void completed(boolean carriesHealth) {
+  void completed(boolean carriesHealth) {
     failures = 0;
     skips = carriesHealth ? 0 : SKIPS_WITHOUT_HEALTH;
   }
 
-  public void failed() {
+  void failed() {
     failures = IntMath.saturatedAdd(failures, 1);
-    skips = PollOrder.restAfter(failures);
+    skips = PollOrder.skipsAfter(failures);
   }
 
-  public boolean isFailing() {
+  boolean isFailing() {
     return failures > 0;
   }
 
-  public void listInNextPoll() {
+  void listInNextPoll() {
     skips = 0;
   }
 }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * Decides which volumes were deleted on the backend. NOT_FOUND alone is no proof: some drivers
  * return it for backend errors, and a per-node controller for the volumes of other nodes.
  */
-public final class MissingVolumes {
+final class MissingVolumes {
 
   private static final int NOT_FOUND_AS_PROOF = 2;
 
@@ -44,12 +44,12 @@ public final class MissingVolumes {
   /** Whether the last list can testify against a volume that this poller has never seen. */
   private boolean coversUnseen;
 
-  public MissingVolumes(boolean isCentral) {
+  MissingVolumes(boolean isCentral) {
     this.isCentral = isCentral;
   }
 
   /** Forgets the volumes that are no longer polled. */
-  public void retain(FluentIterable<String> volumes) {
+  void retain(FluentIterable<String> volumes) {
     for (Set<String> tracked : List.of(suspects.keySet(), seen, neverListed)) {
       if (!tracked.isEmpty()) {
         tracked.retainAll(volumes.filter(tracked::contains).toSet());
@@ -58,7 +58,7 @@ public final class MissingVolumes {
   }
 
   /** Records a complete list. */
-  public void listed(FluentIterable<String> volumes, ListCalls.Result next, HealthRpcs generation) {
+  void listed(FluentIterable<String> volumes, ListCalls.Result next, HealthRpcs rpcs) {
     if (!next.namesTheSame(list)) {
       for (String volume : volumes) {
         if (list.names(volume) && !next.names(volume)) {
@@ -71,17 +71,16 @@ public final class MissingVolumes {
     suspects.forEach((volume, evidence) -> evidence.isUnlisted = !next.names(volume));
     seen.removeIf(next::names);
     neverListed.removeIf(next::names);
-    coversUnseen =
-        isCentral && (!generation.listsAll || next.isEmpty() || volumes.anyMatch(next::names));
+    coversUnseen = isCentral && (!rpcs.listsAll || next.isEmpty() || volumes.anyMatch(next::names));
   }
 
   /** Records the volumes whose own call succeeded. */
-  public void found(Set<String> volumes, HealthRpcs generation) {
+  void found(Set<String> volumes, HealthRpcs rpcs) {
     for (String volume : volumes) {
       if (!wasSeen(volume)) {
-        if (generation.listsAll && isCentral) {
+        if (rpcs.listsAll && isCentral) {
           neverListed.add(volume);
-        } else if (!generation.listsAll && !isCentral) {
+        } else if (!rpcs.listsAll && !isCentral) {
           seen.add(volume);
         }
       }
@@ -99,11 +98,11 @@ public final class MissingVolumes {
   /**
    * The unlisted volumes that have left the list, or were not found, and have had no report since.
    */
-  public Stream<String> suspects() {
+  Stream<String> suspects() {
     return having(evidence -> evidence.isUnlisted);
   }
 
-  public void reported(String volume) {
+  void reported(String volume) {
     if (!suspects.isEmpty()) {
       suspects.remove(volume);
     }
@@ -116,7 +115,7 @@ public final class MissingVolumes {
    *     outage is more likely
    * @return whether a volume has just reached the count at which a current list decides
    */
-  public boolean notFound(Set<String> volumes, boolean foundOthers) {
+  boolean notFound(Set<String> volumes, boolean foundOthers) {
     List<Evidence> notFound =
         volumes.stream()
             .filter(this::shouldExist)
@@ -133,7 +132,7 @@ public final class MissingVolumes {
     return needsList;
   }
 
-  public Set<String> missing() {
+  Set<String> missing() {
     return having(evidence -> evidence.isMissing).collect(ImmutableSet.toImmutableSet());
   }
 

@@ -14,12 +14,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * How a poller asks a driver.
+ * The options of a poller.
  *
  * @param timeout how long a call may take
  * @param maxCalls how many calls there may be at the same time
  * @param spread the time over which the calls of a poll without lists are spread
- * @param secrets the secrets to send when one volume is asked for
+ * @param secrets the secrets to send with a per-volume call
  * @param listSecrets the secrets to send with lists
  * @param onReport takes each report as soon as it is certain
  * @param onFailure takes each volume whose own call has failed

@@ -13,48 +13,48 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which volumes to ask for in a poll, and in which order. Those that were not reached last time
- * come first, and those whose last call failed come last. If a volume fails again and again, it is
- * left out of more and more polls.
+ * Decides which volumes a poll calls the driver for, and in which order. Those that the last poll
+ * did not reach come first, and those whose last call failed come last. A volume that keeps failing
+ * is skipped with exponential backoff.
  */
 public final class PollOrder<V> {
 
   private static final int MAX_DOUBLINGS = 3;
 
   /**
-   * @param inARow how many calls for a volume have failed since one was answered
-   * @param rest how many polls will leave the volume out
+   * @param inARow how many calls for a volume have failed since one succeeded
+   * @param skips how many polls will skip the volume
    */
-  private record Failures(int inARow, int rest) {
+  private record Failures(int inARow, int skips) {
 
     static final Failures NONE = new Failures(0, 0);
 
     Failures next() {
       int count = IntMath.saturatedAdd(inARow, 1);
-      return new Failures(count, restAfter(count));
+      return new Failures(count, skipsAfter(count));
     }
 
-    Failures rested() {
-      return new Failures(inARow, rest - 1);
+    Failures afterSkip() {
+      return new Failures(inARow, skips - 1);
     }
   }
 
-  /** Of the volumes whose last call failed. */
+  /** Has an entry for each volume whose last call failed. */
   private final Map<V, Failures> failures = new HashMap<>();
 
   private List<V> notReached = List.of();
-  private final List<V> resting = new ArrayList<>();
+  private final List<V> skipped = new ArrayList<>();
 
   /** How many polls skip a call after this many failures in a row: 0, 1, 3, then 7. */
-  static int restAfter(int failures) {
+  static int skipsAfter(int failures) {
     return (1 << Math.min(failures - 1, MAX_DOUBLINGS)) - 1;
   }
 
-  /** Begins a poll for these volumes, and returns those to ask for in their order. */
+  /** Begins a poll for these volumes, and returns those to call for, in order. */
   Deque<V> next(Collection<V> volumes) {
     Set<V> wanted = new HashSet<>(volumes);
     failures.keySet().retainAll(wanted);
-    resting.clear();
+    skipped.clear();
     var inOrder = new LinkedHashSet<>(notReached);
     inOrder.retainAll(wanted);
     inOrder.addAll(volumes);
@@ -64,27 +64,27 @@ public final class PollOrder<V> {
       Failures failed = failures.get(volume);
       if (failed == null) {
         next.add(volume);
-      } else if (failed.rest == 0) {
+      } else if (failed.skips == 0) {
         last.add(volume);
       } else {
-        failures.put(volume, failed.rested());
-        resting.add(volume);
+        failures.put(volume, failed.afterSkip());
+        skipped.add(volume);
       }
     }
     next.addAll(last);
     return next;
   }
 
-  /** The volumes that this poll leaves out after failures. */
-  List<V> resting() {
-    return resting;
+  /** The volumes that this poll skips after failures. */
+  List<V> skipped() {
+    return skipped;
   }
 
-  void answered(V volume) {
+  void succeeded(V volume) {
     failures.remove(volume);
   }
 
-  public void resetBackoff() {
+  void resetBackoff() {
     failures.clear();
   }
 

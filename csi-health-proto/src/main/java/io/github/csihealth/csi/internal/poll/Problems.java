@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What goes wrong in a poll, in a few words however many volumes it concerns. */
+/** Summarizes the problems of a poll in one short line, however many volumes they concern. */
 public final class Problems {
 
   /** How many volumes with the same problem are named. */
@@ -39,7 +39,7 @@ public final class Problems {
   private static final Pattern CONNECTION_FAILURE =
       Pattern.compile("Last Pick Failure=.*?cause=[\\w.$]+: (.*)");
 
-  /** Problems of one kind are told once, with the detail of the first. */
+  /** Problems of one kind are reported once, with the detail of the first. */
   private record Kind(String call, String what) {}
 
   private record Group(String detail, List<String> volumes) {}
@@ -47,7 +47,7 @@ public final class Problems {
   private final Map<Kind, Group> groups = new LinkedHashMap<>();
   private final Set<Map.Entry<String, String>> secrets = new HashSet<>();
 
-  /** Sees to it that no problem of this poll tells these secrets. */
+  /** Redacts these secrets from the problems of this poll. */
   public void hide(Map<String, String> secrets) {
     this.secrets.addAll(secrets.entrySet());
   }

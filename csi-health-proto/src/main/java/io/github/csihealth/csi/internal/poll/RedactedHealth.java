@@ -9,7 +9,7 @@ import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** What a driver says, without the secrets that it was sent. */
+/** Removes the secrets that were sent to a driver from its responses. */
 public final class RedactedHealth {
 
   private final Map<String, String> secrets;
@@ -22,7 +22,7 @@ public final class RedactedHealth {
     this.withoutSecrets = Suppliers.memoize(() -> Redactor.ofEntries(secrets.entrySet()));
   }
 
-  /** It must be made before a report, which holds cut texts and hashes of reasons. */
+  /** Redacts a message. Do so before making a report, which truncates texts and hashes reasons. */
   public VolumeHealth of(VolumeHealth health) {
     if (secrets.isEmpty() || health.getHealthStatusesCount() == 0) {
       return health;

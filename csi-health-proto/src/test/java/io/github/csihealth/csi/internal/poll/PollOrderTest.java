@@ -8,17 +8,17 @@ import org.junit.jupiter.api.Test;
 
 class PollOrderTest {
 
-  private final PollOrder<String> turns = new PollOrder<>();
+  private final PollOrder<String> order = new PollOrder<>();
 
   @Test
   void aVolumeThatFailsAgainAndAgainIsLeftOutOfMoreAndMorePolls() {
     var polls = new ArrayList<Integer>();
     for (int poll = 1; poll <= 32; poll++) {
-      if (turns.next(List.of("v1")).isEmpty()) {
-        assertThat(turns.resting()).containsExactly("v1");
+      if (order.next(List.of("v1")).isEmpty()) {
+        assertThat(order.skipped()).containsExactly("v1");
       } else {
-        assertThat(turns.resting()).isEmpty();
-        turns.failed("v1");
+        assertThat(order.skipped()).isEmpty();
+        order.failed("v1");
         polls.add(poll);
       }
     }
@@ -26,37 +26,37 @@ class PollOrderTest {
   }
 
   @Test
-  void anAnswerEndsThat() {
+  void aSuccessfulCallResetsTheBackoff() {
     for (int poll = 1; poll <= 3; poll++) {
-      if (!turns.next(List.of("v1")).isEmpty()) {
-        turns.failed("v1");
+      if (!order.next(List.of("v1")).isEmpty()) {
+        order.failed("v1");
       }
     }
-    assertThat(turns.next(List.of("v1"))).containsExactly("v1");
-    turns.answered("v1");
-    assertThat(turns.next(List.of("v1"))).containsExactly("v1");
-    turns.failed("v1");
-    assertThat(turns.next(List.of("v1"))).containsExactly("v1");
+    assertThat(order.next(List.of("v1"))).containsExactly("v1");
+    order.succeeded("v1");
+    assertThat(order.next(List.of("v1"))).containsExactly("v1");
+    order.failed("v1");
+    assertThat(order.next(List.of("v1"))).containsExactly("v1");
   }
 
   @Test
-  void whoWasNotReachedComesFirstAndWhoFailedComesLast() {
+  void unreachedVolumesComeFirstAndFailedOnesLast() {
     List<String> volumes = List.of("v1", "v2", "v3", "v4", "v5");
-    assertThat(turns.next(volumes)).containsExactlyElementsOf(volumes);
-    turns.failed("v1");
-    turns.notReached(List.of("v3", "v4", "v5"));
-    assertThat(turns.next(volumes)).containsExactly("v3", "v4", "v5", "v2", "v1");
-    turns.notReached(List.of("v5", "v2", "v1"));
-    assertThat(turns.next(volumes)).containsExactly("v5", "v2", "v3", "v4", "v1");
+    assertThat(order.next(volumes)).containsExactlyElementsOf(volumes);
+    order.failed("v1");
+    order.notReached(List.of("v3", "v4", "v5"));
+    assertThat(order.next(volumes)).containsExactly("v3", "v4", "v5", "v2", "v1");
+    order.notReached(List.of("v5", "v2", "v1"));
+    assertThat(order.next(volumes)).containsExactly("v5", "v2", "v3", "v4", "v1");
   }
 
   @Test
   void aVolumeThatIsGoneIsForgotten() {
-    turns.next(List.of("v1", "v2"));
-    turns.failed("v1");
-    turns.notReached(List.of("v2"));
-    assertThat(turns.next(List.of("v3"))).containsExactly("v3");
-    turns.notReached(List.of());
-    assertThat(turns.next(List.of("v1", "v2", "v1"))).containsExactly("v1", "v2");
+    order.next(List.of("v1", "v2"));
+    order.failed("v1");
+    order.notReached(List.of("v2"));
+    assertThat(order.next(List.of("v3"))).containsExactly("v3");
+    order.notReached(List.of());
+    assertThat(order.next(List.of("v1", "v2", "v1"))).containsExactly("v1", "v2");
   }
 }
