@@ -1,6 +1,5 @@
 package io.github.csihealth.csi.mount;
 
-import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.github.csihealth.csi.mount.Finding.Content;
@@ -12,7 +11,6 @@ import io.github.csihealth.csi.mount.internal.device.DirectRead;
 import io.github.csihealth.csi.mount.internal.device.Sysfs;
 import io.github.csihealth.csi.mount.internal.errno.SystemError;
 import io.github.csihealth.csi.mount.internal.table.Mount;
-import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -20,17 +18,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The checks of the devices under a volume: first a {@link DeviceWatch}, then a direct read where
  * that is harmless. Nothing is written.
  */
 final class DeviceCheck {
-
-  private interface Read {
-    /** Returns the device, with what the read has shown. */
-    Device run() throws IOException;
-  }
 
   private final PathCheck.Options options;
   private final Watchdog watchdog;
@@ -40,18 +34,18 @@ final class DeviceCheck {
     this.watchdog = watchdog;
   }
 
-  /** An idle file system does not notice that its disk is gone. */
-  CompletableFuture<Finding> under(Mount mount, History history, Round round) {
+  /** Checks the devices under a file system, which does not notice their loss while it is idle. */
+  CompletableFuture<Finding> checkUnder(Mount mount, History history, Round round) {
     String number = mount.device();
     var watch =
         new DeviceWatch(
             options, watchdog, round, history, number, stack -> stack.under(mount, Map.of()));
     return round.once(
-        number, () -> watch.start().thenCompose(seen -> readUnder(mount, seen, round)));
+        number, () -> watch.start().thenCompose(watched -> probeUnder(mount, watched, round)));
   }
 
-  /** Checks a raw block volume. */
-  CompletableFuture<Finding> at(Path file, History history, Round round) {
+  /** Checks the device of a raw block volume. */
+  CompletableFuture<Finding> checkRaw(Path file, History history, Round round) {
     String number;
     Content content;
     try {
@@ -61,97 +55,124 @@ final class DeviceCheck {
     } catch (IOException e) {
       return completedFuture(Finding.of(SystemError.report("finding the device", e)));
     }
-    return new DeviceWatch(
-            options, watchdog, round, history, number, stack -> Optional.of(stack.numbered(number)))
+    var watch =
+        new DeviceWatch(
+            options,
+            watchdog,
+            round,
+            history,
+            number,
+            stack -> Optional.of(stack.numbered(number)));
+    return watch
         .start()
-        .thenCompose(seen -> readRaw(file, number, seen, round))
+        .thenCompose(watched -> probeRaw(file, number, watched, round))
         .thenApply(found -> found.withContent(content));
   }
 
-  /** Never reads a path of a multipath device: reading a standby can make an array fail over. */
-  private CompletableFuture<Finding> readUnder(Mount mount, Finding seen, Round round) {
-    Device device = seen.device();
+  /** Reads the devices of a file system, if sysfs shows that they are up. */
+  private CompletableFuture<Finding> probeUnder(Mount mount, Finding watched, Round round) {
+    Device device = watched.device();
     if (device == null || !device.isUp()) {
-      return completedFuture(seen);
+      return completedFuture(watched);
     }
-    var files = new LinkedHashMap<Device, Path>();
+    Map<Device, Path> files;
     try {
-      for (Device member : device.members().stream().filter(Device::isUp).toList()) {
-        DeviceFiles.of(member, options.root()).ifPresent(file -> files.put(member, file));
-      }
+      files = filesOfMembers(device);
     } catch (IOException e) {
-      return completedFuture(failed(device, e, true));
+      return completedFuture(failedUnlessDenied(device, e));
     }
     if (files.isEmpty()) {
-      return completedFuture(seen);
+      return completedFuture(watched);
     }
-    return run(mount.device(), device, true, round, () -> readFiles(device, files, mount, round));
+    return withTimeout(
+        mount.device(), device, round, () -> readMembers(device, files, mount, round));
   }
 
-  private Device readFiles(Device device, Map<Device, Path> files, Mount mount, Round round)
-      throws IOException {
-    var tested = new HashMap<String, Device>();
-    for (var file : files.entrySet()) {
-      Device member = file.getKey();
-      if (options.mayRead(member, round)) {
-        tested.put(member.node(), DirectRead.under(mount, member, file.getValue()));
+  /**
+   * Returns the files in {@code /dev} of the members that are up. The paths of a multipath device
+   * are no members, and must not be read: reading a standby can make an array fail over.
+   */
+  private Map<Device, Path> filesOfMembers(Device device) throws IOException {
+    var files = new LinkedHashMap<Device, Path>();
+    for (Device member : device.members()) {
+      if (member.isUp()) {
+        DeviceFiles.of(member, options.root()).ifPresent(file -> files.put(member, file));
       }
     }
-    return device.isPool()
-        ? round.devices.under(mount, tested).orElse(device)
-        : tested.getOrDefault(device.node(), device);
+    return files;
   }
 
-  /** It prefers the file in {@code /dev}, because an open publish path cannot be unmounted. */
-  private CompletableFuture<Finding> readRaw(Path path, String number, Finding seen, Round round) {
-    Device device = seen.device();
-    if (device == null || !device.isUp()) {
-      return completedFuture(seen);
+  private Finding readMembers(Device device, Map<Device, Path> files, Mount mount, Round round) {
+    try {
+      var probed = new HashMap<String, Device>();
+      for (Map.Entry<Device, Path> file : files.entrySet()) {
+        Device member = file.getKey();
+        if (options.mayRead(member, round)) {
+          probed.put(member.node(), DirectRead.probeUnder(mount, member, file.getValue()));
+        }
+      }
+      if (device.isPool()) {
+        return findingOf(round.devices.under(mount, probed).orElse(device));
+      }
+      return findingOf(probed.getOrDefault(device.node(), device));
+    } catch (IOException e) {
+      return failedUnlessDenied(device, e);
     }
-    Read read =
-        () ->
-            options.mayRead(device, round)
-                ? DirectRead.raw(device, DeviceFiles.of(device, options.root()).orElse(path))
-                : device;
-    return run(number, device, !options.isPrivileged(), round, read);
   }
 
-  private CompletableFuture<Finding> run(
-      String number, Device device, boolean mayBeDenied, Round round, Read read) {
+  /** Reads the device of a raw block volume, if sysfs shows that it is up. */
+  private CompletableFuture<Finding> probeRaw(
+      Path publishPath, String number, Finding watched, Round round) {
+    Device device = watched.device();
+    if (device == null || !device.isUp()) {
+      return completedFuture(watched);
+    }
+    return withTimeout(number, device, round, () -> readRaw(device, publishPath, round));
+  }
+
+  private Finding readRaw(Device device, Path publishPath, Round round) {
+    try {
+      if (!options.mayRead(device, round)) {
+        return findingOf(device);
+      }
+      // The file in /dev is preferred, because an open publish path cannot be unmounted.
+      Path file = DeviceFiles.of(device, options.root()).orElse(publishPath);
+      return findingOf(DirectRead.probeRaw(device, file));
+    } catch (IOException e) {
+      return options.isPrivileged() ? failed(device, e) : failedUnlessDenied(device, e);
+    }
+  }
+
+  /** Runs a read that may hang under the watchdog. */
+  private CompletableFuture<Finding> withTimeout(
+      String number, Device device, Round round, Supplier<Finding> read) {
+    var step = new Step(Kind.DEVICE, number, number, null);
     return watchdog
-        .run(
-            new Step(Kind.DEVICE, number, number, null),
-            round.table,
-            () -> completedFuture(attempt(device, mayBeDenied, read)))
+        .run(step, round.table, () -> completedFuture(read.get()))
         .thenApply(found -> found.isStuck() ? afterTimeout(device, found) : found);
   }
 
-  private static Finding attempt(Device device, boolean mayBeDenied, Read read) {
-    try {
-      Device after = read.run();
-      return Finding.NOTHING.on(after, after.report(false));
-    } catch (IOException e) {
-      return failed(device, e, mayBeDenied);
-    }
+  private static Finding findingOf(Device device) {
+    return Finding.NOTHING.withDevice(device, device.report(/* hasQueuedForLong= */ false));
   }
 
-  /** A container may see a device that it cannot open. */
-  private static Finding failed(Device device, IOException error, boolean mayBeDenied) {
-    VolumeHealthReport report =
-        mayBeDenied && SystemError.of(error) == SystemError.DENIED
-            ? HEALTHY
-            : MountFault.CHECK_FAILED.report(
-                "reading " + device.name() + " failed: " + SystemError.text(error));
-    return Finding.NOTHING.on(device, device.report(false)).plus(report);
+  private static Finding failed(Device device, IOException error) {
+    String message = "reading " + device.name() + " failed: " + SystemError.text(error);
+    return findingOf(device).plus(MountFault.CHECK_FAILED.report(message));
   }
 
-  /** What an earlier read found late says more than the timeout. */
+  /** Ignores a denied read, because a container may see a device that it cannot open. */
+  private static Finding failedUnlessDenied(Device device, IOException error) {
+    return SystemError.of(error) == SystemError.DENIED ? findingOf(device) : failed(device, error);
+  }
+
+  /** Reports a read that hangs, unless an earlier read has found late that the device is down. */
   private static Finding afterTimeout(Device device, Finding late) {
-    Device after = late.device();
-    if (after != null && !after.isUp()) {
+    Device lateDevice = late.device();
+    if (lateDevice != null && !lateDevice.isUp()) {
       return late;
     }
-    Device hanging = device.losing(null, "reading the device hangs");
-    return Finding.NOTHING.on(hanging, late.ofMount()).stuckIf(true);
+    Device hanging = device.withProblem("reading the device hangs");
+    return Finding.NOTHING.withDevice(hanging, late.ofMount()).stuckIf(true);
   }
 }

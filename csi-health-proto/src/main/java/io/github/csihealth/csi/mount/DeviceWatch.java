@@ -73,10 +73,10 @@ final class DeviceWatch {
       Device device = lookup.in(stack).orElse(null);
       history.stalls =
           device == null ? Stalls.NONE : history.stalls.after(Activity.of(device), now());
-      seen = Finding.NOTHING.on(device, HEALTHY);
+      seen = Finding.NOTHING.withDevice(device, HEALTHY);
     } catch (IOException e) {
       String problem = "cannot follow the device in /sys: " + SystemError.text(e);
-      seen = Finding.NOTHING.on(null, MountFault.CHECK_FAILED.report(problem));
+      seen = Finding.NOTHING.withDevice(null, MountFault.CHECK_FAILED.report(problem));
     }
     history.lastLook = seen;
     return seen;
@@ -144,11 +144,11 @@ final class DeviceWatch {
     Optional<Stall> rejecting = timedOut(stalls.stillRejecting());
     if (rejecting.isPresent()) {
       String problem = "all paths of " + device.name() + " reject commands";
-      return found(device.in(State.WAITING, problem), rejecting);
+      return found(device.withState(State.WAITING, problem), rejecting);
     }
     Optional<Stall> pending = timedOut(stalls.pending());
     if (pending.isEmpty()) {
-      return seen.on(device, device.ifResumed().report(false));
+      return seen.withDevice(device, device.ifResumed().report(false));
     }
     if (device.state() == State.SUSPENDED) {
       return found(device, pending);
@@ -160,14 +160,14 @@ final class DeviceWatch {
   }
 
   private static Device stuck(Device device, String what) {
-    return device.in(
+    return device.withState(
         State.WAITING, what + " to " + device.name() + " are in flight, but none completes");
   }
 
   private Finding found(Device device, Optional<Stall> ofReads) {
     boolean isHung =
         ofReads.filter(stall -> hasLasted(stall.since(), Watchdog.HUNG_AFTER)).isPresent();
-    return Finding.NOTHING.on(device, device.report(isHung));
+    return Finding.NOTHING.withDevice(device, device.report(isHung));
   }
 
   private boolean hasTimedOut(long since) {

@@ -208,8 +208,16 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
       return false;
     } catch (IOException e) {
       // Any other error is that of open(), or says that there is no such attribute.
-      return Set.of("Input/output error", "I/O error").contains(SystemError.text(e));
+      return Set.of("Input/output error", "I/O error").contains(attributeErrorText(e));
     }
+  }
+
+  /** The text of the errno, without the sentence that Java adds for an extended attribute. */
+  private static String attributeErrorText(IOException error) {
+    String text = SystemError.text(error);
+    return text.startsWith("Unable to get size")
+        ? text.substring(text.lastIndexOf(": ") + 2)
+        : text;
   }
 
   private static VolumeHealthReport deleted() {

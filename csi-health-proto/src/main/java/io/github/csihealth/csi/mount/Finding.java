@@ -54,7 +54,8 @@ record Finding(
     return new Finding(ofMount, content, used, ofDevice, device, isStuck);
   }
 
-  Finding on(@Nullable Device below, VolumeHealthReport report) {
+  /** Sets the device under the path, and replaces the report on it. */
+  Finding withDevice(@Nullable Device below, VolumeHealthReport report) {
     return new Finding(ofMount, content, mount, report, below, isStuck);
   }
 

@@ -105,7 +105,7 @@ final class PathCheck {
     CompletableFuture<Finding> found =
         target.mount.isOnDisk() && !target.isDeviceFile
             ? devices
-                .under(target.mount, histories.ofDeviceUnder(target.mount), target.round)
+                .checkUnder(target.mount, histories.ofDeviceUnder(target.mount), target.round)
                 .thenCompose(below -> readOn(below, target))
             : readMount(target, null);
     return found.thenApply(each -> each.mount() == null ? each.through(target.mount) : each);
@@ -116,7 +116,10 @@ final class PathCheck {
         ? completedFuture(below)
         : readMount(target, below.device())
             .thenApply(
-                found -> found.device() == null ? found.on(below.device(), below.report()) : found);
+                found ->
+                    found.device() == null
+                        ? found.withDevice(below.device(), below.report())
+                        : found);
   }
 
   private CompletableFuture<Finding> readMount(Target target, @Nullable Device device) {
@@ -129,7 +132,7 @@ final class PathCheck {
                   .run(device, target.round);
           CompletableFuture<Finding> all =
               found.content() == Content.BLOCK_DEVICE
-                  ? devices.at(target.path, target.history, target.round)
+                  ? devices.checkRaw(target.path, target.history, target.round)
                   : completedFuture(found);
           return all.thenApply(each -> each.through(target.mount));
         });
@@ -170,8 +173,9 @@ final class PathCheck {
       case READ_WRITE -> true;
       case READ_ONLY -> false;
       case AS_MOUNTED ->
-          !target.round.table.isIntendedReadOnly(mount)
-              || (!mount.isReadOnly() && target.history.wasMountedWritable);
+          !mount.isReadOnly()
+              && (target.history.wasMountedWritable
+                  || !target.round.table.isSuperblockReadOnlyOnPurpose(mount));
     };
   }
 

@@ -51,6 +51,7 @@ public record Device(
 
   static final String MULTIPATH = "multipath";
   static final String PARTITION = "partition";
+  private static final String POOL = "btrfs pool";
 
   private static final int NAMES_IN_A_MESSAGE = 4;
 
@@ -63,7 +64,7 @@ public record Device(
   }
 
   static Device pool(String name, List<Device> members) {
-    return up("", Optional.empty(), name, "btrfs pool", members);
+    return up("", Optional.empty(), name, POOL, members);
   }
 
   public static Device server(String share, String type) {
@@ -72,7 +73,7 @@ public record Device(
 
   static Device detached(String name) {
     return up(name, Optional.empty(), name, "disk", List.of())
-        .in(State.DETACHED, "device " + name + " is detached");
+        .withState(State.DETACHED, "device " + name + " is detached");
   }
 
   private static Device up(
@@ -80,12 +81,13 @@ public record Device(
     return new Device(node, home, name, type, State.UP, "", null, Link.NONE, parts);
   }
 
-  public Device in(State state, String problem) {
+  /** Sets the state and the problem, and clears any loss. */
+  public Device withState(State state, String problem) {
     return new Device(node, home, name, type, state, problem, null, link, parts);
   }
 
   public Device ifResumed() {
-    return state == State.SUSPENDED ? in(State.UP, "") : this;
+    return state == State.SUSPENDED ? withState(State.UP, "") : this;
   }
 
   public Device asLink(boolean isUp) {
@@ -97,18 +99,18 @@ public record Device(
   Device onAnyPath() {
     List<Device> down = down(parts);
     if (down.isEmpty()) {
-      return parts.isEmpty() ? in(State.WAITING, name + " has no paths left") : this;
+      return parts.isEmpty() ? withState(State.WAITING, name + " has no paths left") : this;
     }
     String text = count(down.size(), parts.size(), "path", down);
     return down.size() == parts.size()
-        ? in(State.WAITING, text)
-        : losing(MountFault.PATH_DOWN, text);
+        ? withState(State.WAITING, text)
+        : withLoss(MountFault.PATH_DOWN, text);
   }
 
   /** For a device whose parts each hold some of its data. The rest can still be read. */
   Device onAllParts() {
     if (!parts.isEmpty() && parts.stream().allMatch(part -> part.state == State.SUSPENDED)) {
-      return in(State.SUSPENDED, parts.get(0).problem);
+      return withState(State.SUSPENDED, parts.get(0).problem);
     }
     List<Device> down = down(parts);
     if (down.isEmpty()) {
@@ -117,8 +119,8 @@ public record Device(
     String text =
         parts.size() == 1 ? down.get(0).problem : count(down.size(), parts.size(), "device", down);
     return down.size() == parts.size()
-        ? in(best(down), text)
-        : losing(MountFault.MEMBER_FAILED, text);
+        ? withState(best(down), text)
+        : withLoss(MountFault.MEMBER_FAILED, text);
   }
 
   /**
@@ -134,15 +136,23 @@ public record Device(
       return this;
     }
     String text = count(lost, size, "RAID member", down);
-    return lost <= tolerance ? losing(MountFault.RAID_DEGRADED, text) : in(best(down), text);
+    return lost <= tolerance
+        ? withLoss(MountFault.RAID_DEGRADED, text)
+        : withState(best(down), text);
   }
 
-  public Device losing(@Nullable MountFault fault, String text) {
+  /** Marks a device that works although it has lost a part. */
+  Device withLoss(MountFault fault, String text) {
     return new Device(node, home, name, type, state, text, fault, link, parts);
   }
 
+  /** Sets the problem that its layer shows, and clears any loss. The state stays. */
+  public Device withProblem(String text) {
+    return withState(state, text);
+  }
+
   public boolean isPool() {
-    return node.isEmpty();
+    return type.equals(POOL);
   }
 
   public boolean isUp() {
@@ -214,17 +224,16 @@ public record Device(
 
   /** Such as "1 of 2 paths is down (sdb)". */
   public static String count(int lost, int size, String noun, List<Device> down) {
+    String text =
+        "%s of %s %s %s down"
+            .formatted(lost, size, size == 1 ? noun : noun + "s", lost == 1 ? "is" : "are");
+    if (down.isEmpty()) {
+      return text;
+    }
     String names =
         down.stream().map(Device::name).limit(NAMES_IN_A_MESSAGE).collect(Collectors.joining(", "));
-    return "%s of %s %s %s down%s"
-        .formatted(
-            lost,
-            size,
-            size == 1 ? noun : noun + "s",
-            lost == 1 ? "is" : "are",
-            down.isEmpty()
-                ? ""
-                : " (" + names + (down.size() > NAMES_IN_A_MESSAGE ? ", ...)" : ")"));
+    String more = down.size() > NAMES_IN_A_MESSAGE ? ", ..." : "";
+    return text + " (" + names + more + ")";
   }
 
   /** While a part may return, I/O waits for it. */

@@ -163,7 +163,7 @@ public final class DeviceStack {
     String size = common(home, "size");
     if (size.equals("0") && node.startsWith("dm-")) { // A table that is being loaded may name it.
       return Device.of(home, "device-mapper", List.of())
-          .in(State.SUSPENDED, node + " has no active table");
+          .withState(State.SUSPENDED, node + " has no active table");
     }
     if (size.isEmpty() || size.equals("0")) {
       return Device.detached(node);
@@ -187,7 +187,7 @@ public final class DeviceStack {
     Device device = Device.of(home, type, parts);
     List<Device> down = Device.down(parts);
     if (type.equals("drbd") && !down.isEmpty()) {
-      return device.losing(MountFault.RAID_DEGRADED, down.get(0).problem());
+      return device.withLoss(MountFault.RAID_DEGRADED, down.get(0).problem());
     }
     return device.onAllParts();
   }
@@ -197,46 +197,61 @@ public final class DeviceStack {
     String name = common(home, "dm/name");
     String uuid = common(home, "dm/uuid");
     List<Device> parts = allAt(list(home, "slaves"));
-    Device device;
     // Multipath is the only target that has request queues.
-    if (uuid.startsWith("mpath-") || home.resolve("mq").toFile().exists()) {
-      List<Device> paths =
-          parts.stream()
-              .map(path -> path.link() == Device.Link.NONE ? path.asLink(!path.isDown()) : path)
-              .toList();
-      device = Device.of(home, name, Device.MULTIPATH, paths).onAnyPath();
-    } else {
-      String type =
-          uuid.startsWith("LVM-")
-              ? "LVM"
-              : uuid.startsWith("CRYPT-") ? "dm-crypt" : "device-mapper";
-      device = Device.of(home, name, type, parts);
-      // A table without devices has the target "error", or "zero", which sparse snapshots sit on.
-      boolean isError =
-          parts.isEmpty()
-              && Files.isDirectory(home.resolve("slaves"))
-              && !name.matches(".*(zero|_vorigin).*");
-      device =
-          isError ? device.in(State.FAILED, name + " maps to no device") : mapping(home, device);
+    boolean isMultipath = uuid.startsWith("mpath-") || home.resolve("mq").toFile().exists();
+    Device device =
+        isMultipath ? multipath(home, name, parts) : mapping(home, name, mapperType(uuid), parts);
+    if (device.isUp() && common(home, "dm/suspended").equals("1")) {
+      return device.withState(State.SUSPENDED, name + " is suspended");
     }
-    return device.isUp() && common(home, "dm/suspended").equals("1")
-        ? device.in(State.SUSPENDED, name + " is suspended")
-        : device;
+    return device;
+  }
+
+  private static String mapperType(String uuid) {
+    if (uuid.startsWith("LVM-")) {
+      return "LVM";
+    }
+    return uuid.startsWith("CRYPT-") ? "dm-crypt" : "device-mapper";
+  }
+
+  private static Device multipath(Path home, String name, List<Device> parts) {
+    List<Device> paths =
+        parts.stream()
+            .map(path -> path.link() == Device.Link.NONE ? path.asLink(!path.isDown()) : path)
+            .toList();
+    return Device.of(home, name, Device.MULTIPATH, paths).onAnyPath();
+  }
+
+  /** Reads a device-mapper device other than multipath. */
+  private static Device mapping(Path home, String name, String type, List<Device> parts)
+      throws IOException {
+    Device device = Device.of(home, name, type, parts);
+    // A table without devices has the target "error", or "zero", which sparse snapshots sit on.
+    if (parts.isEmpty()
+        && Files.isDirectory(home.resolve("slaves"))
+        && !name.matches(".*(zero|_vorigin).*")) {
+      return device.withState(State.FAILED, name + " maps to no device");
+    }
+    return isDegradedLvmRaid(device) ? lvmRaid(home, device) : device.onAllParts();
+  }
+
+  private static boolean isDegradedLvmRaid(Device device) {
+    List<Device> images = named(device, LVM_IMAGE);
+    return images.size() >= 2
+        && !Device.down(images).isEmpty()
+        && !named(device, LVM_REDUNDANCY).isEmpty();
   }
 
   /** Sysfs does not show the level of an LVM RAID, but its size tells how many images it needs. */
-  private static Device mapping(Path home, Device device) throws IOException {
+  private static Device lvmRaid(Path home, Device device) throws IOException {
     List<Device> images = named(device, LVM_IMAGE);
-    List<Device> down = Device.down(images);
-    if (down.isEmpty() || images.size() < 2 || named(device, LVM_REDUNDANCY).isEmpty()) {
-      return device.onAllParts();
-    }
     long imageSize = 1;
     for (Device image : images) {
       imageSize = Math.max(imageSize, sectors(home.resolve("slaves/" + image.node())));
     }
     long needed = Math.max(1, LongMath.divide(sectors(home), imageSize, RoundingMode.HALF_UP));
-    return device.asArray(down, 0, images.size(), (int) Math.max(0, images.size() - needed));
+    int tolerance = (int) Math.max(0, images.size() - needed);
+    return device.asArray(Device.down(images), 0, images.size(), tolerance);
   }
 
   private static long sectors(Path home) throws IOException {
@@ -257,7 +272,7 @@ public final class DeviceStack {
       boolean isFaulty = role.contains("faulty");
       members.add(
           isFaulty && !member.isDown()
-              ? member.in(State.FAILED, member.name() + " is faulty")
+              ? member.withState(State.FAILED, member.name() + " is faulty")
               : member);
       if (isFaulty || (role.contains("in_sync") && member.isDown())) {
         down.add(members.get(members.size() - 1));
@@ -284,7 +299,7 @@ public final class DeviceStack {
     if (judged.loss() != null
         && named.isEmpty()
         && text(home, "md/sync_action").equals("recover")) {
-      return array.losing(
+      return array.withLoss(
           MountFault.RAID_DEGRADED,
           "%s is rebuilding, with %s of %s RAID members in sync"
               .formatted(array.name(), size - lost, size));

@@ -46,7 +46,7 @@ public final class DirectRead {
    * @return the device, with what the read has shown
    * @throws IOException if it fails for a reason that says nothing about the device
    */
-  public static Device under(Mount mount, Device device, Path file) throws IOException {
+  public static Device probeUnder(Mount mount, Device device, Path file) throws IOException {
     // A direct read first writes back what the device's page cache has changed there. XFS and btrfs
     // have caches of their own, but others keep their superblock in it.
     boolean hasOwnCache = mount.type().equals("xfs") || mount.type().equals("btrfs");
@@ -56,12 +56,18 @@ public final class DirectRead {
       if (SystemError.of(e) != SystemError.RESERVED) {
         throw e;
       }
-      return device.in(Device.State.FAILED, "another host has reserved " + device.name());
+      return device.withState(Device.State.FAILED, "another host has reserved " + device.name());
     }
   }
 
-  /** The same for a raw block volume, which the standby of a cluster may expect to be reserved. */
-  public static Device raw(Device device, Path file) throws IOException {
+  /**
+   * Reads the device of a raw block volume. A reservation by another host does not fail the device,
+   * because the standby of a cluster expects it.
+   *
+   * @return the device, with what the read has shown
+   * @throws IOException if it fails for a reason that says nothing about the device
+   */
+  public static Device probeRaw(Device device, Path file) throws IOException {
     return probe(device, file, 0);
   }
 
@@ -78,12 +84,12 @@ public final class DirectRead {
         readBlock(channel::read, 0);
         return device.loss() == MountFault.MEMBER_FAILED
             ? device
-            : device.losing(MountFault.MEMBER_FAILED, problem("part of " + device.name(), e));
+            : device.withLoss(MountFault.MEMBER_FAILED, problem("part of " + device.name(), e));
       }
     } catch (IOException e) {
       return switch (SystemError.of(e)) {
-        case NO_DEVICE -> device.in(Device.State.DETACHED, problem(device.name(), e));
-        case IO, DISCONNECTED -> device.in(Device.State.FAILED, problem(device.name(), e));
+        case NO_DEVICE -> device.withState(Device.State.DETACHED, problem(device.name(), e));
+        case IO, DISCONNECTED -> device.withState(Device.State.FAILED, problem(device.name(), e));
         default -> throw e;
       };
     }
@@ -114,7 +120,7 @@ public final class DirectRead {
     return "reading " + what + " failed: " + SystemError.text(error);
   }
 
-  /** Not every runtime has it. */
+  /** Looks up the option for direct I/O, which not every runtime has. */
   private static OpenOption direct() throws IOException {
     try {
       return (OpenOption)

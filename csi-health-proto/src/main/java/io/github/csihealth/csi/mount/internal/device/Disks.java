@@ -71,24 +71,31 @@ final class Disks {
     boolean isSessionLost = !session.isEmpty() && !session.equals("LOGGED_IN");
     boolean isFibreChannel = home.toString().contains("/rport-");
     String why = isSessionLost ? ": its iSCSI session is lost" : "";
-    Device disk =
-        Device.of(home, isIscsi ? "iSCSI" : isFibreChannel ? "Fibre Channel" : "disk", List.of());
+    Device disk = Device.of(home, scsiType(isIscsi, isFibreChannel), List.of());
     if (isIscsi || isFibreChannel) {
       boolean isLost = isSessionLost || state.matches(".*blocked|transport-offline");
       disk = disk.asLink(!isLost && !isUnavailable);
     }
     if (isUnavailable) {
-      disk = disk.in(State.FAILED, "the ALUA state of " + name + " is " + access);
+      disk = disk.withState(State.FAILED, "the ALUA state of " + name + " is " + access);
     }
-    return switch (state) {
-      case "offline", "transport-offline", "dead" ->
-          disk.in(State.FAILED, "device " + name + " is offline" + why);
-      case "cancel", "deleted" -> Device.detached(name);
-      case "blocked", "created-blocked" ->
-          disk.in(State.WAITING, "device " + name + " is blocked" + why);
-      default ->
-          isSessionLost ? disk.in(State.WAITING, "device " + name + " is blocked" + why) : disk;
-    };
+    if (state.equals("offline") || state.equals("transport-offline") || state.equals("dead")) {
+      return disk.withState(State.FAILED, "device " + name + " is offline" + why);
+    }
+    if (state.equals("cancel") || state.equals("deleted")) {
+      return Device.detached(name);
+    }
+    if (state.equals("blocked") || state.equals("created-blocked") || isSessionLost) {
+      return disk.withState(State.WAITING, "device " + name + " is blocked" + why);
+    }
+    return disk;
+  }
+
+  private static String scsiType(boolean isIscsi, boolean isFibreChannel) {
+    if (isIscsi) {
+      return "iSCSI";
+    }
+    return isFibreChannel ? "Fibre Channel" : "disk";
   }
 
   /** With native multipath, its parent is a subsystem. Otherwise it is the one controller. */
@@ -115,7 +122,7 @@ final class Disks {
         Device controller = controller(each, path);
         paths.add(
             access.equals("persistent-loss")
-                ? controller.in(State.FAILED, name(each) + " has lost the namespace")
+                ? controller.withState(State.FAILED, name(each) + " has lost the namespace")
                 : controller);
         // A standby path is no fault, as long as another one is active.
         hasActivePath |= controller.isUp() && (access.isEmpty() || access.endsWith("optimized"));
@@ -124,7 +131,7 @@ final class Disks {
     Device device = Device.of(home, "NVMe", paths);
     device = paths.size() == 1 ? device.onAllParts() : device.onAnyPath();
     return device.isUp() && !hasActivePath
-        ? device.in(State.WAITING, name(home) + " has only standby paths left")
+        ? device.withState(State.WAITING, name(home) + " has only standby paths left")
         : device;
   }
 
@@ -139,8 +146,8 @@ final class Disks {
     String problem = "controller " + name(home) + " is " + (state.isEmpty() ? "gone" : state);
     return switch (state) {
       case "live" -> controller;
-      case "new", "connecting", "resetting" -> controller.in(State.WAITING, problem);
-      default -> controller.in(State.FAILED, problem);
+      case "new", "connecting", "resetting" -> controller.withState(State.WAITING, problem);
+      default -> controller.withState(State.FAILED, problem);
     };
   }
 }

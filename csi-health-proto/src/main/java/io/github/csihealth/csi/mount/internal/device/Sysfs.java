@@ -24,13 +24,15 @@ public final class Sysfs {
 
   private Sysfs() {}
 
-  /** Empty if there is no such file. */
+  /** Reads a file. The text is empty if there is no such file. */
   public static String text(Path directory, String name) throws IOException {
     File file = directory.resolve(name).toFile();
     return file.exists() ? textIfPresent(file) : "";
   }
 
-  /** The same, and faster for a file that every device has until it leaves. */
+  /**
+   * Reads a file like {@link #text}, but is faster if it exists, as it does until a device leaves.
+   */
   static String common(Path directory, String name) throws IOException {
     return textIfPresent(directory.resolve(name).toFile());
   }

@@ -58,13 +58,7 @@ public enum SystemError {
       return "File exists";
     }
     String text = error instanceof FileSystemException file ? file.getReason() : error.getMessage();
-    if (text == null) {
-      return error.getClass().getSimpleName();
-    }
-    // For extended attributes, Java puts a sentence before it.
-    return text.startsWith("Unable to get size")
-        ? text.substring(text.lastIndexOf(": ") + 2)
-        : text;
+    return text == null ? error.getClass().getSimpleName() : text;
   }
 
   /** What a failed read-only call says about a file system. */
@@ -72,7 +66,7 @@ public enum SystemError {
     return report(call, error, false);
   }
 
-  /** The same, for a call that the server or daemon may have allowed before. */
+  /** What a failed read-only call says, given whether the server or daemon allowed it before. */
   public static VolumeHealthReport report(String call, IOException error, boolean hasWorked) {
     MountFault fault =
         switch (of(error)) {

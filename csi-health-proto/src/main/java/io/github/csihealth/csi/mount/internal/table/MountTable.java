@@ -122,13 +122,13 @@ public final class MountTable {
   }
 
   /**
-   * Whether a mount is read-only on purpose. After an error the kernel changes only the superblock,
-   * whereas mount(8) also changes the mount. A bind mount of it can still say {@code rw}.
+   * Whether the superblock of a mount is read-only on purpose. After an error the kernel changes
+   * only the superblock, whereas mount(8) also changes the original mount. A bind mount of it can
+   * still say {@code rw}.
    */
-  public boolean isIntendedReadOnly(Mount mount) {
-    return mount.isReadOnly()
-        || (mount.flags().contains("ro")
-            && (READ_ONLY_TYPES.contains(mount.type())
-                || originalByDevice.getOrDefault(mount.device(), mount).isReadOnly()));
+  public boolean isSuperblockReadOnlyOnPurpose(Mount mount) {
+    return mount.flags().contains("ro")
+        && (READ_ONLY_TYPES.contains(mount.type())
+            || originalByDevice.getOrDefault(mount.device(), mount).isReadOnly());
   }
 }
