@@ -3,6 +3,7 @@ package io.github.csihealth.csi;
 import com.google.protobuf.UnknownFieldSet;
 import io.github.csihealth.csi.internal.mapping.EntryFields;
 import io.github.csihealth.csi.internal.mapping.LegacyCondition;
+import io.github.csihealth.csi.internal.mapping.PartialReports;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import io.github.csihealth.csi.v1.StorageHealthErrorType;
@@ -82,13 +83,10 @@ public final class HealthMapping {
                         EntryFields.statusOf(entry), entry.getReason(), entry.getMessage()))
             .toList();
     VolumeHealthReport report = VolumeHealthReport.of(conditions);
-    return shared(
-        report.isUnknown() || !health.getHealthStatusesList().contains(CHECK_FAILED)
-            ? report
-            : VolumeHealthReport.combine(
-                List.of(
-                    VolumeHealthReport.of(withoutUnknown(conditions)),
-                    VolumeHealthReport.UNKNOWN)));
+    if (!report.isUnknown() && health.getHealthStatusesList().contains(CHECK_FAILED)) {
+      return shared(PartialReports.ofVolume(withoutUnknown(conditions)));
+    }
+    return shared(report);
   }
 
   private static <C extends HealthCondition<C>> List<C> withoutUnknown(List<C> conditions) {
@@ -113,11 +111,10 @@ public final class HealthMapping {
     var conditions =
         response.getBackendHealthList().stream().map(HealthMapping::toCondition).toList();
     StorageHealthReport report = StorageHealthReport.of(conditions);
-    return report.isUnknown() || !response.getBackendHealthList().contains(STORAGE_CHECK_FAILED)
-        ? report
-        : StorageHealthReport.combine(
-            List.of(
-                StorageHealthReport.of(withoutUnknown(conditions)), StorageHealthReport.UNKNOWN));
+    if (!report.isUnknown() && response.getBackendHealthList().contains(STORAGE_CHECK_FAILED)) {
+      return PartialReports.ofStorage(withoutUnknown(conditions));
+    }
+    return report;
   }
 
   private static StorageHealthCondition toCondition(StorageBackendHealth backend) {

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.csi.RedactedText;
+import io.github.csihealth.csi.internal.mapping.PartialReports;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -34,7 +35,7 @@ final class SafeReports {
     this.log = log;
   }
 
-  /** Those of unhealthy volumes. */
+  /** Returns the safe reports of the volumes that are not healthy. */
   ImmutableMap<String, VolumeHealthReport> unhealthy(Map<String, VolumeHealthReport> volumes) {
     var unhealthy = ImmutableMap.<String, VolumeHealthReport>builder();
     volumes.forEach(
@@ -55,10 +56,9 @@ final class SafeReports {
     if (conditions.equals(report.conditions())) {
       return report; // Its unknown conditions are not sent.
     }
-    var safe = VolumeHealthReport.of(conditions);
     return report.isUnknown()
-        ? VolumeHealthReport.combine(List.of(safe, VolumeHealthReport.UNKNOWN))
-        : safe;
+        ? PartialReports.ofVolume(conditions)
+        : VolumeHealthReport.of(conditions);
   }
 
   StorageHealthReport storage(StorageHealthReport report) {
@@ -69,26 +69,25 @@ final class SafeReports {
     if (conditions.equals(report.conditions())) {
       return report;
     }
-    var safe = StorageHealthReport.of(conditions);
     return report.isUnknown()
-        ? StorageHealthReport.combine(List.of(safe, StorageHealthReport.UNKNOWN))
-        : safe;
+        ? PartialReports.ofStorage(conditions)
+        : StorageHealthReport.of(conditions);
   }
 
   private void log(String volumeId, List<String> problems) {
     if (problems.isEmpty()) {
       log.remove(volumeId);
-    } else {
-      String changes =
-          problems.stream()
-              .map(
-                  problem ->
-                      hasSecret(problem)
-                          ? REWRITTEN.matcher(redacted.apply(problem)).replaceAll(REDACTED)
-                          : problem)
-              .collect(joining("; "));
-      log.add(volumeId, changes, "the report was changed to make it valid: " + changes);
+      return;
     }
+    String changes = problems.stream().map(this::redactProblem).collect(joining("; "));
+    log.add(volumeId, changes, "the report was changed to make it valid: " + changes);
+  }
+
+  private String redactProblem(String problem) {
+    if (!hasSecret(problem)) {
+      return problem;
+    }
+    return REWRITTEN.matcher(redacted.apply(problem)).replaceAll(REDACTED);
   }
 
   private <C extends HealthCondition<C>> List<C> safe(List<C> conditions, List<String> problems) {

@@ -29,10 +29,10 @@ final class SecretFinder {
   /** So many random letters and digits of a secret are not in a text by accident. */
   private static final int RUN = 8;
 
-  /** The same for word-like parts, if they are whole words of the text. */
+  /** The shortest match for word-like parts, if they are whole words of the text. */
   private static final int PHRASE_RUN = 10;
 
-  /** The same for any part, anywhere. */
+  /** A match of this length counts for any part of a secret, anywhere in the text. */
   private static final int LONG_RUN = 16;
 
   /** Public, and shared with texts about certificates and keys. */
