@@ -79,7 +79,7 @@ class FailedCheckTest {
   }
 
   @Test
-  void storageFollowsTheSameRule() {
+  void earlierStorageFindingsAreRepeatedWhileACheckFails() {
     var down = new StorageHealthCondition(StorageHealthStatusType.STORAGE_UNREACHABLE, "Down", "");
     var slow = new StorageHealthCondition(StorageHealthStatusType.STORAGE_DEGRADED, "Slow", "");
     respond(StorageHealthReport.of(down));
@@ -92,7 +92,7 @@ class FailedCheckTest {
   }
 
   @Test
-  void soDoesAListWhoseFindingsHoldASecret() {
+  void aRedactedListEntryStaysMarkedAsIncomplete() {
     var request =
         ControllerListVolumeHealthRequest.newBuilder().putSecrets("key", "hunter2-xyzzy").build();
     VolumeHealthReport received =

@@ -93,7 +93,7 @@ class UnixEndpointTest {
   }
 
   @Test
-  void isAValue() {
+  void equalPathsGiveEqualEndpoints() {
     assertThat(UnixEndpoint.parse("unix:///a"))
         .isEqualTo(UnixEndpoint.parse("/a"))
         .hasSameHashCodeAs(UnixEndpoint.parse("unix:/a"))

@@ -26,7 +26,7 @@ class CsiWireTest {
   private static final FileDescriptor FILE = CsiProto.getDescriptor();
 
   @Test
-  void isTheRecordedOne() throws Exception {
+  void theCompiledProtoMatchesTheRecordedWireFormat() throws Exception {
     ObjectMapper json = new ObjectMapper();
     JsonNode recorded =
         json.readTree(getClass().getResourceAsStream("/facts/csi-v1.14.0-wire.json"));

@@ -31,7 +31,7 @@ class ParameterMapsTest {
   }
 
   @Test
-  void thereAreNoOthers() {
+  void onlyTwoTopLevelMessagesHaveBothMaps() {
     assertThat(
             CsiProto.getDescriptor().getMessageTypes().stream()
                 .filter(
