@@ -4,6 +4,9 @@ import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.github.csihealth.csi.NodeHealthPoller.Volume;
+import io.github.csihealth.csi.internal.mapping.LegacyCondition;
+import io.github.csihealth.csi.internal.poll.GetCalls;
+import io.github.csihealth.csi.internal.poll.RedactedHealth;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetVolumeStatsRequest;
@@ -82,7 +85,7 @@ record NodeCalls(Channel channel, Set<Integer> capabilities) {
             .setStagingTargetPath(stagingPath(volume));
     return Futures.transform(
         node.nodeGetVolumeStats(request.build()),
-        response -> HealthMapping.fromVolumeCondition(volume.id(), response),
+        response -> LegacyCondition.read(volume.id(), response),
         MoreExecutors.directExecutor());
   }
 

@@ -2,6 +2,7 @@ package io.github.csihealth.csi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.csi.internal.mapping.LegacyCondition;
 import io.github.csihealth.csi.v1.ListVolumesResponse.VolumeStatus;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
@@ -63,7 +64,7 @@ class HealthMappingTest {
   void aVolumeConditionThatCannotBeReadSaysNothing(String hex, String expected) throws Exception {
     var status = VolumeStatus.parseFrom(HexFormat.of().parseHex(hex.replace(" ", "")));
     String said =
-        HealthMapping.fromVolumeCondition("v1", status)
+        LegacyCondition.read("v1", status)
             .map(HealthMapping::toReport)
             .map(
                 report ->

@@ -2,6 +2,8 @@ package io.github.csihealth.csi.mount;
 
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 
+import io.github.csihealth.csi.mount.internal.device.Device;
+import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -52,7 +54,8 @@ record Finding(
     return new Finding(ofMount, content, used, ofDevice, device, isStuck);
   }
 
-  Finding on(@Nullable Device below, VolumeHealthReport report) {
+  /** Sets the device under the path, and replaces the report on it. */
+  Finding withDevice(@Nullable Device below, VolumeHealthReport report) {
     return new Finding(ofMount, content, mount, report, below, isStuck);
   }
 

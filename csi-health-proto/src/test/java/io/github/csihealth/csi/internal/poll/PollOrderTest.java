@@ -1,0 +1,62 @@
+package io.github.csihealth.csi.internal.poll;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PollOrderTest {
+
+  private final PollOrder<String> order = new PollOrder<>();
+
+  @Test
+  void aVolumeThatFailsAgainAndAgainIsLeftOutOfMoreAndMorePolls() {
+    var polls = new ArrayList<Integer>();
+    for (int poll = 1; poll <= 32; poll++) {
+      if (order.next(List.of("v1")).isEmpty()) {
+        assertThat(order.skipped()).containsExactly("v1");
+      } else {
+        assertThat(order.skipped()).isEmpty();
+        order.failed("v1");
+        polls.add(poll);
+      }
+    }
+    assertThat(polls).containsExactly(1, 2, 4, 8, 16, 24, 32);
+  }
+
+  @Test
+  void aSuccessfulCallResetsTheBackoff() {
+    for (int poll = 1; poll <= 3; poll++) {
+      if (!order.next(List.of("v1")).isEmpty()) {
+        order.failed("v1");
+      }
+    }
+    assertThat(order.next(List.of("v1"))).containsExactly("v1");
+    order.succeeded("v1");
+    assertThat(order.next(List.of("v1"))).containsExactly("v1");
+    order.failed("v1");
+    assertThat(order.next(List.of("v1"))).containsExactly("v1");
+  }
+
+  @Test
+  void unreachedVolumesComeFirstAndFailedOnesLast() {
+    List<String> volumes = List.of("v1", "v2", "v3", "v4", "v5");
+    assertThat(order.next(volumes)).containsExactlyElementsOf(volumes);
+    order.failed("v1");
+    order.notReached(List.of("v3", "v4", "v5"));
+    assertThat(order.next(volumes)).containsExactly("v3", "v4", "v5", "v2", "v1");
+    order.notReached(List.of("v5", "v2", "v1"));
+    assertThat(order.next(volumes)).containsExactly("v5", "v2", "v3", "v4", "v1");
+  }
+
+  @Test
+  void aVolumeThatIsGoneIsForgotten() {
+    order.next(List.of("v1", "v2"));
+    order.failed("v1");
+    order.notReached(List.of("v2"));
+    assertThat(order.next(List.of("v3"))).containsExactly("v3");
+    order.notReached(List.of());
+    assertThat(order.next(List.of("v1", "v2", "v1"))).containsExactly("v1", "v2");
+  }
+}
