@@ -7,9 +7,14 @@ import com.google.common.primitives.Ints;
 import io.github.csihealth.reconcile.ApiAnswer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.function.Function;
 
-/** Calls a {@link KubernetesApi}, and turns each kind of failure into an {@link ApiException}. */
-record ApiCaller(KubernetesApi api) {
+/**
+ * Calls a {@link KubernetesApi}, and turns each kind of failure into an {@link ApiException}.
+ *
+ * @param retryAfterReader reads an exception's {@code Retry-After}, which is not public API
+ */
+record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retryAfterReader) {
 
   static final JsonMapper JSON = new JsonMapper();
 
@@ -20,6 +25,36 @@ record ApiCaller(KubernetesApi api) {
 
   static String leases(String namespace) {
     return "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
+  }
+
+  /** Returns a caller on separate connections, if the client supports that. */
+  ApiCaller withOwnConnections() {
+    return new ApiCaller(api.withOwnConnections(), retryAfterReader);
+  }
+
+  String server() {
+    return api.server();
+  }
+
+  /** How long the API server asked to wait; zero if it did not. */
+  Duration retryAfter(ApiException error) {
+    return retryAfterReader.apply(error);
+  }
+
+  /** What to do about a failed request. */
+  static String advice(ApiException error) {
+    if (error.isRetryable()) {
+      return "check that it is running, and the client's server URL";
+    }
+    if (error.isUnauthenticated()) {
+      return "check the client's credentials";
+    }
+    return switch (error.status()) {
+      case 400 -> "check the PVC label selector";
+      case 403 -> "grant that permission";
+      case 404 -> "check the namespace, and the client's server URL";
+      default -> "check the client's server URL, certificates and credentials";
+    };
   }
 
   /** Sends JSON, or nothing. Fails if the status is neither 2xx nor an expected error. */

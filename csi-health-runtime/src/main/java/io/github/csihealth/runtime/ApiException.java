@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class ApiException extends IOException {
   private static final long serialVersionUID = 1L;
   private static final int NO_RESPONSE = 0;
+  private static final JsonMapper JSON = new JsonMapper();
 
   private final int status;
   private final Duration retryAfter;
@@ -40,7 +42,7 @@ public final class ApiException extends IOException {
     Duration retryAfter = response.retryDelay();
     String message;
     try {
-      JsonNode status = ApiCaller.JSON.readTree(response.body());
+      JsonNode status = JSON.readTree(response.body());
       message = status.path("message").asText();
       if (retryAfter.isZero()) { // An error in a watch has no headers.
         int seconds = status.at("/details/retryAfterSeconds").asInt();

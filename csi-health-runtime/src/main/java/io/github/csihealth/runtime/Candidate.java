@@ -20,7 +20,7 @@ final class Candidate {
   /** Stopped until the first success. */
   private final Stopwatch sinceSuccess = Stopwatch.createUnstarted();
 
-  private ProbeResult readiness = ProbeResult.failing("waiting for the Lease");
+  private ProbeResult readiness = ProbeResults.failing("waiting for the Lease");
 
   /** The last renewTime that this replica knows it has stored. */
   private String knownRenewal = "";
@@ -60,7 +60,7 @@ final class Candidate {
             && sinceSuccess.isRunning()
             && sinceSuccess.elapsed().compareTo(OUTAGE_GRACE) < 0;
     if (!isShortOutage) {
-      readiness = ProbeResult.failing(problem);
+      readiness = ProbeResults.failing(problem);
     }
   }
 }

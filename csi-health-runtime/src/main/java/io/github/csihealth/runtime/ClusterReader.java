@@ -17,13 +17,10 @@ import java.util.function.Consumer;
  * @param namespaces whose PVCs and pods are watched; the empty name stands for all
  */
 record ClusterReader(
-    KubernetesApi api,
-    Set<String> namespaces,
-    Set<String> trustedNamespaces,
-    Supervisor supervisor) {
+    ApiCaller api, Set<String> namespaces, Set<String> trustedNamespaces, Supervisor supervisor) {
 
   /** An empty namespace stands for all. */
-  Informer.Builder informer(Resource resource, String namespace) {
+  ListWatcher.Builder informer(Resource resource, String namespace) {
     String scope =
         namespace.isEmpty()
             ? ""
@@ -38,9 +35,8 @@ record ClusterReader(
           case CLAIMS -> "/api/v1/" + scope + "persistentvolumeclaims";
           case VOLUMES -> ApiCaller.VOLUMES;
         };
-    return Informer.builder(api, path)
-        .labelSelector(resource == Resource.HEARTBEATS ? Heartbeat.LABEL : "")
-        .supervisor(supervisor);
+    return ListWatcher.builder(api, supervisor, path)
+        .labelSelector(resource == Resource.HEARTBEATS ? Heartbeat.LABEL : "");
   }
 
   /**

@@ -22,11 +22,11 @@ import java.util.function.UnaryOperator;
  * leadership.
  */
 public final class CsiSource {
-  final Channel channel;
-  final UnaryOperator<HealthPoller> pollerOptions;
-  final Optional<Duration> perVolumeInterval;
-  final boolean usesVolumeSecrets;
-  final Optional<SecretName> listSecret;
+  private final Channel channel;
+  private final UnaryOperator<HealthPoller> pollerOptions;
+  private final Optional<Duration> perVolumeInterval;
+  private final boolean usesVolumeSecrets;
+  private final Optional<SecretName> listSecret;
 
   private CsiSource(
       Channel channel,
@@ -93,5 +93,11 @@ public final class CsiSource {
   public CsiSource withListSecret(String namespace, String name) {
     var secret = Optional.of(new SecretName(namespace, name));
     return new CsiSource(channel, pollerOptions, perVolumeInterval, usesVolumeSecrets, secret);
+  }
+
+  Source newSource() {
+    return new DriverSource(
+        new DriverSource.Options(
+            channel, pollerOptions, perVolumeInterval, usesVolumeSecrets, listSecret));
   }
 }

@@ -13,20 +13,22 @@ import java.util.Optional;
 /** Knows which Secret goes with which call to the driver. */
 final class DriverSecrets {
   private final String driver;
-  private final CsiSource options;
+  private final boolean usesVolumeSecrets;
+  private final Optional<SecretName> listSecret;
   private final Secrets secrets;
   private final Map<String, String> handleByVolume = new HashMap<>();
   private final Table<String, String, SecretName> byHandleAndVolume = HashBasedTable.create();
 
-  DriverSecrets(Settings settings, CsiSource options) {
-    this.options = options;
+  DriverSecrets(Settings settings, boolean usesVolumeSecrets, Optional<SecretName> listSecret) {
+    this.usesVolumeSecrets = usesVolumeSecrets;
+    this.listSecret = listSecret;
     driver = settings.driver();
     secrets = new Secrets(settings.api(), Ticker.systemTicker(), settings.log()::warn);
   }
 
   synchronized void observe(PersistentVolume volume, JsonNode json) {
     forget(volume.name());
-    if (options.usesVolumeSecrets && volume.isBound() && volume.driver().equals(driver)) {
+    if (usesVolumeSecrets && volume.isBound() && volume.driver().equals(driver)) {
       SecretName.ofVolume(json)
           .ifPresent(
               secret -> {
@@ -47,11 +49,10 @@ final class DriverSecrets {
   /** Leaves the secrets that the user has set on the poller, unless an option replaces them. */
   HealthPoller addTo(HealthPoller plain) {
     HealthPoller poller =
-        options
-            .listSecret
+        listSecret
             .map(name -> plain.withListSecrets(() -> secrets.get(name, "lists")))
             .orElse(plain);
-    return options.usesVolumeSecrets ? poller.withSecrets(this::secretOf) : poller;
+    return usesVolumeSecrets ? poller.withSecrets(this::secretOf) : poller;
   }
 
   private Map<String, String> secretOf(String handle) {

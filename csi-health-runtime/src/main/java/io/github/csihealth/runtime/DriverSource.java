@@ -21,14 +21,24 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 
-/** Polls the driver of a {@link CsiSource}. */
+/** Polls the controller plugin of a CSI driver. */
 final class DriverSource extends Source {
   private static final Duration BETWEEN_CALLS = Duration.ofMillis(200);
 
-  private final CsiSource options;
+  /** The options of a {@code CsiSource}; see its methods. */
+  record Options(
+      Channel channel,
+      UnaryOperator<HealthPoller> pollerOptions,
+      Optional<Duration> perVolumeInterval,
+      boolean usesVolumeSecrets,
+      Optional<SecretName> listSecret) {}
 
-  DriverSource(CsiSource options) {
+  private final Options options;
+
+  DriverSource(Options options) {
     this.options = options;
   }
 
@@ -38,7 +48,7 @@ final class DriverSource extends Source {
   }
 
   private Duration perVolumeInterval(Settings settings) {
-    return options.perVolumeInterval.orElse(settings.interval());
+    return options.perVolumeInterval().orElse(settings.interval());
   }
 
   /** Probe is of no use here: it may fail during a storage outage, when health matters most. */
@@ -60,7 +70,7 @@ final class DriverSource extends Source {
   }
 
   private String readName(Duration limit) {
-    return IdentityGrpc.newBlockingStub(options.channel)
+    return IdentityGrpc.newBlockingStub(options.channel())
         .withDeadlineAfter(limit.toNanos(), NANOSECONDS)
         .getPluginInfo(GetPluginInfoRequest.getDefaultInstance())
         .getName();
@@ -82,20 +92,20 @@ final class DriverSource extends Source {
     DriverPoller(Settings settings, Term term, MetricStore metrics) {
       this.settings = settings;
       controller = term.controller;
-      secrets = new DriverSecrets(settings, options);
+      secrets = new DriverSecrets(settings, options.usesVolumeSecrets(), options.listSecret());
       Channel channel =
           ClientInterceptors.intercept(
-              options.channel, new CallMetrics(metrics, term::pollProgressed));
+              options.channel(), new CallMetrics(metrics, term::pollProgressed));
       poller =
           secrets
-              .addTo(options.pollerOptions.apply(HealthPoller.on(channel, settings.timeout())))
+              .addTo(options.pollerOptions().apply(HealthPoller.on(channel, settings.timeout())))
               .onReport(term::report)
               .onFailure(term::reportFailure)
               .spreadOver(perVolumeInterval(settings));
     }
 
     @Override
-    public Poll poll() throws MonitorException {
+    public Poll poll() throws MonitorFailure {
       requireSameDriver();
       var time = Stopwatch.createStarted();
       List<String> handles = controller.volumes();
@@ -120,7 +130,7 @@ final class DriverSource extends Source {
     }
 
     /** Another driver's reports must not reach these PVCs. One that is down may come back. */
-    private void requireSameDriver() throws MonitorException {
+    private void requireSameDriver() throws MonitorFailure {
       String name;
       try {
         name = readName(settings.timeout());
@@ -128,7 +138,7 @@ final class DriverSource extends Source {
         return; // The poll that follows will fail too.
       }
       if (!name.equals(settings.driver())) {
-        throw new MonitorException(
+        throw new MonitorFailure(
             Reason.OTHER_DRIVER,
             isFirst
                 ? "driver %s responds instead of driver %s".formatted(name, settings.driver())

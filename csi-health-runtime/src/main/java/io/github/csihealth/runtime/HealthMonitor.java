@@ -82,12 +82,12 @@ public final class HealthMonitor implements AutoCloseable {
       lifecycle.run();
     } catch (InterruptedException e) {
       if (!isClosed.get()) { // A thread has crashed, or a callback has set the interrupt flag.
-        failure = unexpected(supervisor.crash().orElse(e));
+        failure = toException(MonitorFailure.unexpected(supervisor.crash().orElse(e)));
       }
-    } catch (MonitorException e) {
-      failure = e;
+    } catch (MonitorFailure e) {
+      failure = toException(e);
     } catch (RuntimeException | Error e) {
-      failure = unexpected(e);
+      failure = toException(MonitorFailure.unexpected(e));
     } finally {
       stopped.countDown();
     }
@@ -95,8 +95,12 @@ public final class HealthMonitor implements AutoCloseable {
         .ifPresent(error -> supervisor.call("onFailure", () -> onFailure.accept(error)));
   }
 
-  private static MonitorException unexpected(Throwable cause) {
-    return new MonitorException(Reason.UNEXPECTED, cause.toString(), "restart the monitor", cause);
+  private static MonitorException toException(MonitorFailure failure) {
+    var exception =
+        new MonitorException(
+            failure.reason(), failure.problem(), failure.getMessage(), failure.getCause());
+    exception.setStackTrace(failure.getStackTrace());
+    return exception;
   }
 
   private void logFailure(MonitorException error) {
@@ -158,9 +162,11 @@ public final class HealthMonitor implements AutoCloseable {
   private Optional<ProbeResult> whenStopped() {
     MonitorException error = failure;
     if (error != null) {
-      return Optional.of(ProbeResult.failing("stopped: " + error.getMessage()));
+      return Optional.of(ProbeResults.failing("stopped: " + error.getMessage()));
     }
-    return stopped.getCount() == 0 ? Optional.of(ProbeResult.failing("stopped")) : Optional.empty();
+    return stopped.getCount() == 0
+        ? Optional.of(ProbeResults.failing("stopped"))
+        : Optional.empty();
   }
 
   /**
@@ -168,7 +174,7 @@ public final class HealthMonitor implements AutoCloseable {
    * true once the monitor has started up.
    */
   public boolean isLeader() {
-    return lifecycle.term().isPresent();
+    return lifecycle.isLeader();
   }
 
   /**
@@ -177,10 +183,7 @@ public final class HealthMonitor implements AutoCloseable {
    * all PVCs.
    */
   public ControllerSnapshot snapshot() {
-    return lifecycle
-        .term()
-        .map(term -> term.controller.snapshot())
-        .orElse(ControllerSnapshot.EMPTY);
+    return lifecycle.snapshot();
   }
 
   /**
@@ -270,7 +273,7 @@ public final class HealthMonitor implements AutoCloseable {
     /** Sets the source to the controller plugin of a CSI driver. */
     public Builder source(CsiSource csi) {
       requireNonNull(csi, "csi");
-      source = () -> new DriverSource(csi);
+      source = csi::newSource;
       return this;
     }
 
@@ -415,15 +418,16 @@ public final class HealthMonitor implements AutoCloseable {
       if (source == null) {
         throw new IllegalStateException("the monitor has no source of health; call source(...)");
       }
-      Optional<LeaderElection> leaderElection = Optional.ofNullable(election);
+      Optional<ElectionSettings> leaderElection =
+          Optional.ofNullable(election).map(options -> options.settingsFor(driver, claimSelector));
       Optional<String> heartbeat =
           Optional.ofNullable(heartbeatNamespace)
-              .or(() -> leaderElection.map(lease -> lease.namespace))
+              .or(() -> leaderElection.map(ElectionSettings::namespace))
               .filter(namespace -> hasHeartbeat);
       var supervisor = new Supervisor(logger, patience);
       var settings =
           new Settings(
-              new SupervisedApi(api, supervisor),
+              ApiCallers.supervised(api, supervisor),
               driver,
               source.get(),
               interval,

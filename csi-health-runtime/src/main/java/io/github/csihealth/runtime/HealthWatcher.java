@@ -75,7 +75,7 @@ public final class HealthWatcher implements AutoCloseable {
       "a condition misses the faults that nodes report about a storage backend";
 
   final ClusterView view;
-  final KubernetesApi api;
+  final ApiCaller api;
   final InstantSource clock;
 
   private final ClusterReader reader;
@@ -83,7 +83,7 @@ public final class HealthWatcher implements AutoCloseable {
   private final boolean isLimited;
   private final Supervisor supervisor;
   private final Log log;
-  private final List<Informer> informers = new CopyOnWriteArrayList<>();
+  private final List<ListWatcher> informers = new CopyOnWriteArrayList<>();
   private final List<Consumer<Pod>> podListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<PodOwner>> ownerListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<Claim>> claimListeners = new CopyOnWriteArrayList<>();
@@ -95,7 +95,7 @@ public final class HealthWatcher implements AutoCloseable {
   private HealthWatcher(Builder options) {
     supervisor = new Supervisor(options.logger, options.patience);
     log = supervisor.log;
-    api = new SupervisedApi(options.api, supervisor);
+    api = ApiCallers.supervised(options.api, supervisor);
     clock = options.clock;
     watchesPods = options.watchesPods;
     isLimited = !options.namespaces.isEmpty();
@@ -158,7 +158,7 @@ public final class HealthWatcher implements AutoCloseable {
 
   private void watch(Resource resource, String namespace, String selector)
       throws ApiException, InterruptedException {
-    Informer.Builder options = reader.informer(resource, namespace).labelSelector(selector);
+    ListWatcher.Builder options = reader.informer(resource, namespace).labelSelector(selector);
     try {
       options.build().checkAccess();
     } catch (ApiException e) {
@@ -166,7 +166,7 @@ public final class HealthWatcher implements AutoCloseable {
         throw e;
       }
     }
-    Informer informer =
+    ListWatcher informer =
         options
             .onList(
                 () -> view.listStarted(resource, namespace),
@@ -191,7 +191,7 @@ public final class HealthWatcher implements AutoCloseable {
     wake(resource);
   }
 
-  private void forget(Resource resource, Informer.ObjectId id) {
+  private void forget(Resource resource, ListWatcher.ObjectId id) {
     view.forget(resource, id.namespace(), id.name(), clock.instant());
     wake(resource);
   }
@@ -263,7 +263,7 @@ public final class HealthWatcher implements AutoCloseable {
     ProbeResult liveness = liveness();
     return !liveness.isOk() || isWatched()
         ? liveness
-        : ProbeResult.failing("waiting to re-establish the watches");
+        : ProbeResults.failing("waiting to re-establish the watches");
   }
 
   /**
@@ -273,13 +273,13 @@ public final class HealthWatcher implements AutoCloseable {
    */
   public ProbeResult liveness() {
     if (isClosed) {
-      return ProbeResult.failing("stopped");
+      return ProbeResults.failing("stopped");
     }
     return informers.stream()
-        .map(Informer::liveness) // They share the watcher's supervisor.
+        .map(ListWatcher::liveness) // They share the watcher's supervisor.
         .filter(result -> !result.isOk())
         .findFirst()
-        .orElse(ProbeResult.OK);
+        .orElse(ProbeResults.OK);
   }
 
   /**
@@ -440,7 +440,7 @@ public final class HealthWatcher implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    informers.forEach(Informer::close);
+    informers.forEach(ListWatcher::close);
     notifier.interrupt();
   }
 

@@ -18,10 +18,10 @@ import java.util.Locale;
  * @see HealthMonitor.Builder#leaderElection(LeaderElection)
  */
 public final class LeaderElection {
-  final String namespace;
-  final Duration leaseDuration;
-  final Duration renewDeadline;
-  final Duration retryPeriod;
+  private final String namespace;
+  private final Duration leaseDuration;
+  private final Duration renewDeadline;
+  private final Duration retryPeriod;
 
   /** Empty for the default. */
   private final String leaseName;
@@ -117,11 +117,17 @@ public final class LeaderElection {
     return driver.matches("[a-z0-9.]*[a-z0-9]") ? name : name + hash(driver);
   }
 
-  /** Monitors of different PVCs must all lead. */
-  String leaseName(String driver, String claimSelector) {
-    return leaseName.isEmpty()
-        ? defaultLeaseName(driver) + (claimSelector.isEmpty() ? "" : hash(claimSelector))
-        : leaseName;
+  ElectionSettings settingsFor(String driver, String claimSelector) {
+    return new ElectionSettings(
+        namespace, leaseName(driver, claimSelector), leaseDuration, renewDeadline, retryPeriod);
+  }
+
+  /** Each selector has its own default Lease, because monitors of different PVCs must all lead. */
+  private String leaseName(String driver, String claimSelector) {
+    if (!leaseName.isEmpty()) {
+      return leaseName;
+    }
+    return defaultLeaseName(driver) + (claimSelector.isEmpty() ? "" : hash(claimSelector));
   }
 
   private static String hash(String text) {

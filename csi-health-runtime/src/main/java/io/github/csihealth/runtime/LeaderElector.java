@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * Competes for the Lease of a {@link LeaderElection}, and renews it.
+ * Competes for a Lease, and renews it.
  *
  * <p>The leadership ends one renew deadline after the last successful renewal was sent, by the
  * elapsed clock and whatever the API server does. The lease itself lasts longer, so no other
@@ -42,9 +42,8 @@ final class LeaderElector implements AutoCloseable {
   private static final int RELEASE_ATTEMPTS = 3;
 
   private final ApiCaller api;
-  private final String namespace;
+  private final ElectionSettings election;
   private final String name;
-  private final LeaderElection times;
   private final Ticker ticker;
   private final Log log;
   private final Runnable lost;
@@ -70,19 +69,17 @@ final class LeaderElector implements AutoCloseable {
    * @param lost called when the leadership was won and lost again. Nothing may be written then
    */
   LeaderElector(
-      KubernetesApi api,
-      LeaderElection election,
-      String leaseName,
+      ApiCaller api,
+      ElectionSettings election,
       Candidate candidate,
       Ticker ticker,
       Log log,
       Runnable lost) {
     this.candidate = candidate;
     identity = candidate.identity;
-    this.api = new ApiCaller(api.withOwnConnections());
-    this.namespace = election.namespace;
-    this.name = leaseName;
-    this.times = election;
+    this.api = api.withOwnConnections();
+    this.election = election;
+    name = election.leaseName();
     this.ticker = ticker;
     deadline = new AtomicLong(ticker.read());
     this.log = log;
@@ -100,7 +97,7 @@ final class LeaderElector implements AutoCloseable {
       if (isHeld()) {
         break;
       }
-      Thread.sleep(Comparators.max(times.retryPeriod, retryAfter).toMillis());
+      Thread.sleep(Comparators.max(election.retryPeriod(), retryAfter).toMillis());
     }
     log.info("Lease " + name + " is held by " + identity + ", which is this replica");
     threads.execute(this::keepRenewing);
@@ -123,7 +120,7 @@ final class LeaderElector implements AutoCloseable {
       ApiException error = ApiException.of(e);
       candidate.failed(error, problem(error));
       warn(error);
-      return error.retryAfter();
+      return api.retryAfter(error);
     }
   }
 
@@ -135,9 +132,9 @@ final class LeaderElector implements AutoCloseable {
       warn(e);
     }
     log.warnRarely(
-        "Lease %s/%s is updated, but the responses are lost or late; leaving it to another replica. Check the network to the API server"
-            .formatted(namespace, name));
-    return times.leaseDuration.plus(times.retryPeriod.multipliedBy(2));
+        "%s is updated, but the responses are lost or late; leaving it to another replica. Check the network to the API server"
+            .formatted(election.describeLease()));
+    return election.leaseDuration().plus(election.retryPeriod().multipliedBy(2));
   }
 
   /** Counts from when the Lease was seen to change, so that clock skew takes it from nobody. */
@@ -158,7 +155,7 @@ final class LeaderElector implements AutoCloseable {
    * nothing, and a slow one still counts.
    */
   private void keepRenewing() {
-    long pause = Math.min(times.retryPeriod.toNanos(), renewWindow() / RENEW_ATTEMPTS);
+    long pause = Math.min(election.retryPeriod().toNanos(), renewWindow() / RENEW_ATTEMPTS);
     try {
       while (isHeld()) {
         long untilDue = nanosLeft() - renewWindow();
@@ -199,9 +196,9 @@ final class LeaderElector implements AutoCloseable {
           .put("acquireTime", now)
           .put("leaseTransitions", exists(lease) ? spec.path("leaseTransitions").asInt() + 1 : 0);
     }
-    spec.put("renewTime", now).put("leaseDurationSeconds", times.leaseDuration.toSeconds());
+    spec.put("renewTime", now).put("leaseDurationSeconds", election.leaseDuration().toSeconds());
     mayBeHolder = true;
-    long next = ticker.read() + times.renewDeadline.toNanos();
+    long next = ticker.read() + election.renewDeadline().toNanos();
     if (write(lease) && next - ticker.read() > 0) {
       candidate.confirm(now);
       deadline.updateAndGet(last -> next - last > 0 ? next : last);
@@ -224,7 +221,7 @@ final class LeaderElector implements AutoCloseable {
   }
 
   private long renewWindow() {
-    return times.renewDeadline.minus(times.retryPeriod).toNanos();
+    return election.renewDeadline().minus(election.retryPeriod()).toNanos();
   }
 
   /**
@@ -282,7 +279,7 @@ final class LeaderElector implements AutoCloseable {
             .createObjectNode()
             .put("apiVersion", "coordination.k8s.io/v1")
             .put("kind", "Lease");
-    lease.putObject("metadata").put("namespace", namespace).put("name", name);
+    lease.putObject("metadata").put("namespace", election.namespace()).put("name", name);
     return lease;
   }
 
@@ -297,7 +294,7 @@ final class LeaderElector implements AutoCloseable {
 
   private ApiAnswer send(String method, String suffix, String body, int expectedError)
       throws IOException, InterruptedException {
-    return api.send(method, ApiCaller.leases(namespace) + suffix, body, expectedError);
+    return api.send(method, ApiCaller.leases(election.namespace()) + suffix, body, expectedError);
   }
 
   private void warn(Exception error) {
@@ -305,11 +302,10 @@ final class LeaderElector implements AutoCloseable {
   }
 
   private String problem(ApiException error) {
-    return "Lease %s/%s cannot be used (%s)%s"
+    return "%s cannot be used (%s)%s"
         .formatted(
-            namespace,
-            name,
+            election.describeLease(),
             error.getMessage(),
-            error.isRetryable() ? "" : ": " + MonitorException.advice(error));
+            error.isRetryable() ? "" : ": " + ApiCaller.advice(error));
   }
 }

@@ -8,6 +8,7 @@ import com.google.common.base.Ticker;
 import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.reconcile.ControllerSnapshot;
 import io.github.csihealth.reconcile.Heartbeat;
 import java.time.Duration;
 import java.util.Optional;
@@ -50,7 +51,7 @@ final class Lifecycle {
 
   /** Why there is no term. */
   private volatile Supplier<ProbeResult> waiting =
-      () -> ProbeResult.failing("waiting for the API server");
+      () -> ProbeResults.failing("waiting for the API server");
 
   /** With leader election: whether the driver has not responded for one lease duration. */
   private volatile boolean isDriverLost;
@@ -71,7 +72,16 @@ final class Lifecycle {
     settings.controllerOptions().accept(options);
   }
 
-  Optional<Term> term() {
+  boolean isLeader() {
+    return term().isPresent();
+  }
+
+  /** The state of the current term's controller; empty on a standby. */
+  ControllerSnapshot snapshot() {
+    return term().map(current -> current.controller.snapshot()).orElse(ControllerSnapshot.EMPTY);
+  }
+
+  private Optional<Term> term() {
     return Optional.ofNullable(term.get());
   }
 
@@ -81,12 +91,12 @@ final class Lifecycle {
       return liveness;
     }
     return isDriverLost
-        ? ProbeResult.failing(DRIVER_LOST)
+        ? ProbeResults.failing(DRIVER_LOST)
         : term().map(Term::readiness).orElseGet(waiting);
   }
 
   ProbeResult liveness() {
-    return ProbeResult.of(stall().or(this::blindness).or(this::recentBlindness));
+    return ProbeResults.of(stall().or(this::blindness).or(this::recentBlindness));
   }
 
   /** Why this process cannot work, whether it leads or not. */
@@ -106,7 +116,7 @@ final class Lifecycle {
   }
 
   /** Works until its thread is interrupted. */
-  void run() throws MonitorException, InterruptedException {
+  void run() throws MonitorFailure, InterruptedException {
     if (settings.election().isPresent()) {
       // A standby lists nothing, and would find out only when it has to take over.
       retry(() -> permissions.requireWatches(settings.claimSelector()));
@@ -122,8 +132,8 @@ final class Lifecycle {
           }
         });
     if (settings.election().isPresent()) {
-      LeaderElection election = settings.election().get();
-      retry(() -> permissions.requireLease(election.namespace, leaseName(election)));
+      ElectionSettings election = settings.election().get();
+      retry(() -> permissions.requireLease(election.namespace(), election.leaseName()));
     }
     if (settings.heartbeatNamespace().isPresent()) {
       addHeartbeat(settings.heartbeatNamespace().get());
@@ -136,11 +146,11 @@ final class Lifecycle {
   }
 
   private interface Check {
-    void run() throws ApiException, MonitorException, InterruptedException;
+    void run() throws ApiException, MonitorFailure, InterruptedException;
   }
 
   /** Retries with backoff while the API server is unreachable or overloaded. */
-  private void retry(Check check) throws MonitorException, InterruptedException {
+  private void retry(Check check) throws MonitorFailure, InterruptedException {
     var retries = new StartupRetries();
     for (Duration pause = FIRST_PAUSE;
         ;
@@ -152,14 +162,14 @@ final class Lifecycle {
         check.run();
         return;
       } catch (ApiException e) {
-        MonitorException failure = MonitorException.of(settings.api(), e);
+        MonitorFailure failure = MonitorFailure.of(settings.api(), e);
         if (!retries.shouldRetry(e)) {
           throw failure;
         }
         String message = "waiting for the API server: " + failure.getMessage();
-        waiting = () -> ProbeResult.failing(message);
+        waiting = () -> ProbeResults.failing(message);
         log.warnRarely(message);
-        Thread.sleep(Comparators.max(pause, e.retryAfter()).toMillis());
+        Thread.sleep(Comparators.max(pause, settings.api().retryAfter(e)).toMillis());
       }
     }
   }
@@ -170,20 +180,15 @@ final class Lifecycle {
       retry(() -> permissions.requireLease(namespace, name));
       options.heartbeat(namespace, settings.source().longestInterval(settings));
       log.info("the heartbeat is Lease " + namespace + "/" + name);
-    } catch (MonitorException e) {
+    } catch (MonitorFailure e) {
       log.warn(
           "no heartbeat Lease %s, so readers cannot tell that health is fresh: %s. Restart the monitor after fixing this"
               .formatted(name, e.problem()));
     }
   }
 
-  private String leaseName(LeaderElection election) {
-    return election.leaseName(settings.driver(), settings.claimSelector());
-  }
-
-  private void compete(LeaderElection election) throws MonitorException, InterruptedException {
-    String name = leaseName(election);
-    String lease = "Lease " + election.namespace + "/" + name;
+  private void compete(ElectionSettings election) throws MonitorFailure, InterruptedException {
+    String lease = election.describeLease();
     var candidate = new Candidate();
     waiting = candidate::readiness;
     while (true) {
@@ -197,14 +202,14 @@ final class Lifecycle {
       Optional<String> obstacle;
       try (var elector =
           new LeaderElector(
-              settings.api(), election, name, candidate, Ticker.systemTicker(), log, lost)) {
+              settings.api(), election, candidate, Ticker.systemTicker(), log, lost)) {
         elector.await(() -> stall().isEmpty() && checkDriver(election));
         obstacle = lead(elector, election, leader::set);
       }
       // The logger may be what is stalled, so nothing is logged until the Lease is released.
       if (obstacle.isPresent()) {
         log.warn("released " + lease + ", because this replica cannot work: " + obstacle.get());
-        Thread.sleep(election.retryPeriod.multipliedBy(2).toMillis()); // Lets a standby win.
+        Thread.sleep(election.retryPeriod().multipliedBy(2).toMillis()); // Lets a standby win.
       }
     }
   }
@@ -215,8 +220,8 @@ final class Lifecycle {
    * @return why it cannot work
    */
   private Optional<String> lead(
-      LeaderElector elector, LeaderElection election, Consumer<Thread> started)
-      throws MonitorException, InterruptedException {
+      LeaderElector elector, ElectionSettings election, Consumer<Thread> started)
+      throws MonitorFailure, InterruptedException {
     var hasYielded = new AtomicBoolean();
     var task =
         new FutureTask<>(
@@ -229,7 +234,7 @@ final class Lifecycle {
     started.accept(thread);
     try {
       while (true) {
-        thread.join(Math.max(1, election.retryPeriod.toMillis()));
+        thread.join(Math.max(1, election.retryPeriod().toMillis()));
         if (!thread.isAlive() || !elector.isHeld()) {
           break;
         }
@@ -244,7 +249,7 @@ final class Lifecycle {
       }
     } catch (ExecutionException e) {
       Throwable cause = requireNonNull(e.getCause());
-      Throwables.throwIfInstanceOf(cause, MonitorException.class);
+      Throwables.throwIfInstanceOf(cause, MonitorFailure.class);
       Throwables.throwIfUnchecked(cause);
       // The term was interrupted, because the Lease is lost.
     } finally {
@@ -254,7 +259,7 @@ final class Lifecycle {
   }
 
   /** Why the leader must yield. */
-  private Optional<String> obstacle(LeaderElection election) throws InterruptedException {
+  private Optional<String> obstacle(ElectionSettings election) throws InterruptedException {
     Optional<String> blindness = blindness();
     blindness.ifPresent(cause -> lastBlindness = new Blindness(cause, Stopwatch.createStarted()));
     Optional<String> problem = stall().or(() -> blindness);
@@ -278,15 +283,15 @@ final class Lifecycle {
   }
 
   /** Whether the driver responds within one lease duration, which lets it restart. */
-  private boolean driverResponds(LeaderElection election) {
+  private boolean driverResponds(ElectionSettings election) {
     try (var task = settings.supervisor().begin("a call to the driver")) {
-      task.mayWait(election.leaseDuration);
-      return settings.source().respondsWithin(election.leaseDuration);
+      task.mayWait(election.leaseDuration());
+      return settings.source().respondsWithin(election.leaseDuration());
     }
   }
 
   /** Like {@link #driverResponds}, and logs a change. */
-  private boolean checkDriver(LeaderElection election) {
+  private boolean checkDriver(ElectionSettings election) {
     boolean responds = driverResponds(election);
     if (responds && isDriverLost) {
       isDriverLost = false;
@@ -298,7 +303,7 @@ final class Lifecycle {
     return responds;
   }
 
-  private void runTerm(BooleanSupplier mayWrite) throws MonitorException, InterruptedException {
+  private void runTerm(BooleanSupplier mayWrite) throws MonitorFailure, InterruptedException {
     ClaimHealthController controller = options.build();
     try (var current = new Term(settings, controller, metrics, mayWrite)) {
       term.set(current);

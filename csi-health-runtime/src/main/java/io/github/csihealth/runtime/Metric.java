@@ -175,8 +175,4 @@ public enum Metric {
   public List<Double> buckets() {
     return buckets;
   }
-
-  Sample sample(double value, String... labelValues) {
-    return new Sample(this, List.of(labelValues), value);
-  }
 }

@@ -62,12 +62,12 @@ final class MetricStore {
     Probes probes =
         probesByMethod.computeIfAbsent(method, key -> new Probes(new LongAdder(), new LongAdder()));
     (isSuccess ? probes.successes : probes.errors).increment();
-    observe(Metric.PROBE_DURATION.sample(time.toNanos() / 1e9, driver, method));
+    observe(sample(Metric.PROBE_DURATION, time.toNanos() / 1e9, driver, method));
   }
 
   /** Records any gRPC call. */
   void called(String fullMethod, String statusCode, Duration time) {
-    observe(Metric.OPERATIONS.sample(time.toNanos() / 1e9, driver, fullMethod, statusCode));
+    observe(sample(Metric.OPERATIONS, time.toNanos() / 1e9, driver, fullMethod, statusCode));
   }
 
   private void observe(Sample sample) {
@@ -82,26 +82,26 @@ final class MetricStore {
     var samples = new ArrayList<Sample>();
     Collections.addAll(
         samples,
-        Metric.BUILD_INFO.sample(1, VERSION),
-        Metric.LEADER.sample(isLeader ? 1 : 0, driver),
-        Metric.PENDING_WRITES.sample((double) now.pendingWrites(), driver),
-        Metric.UNWRITTEN_CLAIMS.sample((double) now.failingWrites(), driver),
-        Metric.PENDING_EVENTS.sample((double) now.pendingEvents(), driver),
-        Metric.OMITTED_VOLUMES.sample(isLeader ? omittedVolumes : 0, driver),
-        Metric.WRITES.sample((double) now.writesTotal(), driver),
-        Metric.EVENTS.sample((double) now.eventsTotal(), driver),
-        Metric.CONFLICTS.sample((double) now.conflictsTotal(), driver),
-        Metric.DROPPED_WRITES.sample((double) now.droppedWritesTotal()),
-        Metric.UNKNOWN_CONDITIONS.sample((double) now.unknownReportsTotal()));
+        sample(Metric.BUILD_INFO, 1, VERSION),
+        sample(Metric.LEADER, isLeader ? 1 : 0, driver),
+        sample(Metric.PENDING_WRITES, (double) now.pendingWrites(), driver),
+        sample(Metric.UNWRITTEN_CLAIMS, (double) now.failingWrites(), driver),
+        sample(Metric.PENDING_EVENTS, (double) now.pendingEvents(), driver),
+        sample(Metric.OMITTED_VOLUMES, isLeader ? omittedVolumes : 0, driver),
+        sample(Metric.WRITES, (double) now.writesTotal(), driver),
+        sample(Metric.EVENTS, (double) now.eventsTotal(), driver),
+        sample(Metric.CONFLICTS, (double) now.conflictsTotal(), driver),
+        sample(Metric.DROPPED_WRITES, (double) now.droppedWritesTotal()),
+        sample(Metric.UNKNOWN_CONDITIONS, (double) now.unknownReportsTotal()));
     if (polls.sum() > 0) { // Until it appears, the alerts keep what an earlier monitor has found.
-      samples.add(Metric.POLLS.sample(polls.doubleValue(), driver));
+      samples.add(sample(Metric.POLLS, polls.doubleValue(), driver));
     }
     // Both series exist from the first call on, since no rate shows how a series begins.
     probesByMethod.forEach(
         (method, probes) -> {
           samples.add(
-              Metric.PROBES.sample(probes.successes.doubleValue(), driver, method, "success"));
-          samples.add(Metric.PROBES.sample(probes.errors.doubleValue(), driver, method, "error"));
+              sample(Metric.PROBES, probes.successes.doubleValue(), driver, method, "success"));
+          samples.add(sample(Metric.PROBES, probes.errors.doubleValue(), driver, method, "error"));
         });
     now.unhealthyClaims()
         .forEach(
@@ -113,6 +113,10 @@ final class MetricStore {
                         status -> samples.add(one(Metric.HEALTH_STATUS, claim + "/" + status))));
     now.missingClaims().forEach(claim -> samples.add(one(Metric.VOLUME_MISSING, claim)));
     return Collections.unmodifiableList(samples);
+  }
+
+  private static Sample sample(Metric metric, double value, String... labelValues) {
+    return new Sample(metric, List.of(labelValues), value);
   }
 
   private static Sample one(Metric metric, String labelValues) {

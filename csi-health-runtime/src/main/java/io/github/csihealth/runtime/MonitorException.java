@@ -26,34 +26,10 @@ public final class MonitorException extends Exception {
   private final Reason reason;
   private final String problem;
 
-  MonitorException(Reason reason, String problem, String advice, @Nullable Throwable cause) {
-    super(Log.oneLine(problem) + ": " + advice, cause);
+  MonitorException(Reason reason, String problem, String message, @Nullable Throwable cause) {
+    super(message, cause);
     this.reason = reason;
-    this.problem = Log.oneLine(problem);
-  }
-
-  static MonitorException of(KubernetesApi api, ApiException error) {
-    return new MonitorException(
-        Reason.REQUEST_FAILED,
-        "the API server at %s cannot be used (%s)".formatted(api.server(), error.getMessage()),
-        advice(error),
-        error);
-  }
-
-  /** What to do about a failed request. */
-  static String advice(ApiException error) {
-    if (error.isRetryable()) {
-      return "check that it is running, and the client's server URL";
-    }
-    if (error.isUnauthenticated()) {
-      return "check the client's credentials";
-    }
-    return switch (error.status()) {
-      case 400 -> "check the PVC label selector";
-      case 403 -> "grant that permission";
-      case 404 -> "check the namespace, and the client's server URL";
-      default -> "check the client's server URL, certificates and credentials";
-    };
+    this.problem = problem;
   }
 
   /** Returns the kind of failure. */

@@ -8,9 +8,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 
 /** Checks at startup that RBAC allows what a monitor will need. */
-record PermissionCheck(KubernetesApi api) {
+record PermissionCheck(ApiCaller api) {
 
   private static final String REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
+  private static final String INFORMER_LOGGER = "io.github.csihealth.runtime.Informer";
 
   /** The attributes of a SelfSubjectAccessReview. Those that do not apply are empty. */
   private record Access(
@@ -49,8 +50,8 @@ record PermissionCheck(KubernetesApi api) {
 
   /** Tries it, because the API server may reject the reviews of a user that it does not know. */
   void requireWatches(String claimSelector) throws ApiException, InterruptedException {
-    Informer.builder(api, ApiCaller.VOLUMES).build().checkAccess();
-    Informer.builder(api, ApiCaller.CLAIMS).labelSelector(claimSelector).build().checkAccess();
+    informer(ApiCaller.VOLUMES).build().checkAccess();
+    informer(ApiCaller.CLAIMS).labelSelector(claimSelector).build().checkAccess();
   }
 
   /**
@@ -58,8 +59,7 @@ record PermissionCheck(KubernetesApi api) {
    *
    * @param subresource empty for the PVCs themselves
    */
-  void requireClaims(String subresource)
-      throws ApiException, MonitorException, InterruptedException {
+  void requireClaims(String subresource) throws ApiException, MonitorFailure, InterruptedException {
     Access everywhere = Access.toClaims(subresource, "");
     if (!isAllowed(everywhere) && !isAllowedSomewhere(subresource)) {
       throw missing(everywhere);
@@ -77,16 +77,21 @@ record PermissionCheck(KubernetesApi api) {
 
   private List<String> namespacesOfClaims() throws ApiException, InterruptedException {
     var namespaces = new LinkedHashSet<String>();
-    Informer.builder(api, ApiCaller.CLAIMS)
+    informer(ApiCaller.CLAIMS)
         .onChange(claim -> namespaces.add(claim.at("/metadata/namespace").asText()))
         .build()
         .list();
     return List.copyOf(namespaces);
   }
 
+  private ListWatcher.Builder informer(String path) {
+    var supervisor = new Supervisor(System.getLogger(INFORMER_LOGGER), Supervisor.DEFAULT_PATIENCE);
+    return ListWatcher.builder(api, supervisor, path);
+  }
+
   /** The permissions to hold a Lease. Creating it is needed only if it does not exist. */
   void requireLease(String namespace, String name)
-      throws ApiException, MonitorException, InterruptedException {
+      throws ApiException, MonitorFailure, InterruptedException {
     for (String verb : List.of("get", "update")) {
       Access access = Access.toLease(verb, namespace, name);
       if (!isAllowed(access)) {
@@ -106,12 +111,12 @@ record PermissionCheck(KubernetesApi api) {
 
   private boolean exists(String namespace, String name) throws ApiException, InterruptedException {
     String path = ApiCaller.leases(namespace) + "/" + name;
-    return new ApiCaller(api).send("GET", path, "", 404).status() != 404;
+    return api.send("GET", path, "", 404).status() != 404;
   }
 
   /** True also if the API server rejects the review: then the requests themselves will show. */
   private boolean isAllowed(Access access) throws ApiException, InterruptedException {
-    ApiAnswer response = new ApiCaller(api).send("POST", REVIEWS, access.review(), 403, 404);
+    ApiAnswer response = api.send("POST", REVIEWS, access.review(), 403, 404);
     try {
       return response.status() / 100 != 2
           || ApiCaller.JSON
@@ -126,10 +131,10 @@ record PermissionCheck(KubernetesApi api) {
     }
   }
 
-  private MonitorException missing(Access access) {
+  private MonitorFailure missing(Access access) {
     String what = access.resource + (access.subresource.isEmpty() ? "" : "/" + access.subresource);
     String where = access.namespace.isEmpty() ? "" : " in namespace " + access.namespace;
-    return new MonitorException(
+    return new MonitorFailure(
         Reason.MISSING_PERMISSION,
         "no permission to %s %s%s at %s".formatted(access.verb, what, where, api.server()),
         "grant it to the monitor's service account",

@@ -39,8 +39,8 @@ final class Secrets {
    *
    * @param problems is told which Secret cannot be used, why, and what to do
    */
-  Secrets(KubernetesApi api, Ticker clock, Consumer<String> problems) {
-    this.api = new ApiCaller(api);
+  Secrets(ApiCaller api, Ticker clock, Consumer<String> problems) {
+    this.api = api;
     this.problems = problems;
     kept = CacheBuilder.newBuilder().expireAfterWrite(TIME_TO_KEEP).ticker(clock).build();
   }

@@ -6,19 +6,19 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The options of a {@link HealthMonitor}; see its builder.
+ * The options of a {@code HealthMonitor}; see its builder.
  *
  * @param heartbeatNamespace empty for no heartbeat
  */
 record Settings(
-    KubernetesApi api,
+    ApiCaller api,
     String driver,
     Source source,
     Duration interval,
     Duration timeout,
     String claimSelector,
     boolean annotations,
-    Optional<LeaderElection> election,
+    Optional<ElectionSettings> election,
     Optional<String> heartbeatNamespace,
     Consumer<ClaimHealthController.Builder> controllerOptions,
     Runnable onLeadershipLost,

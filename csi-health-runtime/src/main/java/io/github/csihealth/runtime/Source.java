@@ -12,7 +12,7 @@ abstract class Source {
   /** Polls for one term as leader. Only the term's thread polls. */
   interface Poller {
     /** Polls once, and passes the reports to the term. */
-    Poll poll() throws MonitorException, InterruptedException;
+    Poll poll() throws MonitorFailure, InterruptedException;
 
     default void observeVolume(PersistentVolume volume, JsonNode json) {}
 

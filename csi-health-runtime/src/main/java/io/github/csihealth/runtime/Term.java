@@ -25,10 +25,10 @@ final class Term implements AutoCloseable {
 
   private final Settings settings;
   private final MetricStore metrics;
-  private final Dispatcher dispatcher;
+  private final DispatchLoop dispatcher;
   private final Source.Poller poller;
-  private final Informer volumes;
-  private final Informer claims;
+  private final ListWatcher volumes;
+  private final ListWatcher claims;
 
   /** That of the poll loop; null until it runs. */
   private volatile Supervisor.@Nullable Task polling;
@@ -49,7 +49,8 @@ final class Term implements AutoCloseable {
     this.settings = settings;
     this.controller = controller;
     this.metrics = metrics;
-    dispatcher = new Dispatcher(controller, settings.api(), mayWrite, settings.supervisor());
+    dispatcher =
+        new DispatchLoop(controller, settings.api().api(), mayWrite, settings.supervisor());
     volumes =
         informer(ApiCaller.VOLUMES)
             .onChange(input(this::observeVolume))
@@ -64,9 +65,8 @@ final class Term implements AutoCloseable {
     poller = settings.source().newPoller(settings, this, metrics);
   }
 
-  private Informer.Builder informer(String path) {
-    return Informer.builder(settings.api(), path)
-        .supervisor(settings.supervisor())
+  private ListWatcher.Builder informer(String path) {
+    return ListWatcher.builder(settings.api(), settings.supervisor(), path)
         .retriesRejections(settings.election().isPresent());
   }
 
@@ -86,7 +86,7 @@ final class Term implements AutoCloseable {
   }
 
   /** Lists the PVs, PVCs and earlier Events, and then polls until the thread is interrupted. */
-  void run() throws MonitorException, InterruptedException {
+  void run() throws MonitorFailure, InterruptedException {
     if (!settings.claimSelector().isEmpty()) {
       settings
           .log()
@@ -96,7 +96,7 @@ final class Term implements AutoCloseable {
       volumes.start();
       claims.start();
     } catch (ApiException e) {
-      throw MonitorException.of(settings.api(), e);
+      throw MonitorFailure.of(settings.api(), e);
     }
     dispatcher.start();
     while (!controller.isReadyToPoll()) {
@@ -123,7 +123,7 @@ final class Term implements AutoCloseable {
   }
 
   /** Returns the pause until the next poll. */
-  private Duration poll() throws MonitorException, InterruptedException {
+  private Duration poll() throws MonitorFailure, InterruptedException {
     Instant start = Instant.now();
     Source.Poll poll;
     try {
@@ -177,11 +177,11 @@ final class Term implements AutoCloseable {
 
   ProbeResult readiness() {
     if (!hasListed) {
-      return ProbeResult.failing("waiting for the initial list of PVCs and PVs");
+      return ProbeResults.failing("waiting for the initial list of PVCs and PVs");
     }
     return isWatched(WATCH_GRACE)
-        ? ProbeResult.OK
-        : ProbeResult.failing("waiting to re-establish the watches of PVCs and PVs");
+        ? ProbeResults.OK
+        : ProbeResults.failing("waiting to re-establish the watches of PVCs and PVs");
   }
 
   /** Why it sees no changes. A leader knows from its Lease that the API server is up. */

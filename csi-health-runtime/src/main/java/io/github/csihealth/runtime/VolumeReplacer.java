@@ -129,6 +129,6 @@ public final class VolumeReplacer {
   }
 
   private ApiAnswer send(ControllerRequest request) throws ApiException, InterruptedException {
-    return new ApiCaller(health.api).exchange(request.method(), request.path(), request.body());
+    return health.api.exchange(request.method(), request.path(), request.body());
   }
 }

@@ -5,9 +5,9 @@ import com.google.common.collect.Comparators;
 import java.time.Duration;
 
 /**
- * Whether the watches of an {@link Informer} work. An open watch may be silent, and so counts. But
- * after one that failed without delivering anything, the next must deliver an event or a bookmark,
- * or last twice as long. This class is thread-safe.
+ * Whether the watches of a {@link ListWatcher} work. An open watch may be silent, and so counts.
+ * But after one that failed without delivering anything, the next must deliver an event or a
+ * bookmark, or last twice as long. This class is thread-safe.
  */
 final class WatchState {
   /** After this many in a row, lists no longer make up for watches. */

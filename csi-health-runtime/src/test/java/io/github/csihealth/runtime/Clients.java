@@ -78,4 +78,8 @@ final class Clients {
   static KubernetesApi plain(String url) {
     return plain(url, Timeouts.STREAM);
   }
+
+  static ApiCaller caller(String url) {
+    return ApiCallers.of(plain(url));
+  }
 }

@@ -165,11 +165,9 @@ class HealthMonitorTest {
     vendor = () -> reports;
     HealthMonitor monitor = start(builder());
     eventually(
-        "it is counted",
-        () -> !isHealthy() && monitor.metrics().contains(Metric.OMITTED_VOLUMES.sample(1, DRIVER)));
+        "it is counted", () -> !isHealthy() && monitor.metrics().contains(omittedVolumes(1)));
     vendor = () -> Map.of("vol-1", VolumeHealthReport.HEALTHY, "vol-2", VolumeHealthReport.HEALTHY);
-    eventually(
-        "it is back", () -> monitor.metrics().contains(Metric.OMITTED_VOLUMES.sample(0, DRIVER)));
+    eventually("it is back", () -> monitor.metrics().contains(omittedVolumes(0)));
     assertThat(log.lines)
         .filteredOn(line -> line.startsWith("WARNING"))
         .singleElement()
@@ -380,5 +378,9 @@ class HealthMonitorTest {
     assertThatIllegalArgumentException().isThrownBy(() -> PATIENT.withLeaseName("a/b"));
     assertThatIllegalArgumentException()
         .isThrownBy(builder().controller(options -> options.rateLimit(0, 0))::start);
+  }
+
+  private static Metric.Sample omittedVolumes(int count) {
+    return new Metric.Sample(Metric.OMITTED_VOLUMES, List.of(DRIVER), count);
   }
 }

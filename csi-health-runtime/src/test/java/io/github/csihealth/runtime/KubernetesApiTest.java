@@ -140,7 +140,7 @@ class KubernetesApiTest {
   @EnumSource
   void aRejectedStreamHasItsMessageAndRetryAfter(Clients.Kind kind) throws Exception {
     var api =
-        new ApiCaller(
+        ApiCallers.of(
             serve(
                 kind,
                 exchange -> {
@@ -158,7 +158,7 @@ class KubernetesApiTest {
   @EnumSource
   void aSilentStreamIsAborted(Clients.Kind kind) throws Exception {
     var api =
-        new ApiCaller(
+        ApiCallers.of(
             serve(
                 kind,
                 exchange -> {
@@ -175,7 +175,7 @@ class KubernetesApiTest {
   void aConnectionThatBreaksIsRetryableAndAWriteIsSentOnce(Clients.Kind kind) throws Exception {
     var writes = new AtomicInteger();
     var api =
-        new ApiCaller(
+        ApiCallers.of(
             serve(
                 kind,
                 exchange -> {
@@ -243,7 +243,7 @@ class KubernetesApiTest {
   @EnumSource
   void anErrorQuotesNoCredentials(Clients.Kind kind) throws Exception {
     token = "hunter2\\nx\\u0001";
-    var api = new ApiCaller(serve(kind, HttpExchange::close));
+    var api = ApiCallers.of(serve(kind, HttpExchange::close));
     assertThatThrownBy(() -> api.send("GET", "/", ""))
         .hasMessage("the credentials cannot be sent")
         .satisfies(e -> assertThat(Throwables.getStackTraceAsString(e)).doesNotContain("hunter2"));

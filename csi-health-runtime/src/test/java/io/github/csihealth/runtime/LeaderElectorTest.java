@@ -24,16 +24,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class LeaderElectorTest {
 
-  private static final LeaderElection FAST =
-      LeaderElection.in("shop")
-          .withTiming(Duration.ofSeconds(3), Duration.ofSeconds(2), Duration.ofMillis(100));
-  private static final LeaderElection SLOW =
-      LeaderElection.in("shop")
-          .withTiming(Duration.ofSeconds(600), Duration.ofSeconds(500), Duration.ofMillis(100));
+  private static final ElectionSettings FAST =
+      election("lease", Duration.ofSeconds(3), Duration.ofSeconds(2), Duration.ofMillis(100));
+  private static final ElectionSettings SLOW =
+      election("lease", Duration.ofSeconds(600), Duration.ofSeconds(500), Duration.ofMillis(100));
 
   private final InMemoryApiServer server = InMemoryApiServer.start();
   private final CountDownLatch lost = new CountDownLatch(1);
-  private final KubernetesApi api = Clients.plain(server.url());
+  private final ApiCaller api = Clients.caller(server.url());
   private final Log log = new Log(new RecordingLogger());
   private final ManualTicker ticker = new ManualTicker();
 
@@ -42,12 +40,17 @@ class LeaderElectorTest {
     server.close();
   }
 
-  private LeaderElector compete(LeaderElection times) {
-    return compete(times, "lease", Ticker.systemTicker());
+  private static ElectionSettings election(
+      String name, Duration leaseDuration, Duration renewDeadline, Duration retryPeriod) {
+    return new ElectionSettings("shop", name, leaseDuration, renewDeadline, retryPeriod);
   }
 
-  private LeaderElector compete(LeaderElection times, String name, Ticker ticker) {
-    return new LeaderElector(api, times, name, new Candidate(), ticker, log, lost::countDown);
+  private LeaderElector compete(ElectionSettings election) {
+    return compete(election, Ticker.systemTicker());
+  }
+
+  private LeaderElector compete(ElectionSettings election, Ticker ticker) {
+    return new LeaderElector(api, election, new Candidate(), ticker, log, lost::countDown);
   }
 
   private String lease() {
@@ -103,23 +106,22 @@ class LeaderElectorTest {
   /** As with the default times, the second regular renewal would come too late. */
   @Test
   void aLeaderSurvivesAFailedRenewal() throws Exception {
-    var times =
-        LeaderElection.in("shop")
-            .withTiming(Duration.ofSeconds(6), Duration.ofSeconds(4), Duration.ofSeconds(2));
+    Duration renewDeadline = Duration.ofSeconds(4);
     var leaders = new ArrayList<LeaderElector>();
     try {
       for (String verb : List.of("get", "update")) {
         for (Fault fault :
             List.of(Fault.status(500, "InternalError"), Fault.hang(), Fault.answerLost())) {
           String name = "lease-" + leaders.size();
-          var leader = compete(times, name, Ticker.systemTicker());
+          var leader =
+              compete(election(name, Duration.ofSeconds(6), renewDeadline, Duration.ofSeconds(2)));
           leaders.add(leader);
           leader.await(() -> true);
           server.failNext(
               1, request -> request.verb().equals(verb) && request.name().equals(name), fault);
         }
       }
-      assertThat(lost.await(times.renewDeadline.toMillis(), TimeUnit.MILLISECONDS)).isFalse();
+      assertThat(lost.await(renewDeadline.toMillis(), TimeUnit.MILLISECONDS)).isFalse();
       assertThat(leaders).allMatch(LeaderElector::isHeld);
       assertThat(server.unusedFaults()).isEmpty();
     } finally {
@@ -131,14 +133,14 @@ class LeaderElectorTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aLeaderThatCannotRenewLosesBeforeTheLeaseEnds(boolean isAnswered) throws Exception {
-    try (LeaderElector leadership = compete(FAST, "lease", ticker)) {
+    try (LeaderElector leadership = compete(FAST, ticker)) {
       leadership.await(() -> true);
       server.failNext(
           Integer.MAX_VALUE,
           ApiRequest.matching(ApiRequest.ANY, "leases", ""),
           isAnswered ? Fault.status(403, "Forbidden") : Fault.hang());
       long reads = server.requestCount("get", "leases", "");
-      ticker.advance(FAST.renewDeadline.minusMillis(50));
+      ticker.advance(FAST.renewDeadline().minusMillis(50));
       eventually("it tries to renew", () -> server.requestCount("get", "leases", "") > reads);
       assertThat(leadership.isHeld()).isTrue();
 
@@ -162,7 +164,7 @@ class LeaderElectorTest {
          "spec": {"holderIdentity": "other", "leaseDurationSeconds": 2, "renewTime": "%s"}}
         """
             .formatted(renewTime));
-    try (LeaderElector leadership = compete(FAST, "lease", ticker)) {
+    try (LeaderElector leadership = compete(FAST, ticker)) {
       var won = CompletableFuture.runAsync(() -> await(leadership));
       awaitAttempts();
       ticker.advance(Duration.ofSeconds(2));

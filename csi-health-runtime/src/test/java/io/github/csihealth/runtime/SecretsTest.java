@@ -25,7 +25,7 @@ class SecretsTest {
 
   private final ManualTicker ticker = new ManualTicker();
 
-  private final Secrets secrets = new Secrets(Clients.plain(server.url()), ticker, problems::add);
+  private final Secrets secrets = new Secrets(Clients.caller(server.url()), ticker, problems::add);
 
   private void later() {
     ticker.advance(Duration.ofSeconds(61));

@@ -10,6 +10,7 @@ import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.DriverFault;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,7 +40,10 @@ class SlowDriverTest {
 
   @Test
   void aHungDriverDoesNotRespond() {
-    var driver = new DriverSource(rig.source);
+    var driver =
+        new DriverSource(
+            new DriverSource.Options(
+                rig.fake.channel(), poller -> poller, Optional.empty(), false, Optional.empty()));
     rig.fake.ready(false);
     assertThat(driver.respondsWithin(Duration.ofMinutes(1))).isTrue();
     rig.fake.delay(CsiMethods.GET_PLUGIN_INFO, Duration.ofMinutes(10));

@@ -61,7 +61,7 @@ class TermTest {
         .forEach(json -> controller.observe(PersistentVolume.parse(json)));
     var asked = new AtomicInteger();
     try (var dispatcher =
-        new Dispatcher(
+        new DispatchLoop(
             controller,
             Clients.plain(rig.server.url()),
             () -> asked.incrementAndGet() <= before,
