@@ -1,5 +1,9 @@
 package io.github.csihealth.runtime;
 
+import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.SupervisedApi;
+import io.github.csihealth.runtime.internal.supervision.Supervisor;
+
 /** Hands a user's client to the internal packages. */
 final class ApiCallers {
 

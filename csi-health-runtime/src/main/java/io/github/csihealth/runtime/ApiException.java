@@ -10,6 +10,7 @@ import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
 import com.google.common.primitives.Ints;
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.internal.supervision.Log;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.GeneralSecurityException;

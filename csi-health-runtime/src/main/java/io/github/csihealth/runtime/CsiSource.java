@@ -4,6 +4,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import io.github.csihealth.csi.HealthPoller;
+import io.github.csihealth.runtime.internal.monitor.DriverSource;
+import io.github.csihealth.runtime.internal.monitor.SecretName;
+import io.github.csihealth.runtime.internal.monitor.Source;
 import io.grpc.Channel;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,10 @@
 package io.github.csihealth.runtime;
 
 import io.github.csihealth.reconcile.HealthController;
+import io.github.csihealth.runtime.internal.client.DispatchLoop;
+import io.github.csihealth.runtime.internal.client.SupervisedApi;
+import io.github.csihealth.runtime.internal.supervision.ProbeResults;
+import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import java.util.function.Consumer;
 
 /**

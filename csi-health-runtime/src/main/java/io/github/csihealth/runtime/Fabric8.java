@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.github.csihealth.model.StatusCondition;
 import io.github.csihealth.model.WorkloadHealth;
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.internal.client.Timeouts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

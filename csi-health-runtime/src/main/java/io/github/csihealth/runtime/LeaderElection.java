@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
+import io.github.csihealth.runtime.internal.election.ElectionSettings;
 import java.time.Duration;
 import java.util.Locale;
 

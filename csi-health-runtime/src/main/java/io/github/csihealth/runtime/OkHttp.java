@@ -7,6 +7,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 
 import com.google.common.net.HttpHeaders;
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.internal.client.Timeouts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ProtocolException;

@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
+import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.Timeouts;
 import io.kubernetes.client.util.ClientBuilder;
 import io.kubernetes.client.util.KubeConfig;
 import java.io.IOException;
@@ -14,7 +16,7 @@ import java.time.Duration;
 import java.util.ServiceLoader;
 
 /** The Kubernetes clients that users bring, with their default settings. */
-final class Clients {
+public final class Clients {
 
   enum Kind {
     FABRIC8_DEFAULT,
@@ -62,7 +64,7 @@ final class Clients {
     return new Client(Fabric8.api(client), client::close);
   }
 
-  static KubernetesClient fabric8(String kubeconfig) {
+  public static KubernetesClient fabric8(String kubeconfig) {
     return fabric8(Config.fromKubeconfig(kubeconfig), new OkHttpClientFactory());
   }
 
@@ -71,15 +73,15 @@ final class Clients {
   }
 
   /** Without credentials, and with a short timeout for the start of a list or a watch. */
-  static KubernetesApi plain(String url, Duration streamTimeout) {
+  public static KubernetesApi plain(String url, Duration streamTimeout) {
     return OkHttp.api(new okhttp3.OkHttpClient(), url, Timeouts.REQUEST, streamTimeout);
   }
 
-  static KubernetesApi plain(String url) {
+  public static KubernetesApi plain(String url) {
     return plain(url, Timeouts.STREAM);
   }
 
-  static ApiCaller caller(String url) {
+  public static ApiCaller caller(String url) {
     return ApiCallers.of(plain(url));
   }
 }

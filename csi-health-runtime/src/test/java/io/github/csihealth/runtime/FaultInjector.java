@@ -2,6 +2,7 @@ package io.github.csihealth.runtime;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.testing.RecordingLogger;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

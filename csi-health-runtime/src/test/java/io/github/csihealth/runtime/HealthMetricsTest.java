@@ -3,6 +3,8 @@ package io.github.csihealth.runtime;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.runtime.testing.MonitorRig;
+import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.micrometer.core.instrument.Meter;

@@ -10,6 +10,7 @@ import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.runtime.SimulatedCluster.Kind;
 import io.github.csihealth.runtime.SimulatedCluster.PodState;
 import io.github.csihealth.runtime.SimulatedCluster.Replica;
+import io.github.csihealth.runtime.testing.RecordingLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

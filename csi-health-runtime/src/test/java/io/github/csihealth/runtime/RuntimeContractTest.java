@@ -2,6 +2,7 @@ package io.github.csihealth.runtime;
 
 import com.google.common.collect.Maps;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.contract.ContractEnvironment;
 import io.github.csihealth.testkit.contract.ContractOptions;
 import io.github.csihealth.testkit.contract.ContractRule;

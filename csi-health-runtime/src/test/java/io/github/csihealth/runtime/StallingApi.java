@@ -1,6 +1,7 @@
 package io.github.csihealth.runtime;
 
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.internal.client.ApiCaller;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,0 +1,103 @@
+package io.github.csihealth.runtime.internal.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.primitives.Ints;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.KubernetesApi;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.Function;
+
+/**
+ * Calls a {@link KubernetesApi}, and turns each kind of failure into an {@link ApiException}.
+ *
+ * @param retryAfterReader reads an exception's {@code Retry-After}, which is not public API
+ */
+public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retryAfterReader) {
+
+  public static final JsonMapper JSON = new JsonMapper();
+
+  public static final String CLAIMS = "/api/v1/persistentvolumeclaims";
+  public static final String VOLUMES = "/api/v1/persistentvolumes";
+
+  private static final int MAX_ERROR_BYTES = 1 << 16;
+
+  public static String leases(String namespace) {
+    return "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
+  }
+
+  /** Returns a caller on separate connections, if the client supports that. */
+  public ApiCaller withOwnConnections() {
+    return new ApiCaller(api.withOwnConnections(), retryAfterReader);
+  }
+
+  public String server() {
+    return api.server();
+  }
+
+  /** How long the API server asked to wait; zero if it did not. */
+  public Duration retryAfter(ApiException error) {
+    return retryAfterReader.apply(error);
+  }
+
+  /** What to do about a failed request. */
+  public static String advice(ApiException error) {
+    if (error.isRetryable()) {
+      return "check that it is running, and the client's server URL";
+    }
+    if (error.isUnauthenticated()) {
+      return "check the client's credentials";
+    }
+    return switch (error.status()) {
+      case 400 -> "check the PVC label selector";
+      case 403 -> "grant that permission";
+      case 404 -> "check the namespace, and the client's server URL";
+      default -> "check the client's server URL, certificates and credentials";
+    };
+  }
+
+  /** Sends JSON, or nothing. Fails if the status is neither 2xx nor an expected error. */
+  public ApiAnswer send(String method, String path, String json, int... expectedErrors)
+      throws ApiException, InterruptedException {
+    ApiAnswer response = exchange(method, path, json);
+    if (response.status() / 100 != 2 && !Ints.contains(expectedErrors, response.status())) {
+      throw ApiException.of(response);
+    }
+    return response;
+  }
+
+  /** Like {@link #send}, but returns the response whatever its status. */
+  public ApiAnswer exchange(String method, String path, String json)
+      throws ApiException, InterruptedException {
+    try {
+      return api.send(method, path, "application/json", json);
+    } catch (IOException | RuntimeException e) {
+      throw ApiException.of(e);
+    }
+  }
+
+  /**
+   * Sends a GET request, and returns when a 2xx response begins.
+   *
+   * @param idleLimit how long a read may wait for data
+   * @param pingedIdleLimit the same, if the client notices a dead connection by itself
+   */
+  public IdleLimitedStream stream(String path, Duration idleLimit, Duration pingedIdleLimit)
+      throws ApiException, InterruptedException {
+    try {
+      KubernetesApi.StreamingResponse response = api.stream(path);
+      if (response.status() / 100 == 2) {
+        return new IdleLimitedStream(response, response.isPinged() ? pingedIdleLimit : idleLimit);
+      }
+      try (var body = new IdleLimitedStream(response, idleLimit)) {
+        String text = new String(body.readNBytes(MAX_ERROR_BYTES), UTF_8);
+        throw ApiException.of(new ApiAnswer(response.status(), response.headers(), text));
+      }
+    } catch (IOException | RuntimeException e) {
+      throw ApiException.of(e);
+    }
+  }
+}

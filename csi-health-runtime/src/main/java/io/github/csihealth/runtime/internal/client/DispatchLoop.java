@@ -1,0 +1,193 @@
+package io.github.csihealth.runtime.internal.client;
+
+import com.google.common.collect.Comparators;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.ControllerRequest;
+import io.github.csihealth.reconcile.HealthController;
+import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.KubernetesApi;
+import io.github.csihealth.runtime.internal.supervision.Log;
+import io.github.csihealth.runtime.internal.supervision.Supervisor;
+import io.github.csihealth.runtime.internal.supervision.Threads;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Sends the requests of a {@link HealthController} when they are due, and passes the responses back
+ * to it in batches. The monitor uses it directly, and users get it through {@code Dispatcher}.
+ */
+public final class DispatchLoop implements AutoCloseable {
+  private static final Duration MAX_SLEEP = Duration.ofSeconds(1);
+
+  /** How long a round waits for its responses. Later ones are left to a later round. */
+  private static final Duration ROUND = Duration.ofMillis(100);
+
+  /** A poll that changes nothing would otherwise cause a round for each of its reports. */
+  private static final Duration AFTER_EMPTY_ROUND = Duration.ofMillis(5);
+
+  private final HealthController controller;
+  private final KubernetesApi api;
+  private final BooleanSupplier mayWrite;
+  private final Supervisor supervisor;
+  private final Log log;
+  private final Thread thread;
+  private final Semaphore input = new Semaphore(0);
+  private final Queue<Runnable> outcomes = new ConcurrentLinkedQueue<>();
+  private final ExecutorService senders = Executors.newCachedThreadPool(Threads.daemons("sender"));
+
+  private volatile boolean isClosed;
+
+  /**
+   * Creates a loop that sends nothing yet.
+   *
+   * @param api a client that is already supervised
+   * @param mayWrite checked before each request
+   */
+  public DispatchLoop(
+      HealthController controller,
+      KubernetesApi api,
+      BooleanSupplier mayWrite,
+      Supervisor supervisor) {
+    this.controller = controller;
+    this.api = api;
+    this.mayWrite = mayWrite;
+    this.supervisor = supervisor;
+    log = supervisor.log;
+    thread = Threads.foreground("dispatcher", supervisor.guarded(this::run));
+  }
+
+  /** Starts sending requests on background threads, and returns immediately. */
+  public void start() {
+    thread.start();
+  }
+
+  /** Makes the loop check the controller for due requests. */
+  public void wake() {
+    input.release();
+  }
+
+  /** Returns a callback that runs this one, and then calls {@link #wake}. */
+  public <T> Consumer<T> waking(Consumer<T> callback) {
+    return callback.andThen(value -> wake());
+  }
+
+  private void run() {
+    try (var task = supervisor.begin("the dispatcher")) {
+      while (!isClosed) {
+        task.mayWait(MAX_SLEEP);
+        try {
+          if (input.tryAcquire(round().toNanos(), TimeUnit.NANOSECONDS)) {
+            input.drainPermits();
+          }
+        } catch (InterruptedException e) {
+          // Only isClosed ends the loop, because a logger may have set the interrupt flag.
+        }
+      }
+    }
+  }
+
+  /** Returns how long to wait. */
+  private Duration round() throws InterruptedException {
+    try {
+      passOutcomes();
+      List<ControllerRequest> due =
+          Stream.generate(() -> controller.next(Instant.now()))
+              .takeWhile(Optional::isPresent)
+              .map(Optional::get)
+              .toList();
+      if (due.isEmpty()) {
+        Thread.sleep(AFTER_EMPTY_ROUND.toMillis());
+      }
+      var sent = new CountDownLatch(due.size());
+      for (ControllerRequest request : due) {
+        senders.execute(supervisor.guarded(() -> sendAndCount(request, sent)));
+      }
+      var unused = sent.await(ROUND.toMillis(), TimeUnit.MILLISECONDS);
+      return controller
+          .nextWakeUp()
+          .map(time -> Comparators.min(Duration.between(Instant.now(), time), MAX_SLEEP))
+          .orElse(MAX_SLEEP);
+    } catch (RuntimeException e) {
+      log.error("a request could not be planned", e);
+      return MAX_SLEEP;
+    }
+  }
+
+  private void sendAndCount(ControllerRequest request, CountDownLatch sent) {
+    outcomes.add(send(request));
+    wake();
+    sent.countDown();
+  }
+
+  private void passOutcomes() {
+    for (Runnable outcome = outcomes.poll(); outcome != null; outcome = outcomes.poll()) {
+      try {
+        outcome.run();
+      } catch (RuntimeException e) {
+        log.error("a response could not be processed", e);
+      }
+    }
+  }
+
+  /** Returns what tells the controller the outcome. */
+  private Runnable send(ControllerRequest request) {
+    if (!mayWrite.getAsBoolean()) {
+      return failure(request, "another replica may be leader now");
+    }
+    try {
+      ApiAnswer response = call(request);
+      return () -> controller.completed(request, response, Instant.now());
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      return failure(request, String.valueOf(ApiException.of(e).getMessage()));
+    }
+  }
+
+  private Runnable failure(ControllerRequest request, String problem) {
+    return () -> controller.failed(request, new IOException(problem), Instant.now());
+  }
+
+  private ApiAnswer call(ControllerRequest request) throws IOException, InterruptedException {
+    return api.send(request.method(), request.path(), request.contentType(), request.body());
+  }
+
+  /** Ends its loop, and waits for nothing. */
+  public void stop() {
+    isClosed = true;
+    thread.interrupt();
+  }
+
+  /** Stops sending, and waits for the requests in flight, each of which has a timeout. */
+  @Override
+  public void close() {
+    stop();
+    Uninterruptibles.joinUninterruptibly(thread);
+    senders.shutdown();
+    if (!Uninterruptibles.awaitTerminationUninterruptibly(senders, supervisor.patience)) {
+      senders.shutdownNow();
+    }
+    passOutcomes();
+  }
+
+  /** Makes one short attempt to send a request after {@link #close}. */
+  public void sendLast(ControllerRequest request) {
+    Thread sender = Threads.daemons("last-sender").newThread(new FutureTask<>(() -> call(request)));
+    sender.start();
+    Uninterruptibles.joinUninterruptibly(sender, Duration.ofSeconds(2));
+    sender.interrupt();
+  }
+}

@@ -1,0 +1,5 @@
+/** Requests to the API server: single calls, lists and watches, and the sending of due writes. */
+@NullMarked
+package io.github.csihealth.runtime.internal.client;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,76 @@
+package io.github.csihealth.runtime.internal.monitor;
+
+import com.google.common.base.CaseFormat;
+import com.google.common.base.Stopwatch;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * Measures the calls to a driver.
+ *
+ * @param onEnd runs when a call has ended
+ */
+record CallMetrics(MetricStore metrics, Runnable onEnd) implements ClientInterceptor {
+
+  /**
+   * The calls that report health, those from before CSI v1.13, and the one with which each poll
+   * begins: if the driver is down, there is no other.
+   */
+  private static final Set<String> HEALTH_CALLS =
+      Set.of(
+          "ControllerGetCapabilities",
+          "ControllerListVolumeHealth",
+          "ControllerGetVolumeHealth",
+          "ListVolumes",
+          "ControllerGetVolume");
+
+  @Override
+  public <Q, R> ClientCall<Q, R> interceptCall(
+      MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+    return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+      @Override
+      public void start(Listener<R> listener, Metadata headers) {
+        var time = Stopwatch.createStarted();
+        super.start(
+            new SimpleForwardingClientCallListener<>(listener) {
+              @Override
+              public void onClose(Status status, Metadata trailers) {
+                try {
+                  onEnd.run();
+                  count(method, status, time.elapsed());
+                } finally {
+                  super.onClose(status, trailers);
+                }
+              }
+            },
+            headers);
+      }
+    };
+  }
+
+  private void count(MethodDescriptor<?, ?> method, Status status, Duration time) {
+    metrics.called("/" + method.getFullMethodName(), nameInGo(status.getCode()), time);
+    String name = method.getBareMethodName();
+    if (name != null && HEALTH_CALLS.contains(name)) {
+      metrics.probed(name, status.isOk(), time);
+    }
+  }
+
+  /** Such as {@code DeadlineExceeded}. */
+  private static String nameInGo(Status.Code code) {
+    return switch (code) {
+      case OK -> "OK";
+      case CANCELLED -> "Canceled";
+      default -> CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, code.name());
+    };
+  }
+}

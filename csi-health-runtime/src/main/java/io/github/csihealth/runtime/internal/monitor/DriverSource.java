@@ -1,0 +1,161 @@
+package io.github.csihealth.runtime.internal.monitor;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.csihealth.csi.HealthPoller;
+import io.github.csihealth.csi.v1.GetPluginInfoRequest;
+import io.github.csihealth.csi.v1.IdentityGrpc;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.runtime.MonitorException.Reason;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** Polls the controller plugin of a CSI driver. */
+public final class DriverSource extends Source {
+  private static final Duration BETWEEN_CALLS = Duration.ofMillis(200);
+
+  /** The options of a {@code CsiSource}; see its methods. */
+  public record Options(
+      Channel channel,
+      UnaryOperator<HealthPoller> pollerOptions,
+      Optional<Duration> perVolumeInterval,
+      boolean usesVolumeSecrets,
+      Optional<SecretName> listSecret) {}
+
+  private final Options options;
+
+  public DriverSource(Options options) {
+    this.options = options;
+  }
+
+  @Override
+  Duration longestInterval(Settings settings) {
+    return Comparators.max(settings.interval(), perVolumeInterval(settings));
+  }
+
+  private Duration perVolumeInterval(Settings settings) {
+    return options.perVolumeInterval().orElse(settings.interval());
+  }
+
+  /** Probe is of no use here: it may fail during a storage outage, when health matters most. */
+  @Override
+  boolean respondsWithin(Duration time) {
+    long end = System.nanoTime() + time.toNanos();
+    while (end - System.nanoTime() > 0 && !Thread.currentThread().isInterrupted()) {
+      try {
+        var unused = readName(Duration.ofNanos(end - System.nanoTime()));
+        return true;
+      } catch (StatusRuntimeException e) {
+        if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+          return true; // An in-process server may have only the controller service.
+        }
+        Uninterruptibles.sleepUninterruptibly(BETWEEN_CALLS);
+      }
+    }
+    return false;
+  }
+
+  private String readName(Duration limit) {
+    return IdentityGrpc.newBlockingStub(options.channel())
+        .withDeadlineAfter(limit.toNanos(), NANOSECONDS)
+        .getPluginInfo(GetPluginInfoRequest.getDefaultInstance())
+        .getName();
+  }
+
+  @Override
+  Poller newPoller(Settings settings, Term term, MetricStore metrics) {
+    return new DriverPoller(settings, term, metrics);
+  }
+
+  private final class DriverPoller implements Poller {
+    private final Settings settings;
+    private final ClaimHealthController controller;
+    private final DriverSecrets secrets;
+    private final HealthPoller poller;
+    private Map<String, VolumeHealthReport> lastReports = Map.of();
+    private boolean isFirst = true;
+
+    DriverPoller(Settings settings, Term term, MetricStore metrics) {
+      this.settings = settings;
+      controller = term.controller;
+      secrets = new DriverSecrets(settings, options.usesVolumeSecrets(), options.listSecret());
+      Channel channel =
+          ClientInterceptors.intercept(
+              options.channel(), new CallMetrics(metrics, term::pollProgressed));
+      poller =
+          secrets
+              .addTo(options.pollerOptions().apply(HealthPoller.on(channel, settings.timeout())))
+              .onReport(term::report)
+              .onFailure(term::reportFailure)
+              .spreadOver(perVolumeInterval(settings));
+    }
+
+    @Override
+    public Poll poll() throws MonitorFailure {
+      requireSameDriver();
+      var time = Stopwatch.createStarted();
+      List<String> handles = controller.volumes();
+      List<String> unhealthy = controller.unhealthyVolumes();
+      Map<String, VolumeHealthReport> reports =
+          isFirst ? poller.pollNow(handles, unhealthy) : poller.poll(handles, unhealthy);
+      // Each report has arrived through onReport, so the whole matters only if it has changed.
+      if (poller.problem().isPresent() || !reports.equals(lastReports)) {
+        controller.report(reports, Instant.now());
+      }
+      lastReports = reports;
+      controller.reportMissing(poller.missingVolumes(), Instant.now());
+      settings.log().debug("polled " + handles.size() + " volumes: " + reports.size() + " reports");
+      Duration pause = settings.interval();
+      if (!poller.lists()) {
+        pause = isFirst ? Duration.ZERO : perVolumeInterval(settings).minus(time.elapsed());
+      }
+      isFirst = false;
+      boolean isCounted =
+          poller.problem().isEmpty() || handles.stream().anyMatch(poller::isConfirmed);
+      return new Poll(poller::isConfirmed, isCounted, poller.problem().map(Problem::of), pause);
+    }
+
+    /** Another driver's reports must not reach these PVCs. One that is down may come back. */
+    private void requireSameDriver() throws MonitorFailure {
+      String name;
+      try {
+        name = readName(settings.timeout());
+      } catch (StatusRuntimeException e) {
+        return; // The poll that follows will fail too.
+      }
+      if (!name.equals(settings.driver())) {
+        throw new MonitorFailure(
+            Reason.OTHER_DRIVER,
+            isFirst
+                ? "driver %s responds instead of driver %s".formatted(name, settings.driver())
+                : "driver %s was replaced by driver %s".formatted(settings.driver(), name),
+            "check the channel, and the driver name that the monitor was built with",
+            null);
+      }
+    }
+
+    @Override
+    public void observeVolume(PersistentVolume volume, JsonNode json) {
+      secrets.observe(volume, json);
+    }
+
+    @Override
+    public void forgetVolume(String name) {
+      secrets.forget(name);
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.github.csihealth.runtime.internal.monitor;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.MonitorException.Reason;
+import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.ListWatcher;
+import io.github.csihealth.runtime.internal.supervision.Supervisor;
+import java.util.LinkedHashSet;
+import java.util.List;
+
+/** Checks at startup that RBAC allows what a monitor will need. */
+record PermissionCheck(ApiCaller api) {
+
+  private static final String REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
+  private static final String INFORMER_LOGGER = "io.github.csihealth.runtime.Informer";
+
+  /** The attributes of a SelfSubjectAccessReview. Those that do not apply are empty. */
+  private record Access(
+      String verb,
+      String group,
+      String resource,
+      String subresource,
+      String namespace,
+      String name) {
+
+    static Access toClaims(String subresource, String namespace) {
+      return new Access("patch", "", "persistentvolumeclaims", subresource, namespace, "");
+    }
+
+    static Access toLease(String verb, String namespace, String name) {
+      return new Access(verb, "coordination.k8s.io", "leases", "", namespace, name);
+    }
+
+    String review() {
+      ObjectNode review =
+          ApiCaller.JSON
+              .createObjectNode()
+              .put("apiVersion", "authorization.k8s.io/v1")
+              .put("kind", "SelfSubjectAccessReview");
+      review
+          .withObject("/spec/resourceAttributes")
+          .put("verb", verb)
+          .put("group", group)
+          .put("resource", resource)
+          .put("subresource", subresource)
+          .put("namespace", namespace)
+          .put("name", name);
+      return review.toString();
+    }
+  }
+
+  /** Tries it, because the API server may reject the reviews of a user that it does not know. */
+  void requireWatches(String claimSelector) throws ApiException, InterruptedException {
+    informer(ApiCaller.VOLUMES).build().checkAccess();
+    informer(ApiCaller.CLAIMS).labelSelector(claimSelector).build().checkAccess();
+  }
+
+  /**
+   * The permission to patch PVCs, everywhere or at least in one namespace that has some.
+   *
+   * @param subresource empty for the PVCs themselves
+   */
+  void requireClaims(String subresource) throws ApiException, MonitorFailure, InterruptedException {
+    Access everywhere = Access.toClaims(subresource, "");
+    if (!isAllowed(everywhere) && !isAllowedSomewhere(subresource)) {
+      throw missing(everywhere);
+    }
+  }
+
+  private boolean isAllowedSomewhere(String subresource) throws ApiException, InterruptedException {
+    for (String namespace : namespacesOfClaims()) {
+      if (isAllowed(Access.toClaims(subresource, namespace))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private List<String> namespacesOfClaims() throws ApiException, InterruptedException {
+    var namespaces = new LinkedHashSet<String>();
+    informer(ApiCaller.CLAIMS)
+        .onChange(claim -> namespaces.add(claim.at("/metadata/namespace").asText()))
+        .build()
+        .list();
+    return List.copyOf(namespaces);
+  }
+
+  private ListWatcher.Builder informer(String path) {
+    var supervisor = new Supervisor(System.getLogger(INFORMER_LOGGER), Supervisor.DEFAULT_PATIENCE);
+    return ListWatcher.builder(api, supervisor, path);
+  }
+
+  /** The permissions to hold a Lease. Creating it is needed only if it does not exist. */
+  void requireLease(String namespace, String name)
+      throws ApiException, MonitorFailure, InterruptedException {
+    for (String verb : List.of("get", "update")) {
+      Access access = Access.toLease(verb, namespace, name);
+      if (!isAllowed(access)) {
+        throw missing(access);
+      }
+    }
+    // No role can name what is to be created.
+    Access create = Access.toLease("create", namespace, "");
+    if (!isAllowed(create) && !exists(namespace, name)) {
+      throw missing(create);
+    }
+  }
+
+  boolean mayListEvents() throws ApiException, InterruptedException {
+    return isAllowed(new Access("list", "", "events", "", "", ""));
+  }
+
+  private boolean exists(String namespace, String name) throws ApiException, InterruptedException {
+    String path = ApiCaller.leases(namespace) + "/" + name;
+    return api.send("GET", path, "", 404).status() != 404;
+  }
+
+  /** True also if the API server rejects the review: then the requests themselves will show. */
+  private boolean isAllowed(Access access) throws ApiException, InterruptedException {
+    ApiAnswer response = api.send("POST", REVIEWS, access.review(), 403, 404);
+    try {
+      return response.status() / 100 != 2
+          || ApiCaller.JSON
+              .readTree(response.body())
+              .required("status")
+              .path("allowed")
+              .asBoolean();
+    } catch (JsonProcessingException e) {
+      throw ApiException.of(e);
+    } catch (IllegalArgumentException e) {
+      throw ApiException.of(new IllegalStateException("the response is not an access review"));
+    }
+  }
+
+  private MonitorFailure missing(Access access) {
+    String what = access.resource + (access.subresource.isEmpty() ? "" : "/" + access.subresource);
+    String where = access.namespace.isEmpty() ? "" : " in namespace " + access.namespace;
+    return new MonitorFailure(
+        Reason.MISSING_PERMISSION,
+        "no permission to %s %s%s at %s".formatted(access.verb, what, where, api.server()),
+        "grant it to the monitor's service account",
+        null);
+  }
+}

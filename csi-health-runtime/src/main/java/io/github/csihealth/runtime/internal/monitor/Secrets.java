@@ -1,0 +1,105 @@
+package io.github.csihealth.runtime.internal.monitor;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Ticker;
+import com.google.common.base.Utf8;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.escape.Escaper;
+import com.google.common.io.BaseEncoding;
+import com.google.common.net.UrlEscapers;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.internal.client.ApiCaller;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The Secrets that a driver needs to tell health. They are only got by their names, so that the
+ * monitor needs no right to list or watch them. Nothing here tells what is in them.
+ */
+final class Secrets {
+
+  /** Many volumes share a Secret, and a poll may take long. */
+  private static final Duration TIME_TO_KEEP = Duration.ofMinutes(1);
+
+  private final ApiCaller api;
+  private final Consumer<String> problems;
+
+  /** Empty for those that cannot be used, so that not each volume tries. */
+  private final Cache<SecretName, Optional<Map<String, String>>> kept;
+
+  /**
+   * Nothing is read yet.
+   *
+   * @param problems is told which Secret cannot be used, why, and what to do
+   */
+  Secrets(ApiCaller api, Ticker clock, Consumer<String> problems) {
+    this.api = api;
+    this.problems = problems;
+    kept = CacheBuilder.newBuilder().expireAfterWrite(TIME_TO_KEEP).ticker(clock).build();
+  }
+
+  /**
+   * The content of a Secret, as it was at most a minute ago.
+   *
+   * @param user what needs it, for people
+   * @throws IllegalStateException if it cannot be used
+   */
+  Map<String, String> get(SecretName name, String user) {
+    Optional<Map<String, String>> content = kept.getIfPresent(name);
+    if (content == null) {
+      content = read(name, user);
+      kept.put(name, content);
+    }
+    return content.orElseThrow(
+        () -> new IllegalStateException("a Secret cannot be used: see the previous log lines"));
+  }
+
+  private Optional<Map<String, String>> read(SecretName name, String user) {
+    String problem;
+    try {
+      String path = "/api/v1/namespaces/%s/secrets/%s";
+      Escaper escaper = UrlEscapers.urlPathSegmentEscaper();
+      ApiAnswer response =
+          api.send(
+              "GET",
+              path.formatted(escaper.escape(name.namespace()), escaper.escape(name.name())),
+              "",
+              404);
+      if (response.status() != 404) {
+        return Optional.of(decode(ApiCaller.JSON.readTree(response.body())));
+      }
+      problem = "it does not exist: create it";
+    } catch (ApiException e) {
+      problem = e.getMessage() + (e.status() == 403 ? ": allow get on this Secret" : "");
+    } catch (JsonProcessingException e) {
+      problem = "the response is not JSON"; // The message may quote what was read.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    } catch (IllegalArgumentException e) {
+      problem = "its values are not all text, which CSI requires";
+    }
+    problems.accept("Secret %s for %s cannot be used: %s".formatted(name, user, problem));
+    return Optional.empty();
+  }
+
+  /** Throws IllegalArgumentException, without any value, if one is not text. */
+  private static Map<String, String> decode(JsonNode secret) {
+    var values = new HashMap<String, String>();
+    for (Map.Entry<String, JsonNode> entry : secret.path("data").properties()) {
+      byte[] bytes = BaseEncoding.base64().decode(entry.getValue().asText());
+      checkArgument(Utf8.isWellFormed(bytes));
+      values.put(entry.getKey(), new String(bytes, UTF_8));
+    }
+    return Map.copyOf(values);
+  }
+}

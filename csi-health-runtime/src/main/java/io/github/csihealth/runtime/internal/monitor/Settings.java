@@ -1,0 +1,34 @@
+package io.github.csihealth.runtime.internal.monitor;
+
+import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.election.ElectionSettings;
+import io.github.csihealth.runtime.internal.supervision.Log;
+import io.github.csihealth.runtime.internal.supervision.Supervisor;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The options of a {@code HealthMonitor}; see its builder.
+ *
+ * @param heartbeatNamespace empty for no heartbeat
+ */
+public record Settings(
+    ApiCaller api,
+    String driver,
+    Source source,
+    Duration interval,
+    Duration timeout,
+    String claimSelector,
+    boolean annotations,
+    Optional<ElectionSettings> election,
+    Optional<String> heartbeatNamespace,
+    Consumer<ClaimHealthController.Builder> controllerOptions,
+    Runnable onLeadershipLost,
+    Supervisor supervisor) {
+
+  public Log log() {
+    return supervisor.log;
+  }
+}

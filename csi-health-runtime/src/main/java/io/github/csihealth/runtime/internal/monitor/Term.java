@@ -1,0 +1,225 @@
+package io.github.csihealth.runtime.internal.monitor;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.reconcile.ControllerSnapshot;
+import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.ProbeResult;
+import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.DispatchLoop;
+import io.github.csihealth.runtime.internal.client.ListWatcher;
+import io.github.csihealth.runtime.internal.supervision.ProbeResults;
+import io.github.csihealth.runtime.internal.supervision.Supervisor;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One term as leader, or the whole run of a monitor without an election. It connects a {@link
+ * ClaimHealthController}, which makes all decisions, to the source and the API server.
+ */
+final class Term implements AutoCloseable {
+  private static final Duration WATCH_GRACE = Duration.ofMinutes(1);
+  private static final String POLL_FAILED = "health poll failed; keeping the last known status: ";
+
+  final ClaimHealthController controller;
+
+  private final Settings settings;
+  private final MetricStore metrics;
+  private final DispatchLoop dispatcher;
+  private final Source.Poller poller;
+  private final ListWatcher volumes;
+  private final ListWatcher claims;
+
+  /** That of the poll loop; null until it runs. */
+  private volatile Supervisor.@Nullable Task polling;
+
+  private int failedPolls;
+  private volatile boolean hasListed;
+
+  /**
+   * A term that does nothing yet.
+   *
+   * @param mayWrite checked before each request
+   */
+  Term(
+      Settings settings,
+      ClaimHealthController controller,
+      MetricStore metrics,
+      BooleanSupplier mayWrite) {
+    this.settings = settings;
+    this.controller = controller;
+    this.metrics = metrics;
+    dispatcher =
+        new DispatchLoop(controller, settings.api().api(), mayWrite, settings.supervisor());
+    volumes =
+        informer(ApiCaller.VOLUMES)
+            .onChange(input(this::observeVolume))
+            .onDelete(input(id -> forgetVolume(id.name())))
+            .build();
+    claims =
+        informer(ApiCaller.CLAIMS)
+            .labelSelector(settings.claimSelector())
+            .onChange(input(json -> controller.observe(Claim.fromTree(json))))
+            .onDelete(input(id -> controller.forgetClaim(id.uid())))
+            .build();
+    poller = settings.source().newPoller(settings, this, metrics);
+  }
+
+  private ListWatcher.Builder informer(String path) {
+    return ListWatcher.builder(settings.api(), settings.supervisor(), path)
+        .retriesRejections(settings.election().isPresent());
+  }
+
+  private <T> Consumer<T> input(Consumer<T> callback) {
+    return dispatcher.waking(settings.supervisor().vital(callback));
+  }
+
+  private void observeVolume(JsonNode json) {
+    var volume = PersistentVolume.fromTree(json);
+    poller.observeVolume(volume, json);
+    controller.observe(volume);
+  }
+
+  private void forgetVolume(String name) {
+    controller.forgetVolume(name);
+    poller.forgetVolume(name);
+  }
+
+  /** Lists the PVs, PVCs and earlier Events, and then polls until the thread is interrupted. */
+  void run() throws MonitorFailure, InterruptedException {
+    if (!settings.claimSelector().isEmpty()) {
+      settings
+          .log()
+          .info("health that is stored on PVCs outside of the selector is not maintained");
+    }
+    try {
+      volumes.start();
+      claims.start();
+    } catch (ApiException e) {
+      throw MonitorFailure.of(settings.api(), e);
+    }
+    dispatcher.start();
+    while (!controller.isReadyToPoll()) {
+      Thread.sleep(10);
+    }
+    hasListed = true;
+    try (var task = settings.supervisor().begin("the poll loop")) {
+      polling = task;
+      while (true) {
+        pollProgressed();
+        Duration pause = poll();
+        pollProgressed();
+        Thread.sleep(Math.max(0, pause.toMillis()));
+      }
+    }
+  }
+
+  /** Between two calls for single volumes, there may be almost the whole interval. */
+  void pollProgressed() {
+    Supervisor.Task task = polling;
+    if (task != null) {
+      task.mayWait(settings.source().longestInterval(settings).plus(settings.timeout()));
+    }
+  }
+
+  /** Returns the pause until the next poll. */
+  private Duration poll() throws MonitorFailure, InterruptedException {
+    Instant start = Instant.now();
+    Source.Poll poll;
+    try {
+      poll = poller.poll();
+    } catch (RuntimeException e) {
+      var problem = new Source.Problem(e.toString(), Optional.of(e));
+      poll = new Source.Poll(volume -> false, false, Optional.of(problem), settings.interval());
+    }
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    controller.confirm(poll.isConfirmed(), start, Instant.now());
+    dispatcher.wake();
+    if (poll.isCounted()) {
+      metrics.polled();
+    }
+    metrics.seriesChanged();
+    poll.problem().ifPresentOrElse(this::logFailure, this::logRecovery);
+    return poll.pause();
+  }
+
+  private void logFailure(Source.Problem problem) {
+    failedPolls++;
+    String message = POLL_FAILED + problem.text();
+    problem
+        .cause()
+        .ifPresentOrElse(
+            cause -> settings.log().warnRarely(message, cause),
+            () -> settings.log().warnRarely(message));
+  }
+
+  private void logRecovery() {
+    if (failedPolls > 0) {
+      settings.log().info("health polls succeed again, after " + failedPolls + " failed");
+      settings.log().reset(POLL_FAILED);
+      failedPolls = 0;
+    }
+  }
+
+  /** Takes a report from a poll that is still running. */
+  void report(String volume, VolumeHealthReport report) {
+    controller.report(volume, report, Instant.now());
+    dispatcher.wake();
+  }
+
+  void reportFailure(String volume) {
+    pollProgressed();
+    controller.reportFailure(volume, Instant.now());
+    dispatcher.wake();
+  }
+
+  ProbeResult readiness() {
+    if (!hasListed) {
+      return ProbeResults.failing("waiting for the initial list of PVCs and PVs");
+    }
+    return isWatched(WATCH_GRACE)
+        ? ProbeResults.OK
+        : ProbeResults.failing("waiting to re-establish the watches of PVCs and PVs");
+  }
+
+  /** Why it sees no changes. A leader knows from its Lease that the API server is up. */
+  Optional<String> blindness() {
+    boolean isServerUp = settings.election().isPresent();
+    return volumes.blindness(isServerUp).or(() -> claims.blindness(isServerUp));
+  }
+
+  private boolean isWatched(Duration grace) {
+    return volumes.isWatched(grace) && claims.isWatched(grace);
+  }
+
+  /** Ends its watches and its sending, and waits for nothing. Any thread may call it. */
+  void stop() {
+    volumes.close();
+    claims.close();
+    dispatcher.stop();
+  }
+
+  /** Waits for the requests in flight, and sends no more. */
+  @Override
+  public void close() {
+    stop();
+    dispatcher.close();
+    controller.withdrawHeartbeat().ifPresent(dispatcher::sendLast); // Otherwise it expires.
+    ControllerSnapshot last = controller.snapshot();
+    settings
+        .log()
+        .info(
+            "leaving %d unhealthy PVCs, %d pending writes and %d pending Events; health is not maintained until a monitor takes over"
+                .formatted(
+                    last.unhealthyClaims().size(), last.pendingWrites(), last.pendingEvents()));
+  }
+}

@@ -1,0 +1,59 @@
+package io.github.csihealth.runtime.internal.supervision;
+
+import java.util.ResourceBundle;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** A user's logger, which may throw or block. Its first failure goes to standard error. */
+final class SupervisedLogger implements System.Logger {
+  private final System.Logger logger;
+  private final Supervisor supervisor;
+  private final AtomicBoolean hasFailed = new AtomicBoolean();
+
+  SupervisedLogger(System.Logger logger, Supervisor supervisor) {
+    this.logger = logger;
+    this.supervisor = supervisor;
+  }
+
+  @Override
+  public String getName() {
+    return logger.getName();
+  }
+
+  @Override
+  public boolean isLoggable(Level level) {
+    try {
+      return logger.isLoggable(level);
+    } catch (Throwable e) {
+      failed(e);
+      return false;
+    }
+  }
+
+  @Override
+  public void log(
+      Level level, @Nullable ResourceBundle bundle, String message, @Nullable Throwable cause) {
+    supervise(() -> logger.log(level, message, cause));
+  }
+
+  @Override
+  public void log(
+      Level level, @Nullable ResourceBundle bundle, String message, Object @Nullable ... unused) {
+    supervise(() -> logger.log(level, message));
+  }
+
+  @SuppressWarnings("try") // The task is watched while it is open.
+  private void supervise(Runnable call) {
+    try (var unused = supervisor.begin("the logger")) {
+      call.run();
+    } catch (Throwable e) {
+      failed(e);
+    }
+  }
+
+  private void failed(Throwable error) {
+    if (!hasFailed.getAndSet(true)) {
+      System.err.println("csi-health: the logger failed, so messages may be lost: " + error);
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** Logging, thread names, and the detection of stalled tasks and crashed threads. */
+@NullMarked
+package io.github.csihealth.runtime.internal.supervision;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,73 @@
+package io.github.csihealth.runtime.internal.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.runtime.testing.ManualTicker;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class WatchStateTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final ManualTicker ticker = new ManualTicker();
+  private final WatchState state =
+      new WatchState(ticker, Duration.ofSeconds(1), Duration.ofSeconds(70));
+
+  private void watch(int seconds, boolean isRejected) {
+    state.opened();
+    ticker.advance(Duration.ofSeconds(seconds));
+    state.ended(isRejected);
+  }
+
+  @Test
+  void silentWatchesWork() {
+    watch(70, false);
+    watch(70, false);
+    assertThat(state.isWatched(Duration.ofSeconds(1))).isTrue();
+    state.opened();
+    assertThat(state.isWatched(Duration.ZERO)).isTrue();
+  }
+
+  @Test
+  void watchesThatOnlySendALateErrorDoNotWork() {
+    for (int i = 0; i < 4; i++) {
+      watch(20, true);
+    }
+    state.opened();
+    assertThat(state.isBlindFor(MINUTE)).isTrue();
+    ticker.advance(Duration.ofSeconds(40));
+    assertThat(state.isWatched(MINUTE)).isFalse();
+    ticker.advance(Duration.ofSeconds(1));
+    assertThat(state.isWatched(Duration.ZERO)).isTrue();
+  }
+
+  @Test
+  void anEventEndsTheProbation() {
+    watch(20, true);
+    state.opened();
+    assertThat(state.isWatched(Duration.ZERO)).isFalse();
+    state.delivered();
+    assertThat(state.isWatched(Duration.ZERO)).isTrue();
+    ticker.advance(MINUTE);
+    state.ended(true);
+    assertThat(state.areWatchesFruitless()).isFalse();
+    assertThat(state.isWatched(Duration.ofSeconds(1))).isTrue();
+  }
+
+  @Test
+  void aServerThatEndsAWatchAtOnceAndThenStopsIsAnOutage() {
+    watch(0, false);
+    assertThat(state.areWatchesFruitless()).isTrue();
+    state.refused();
+    assertThat(state.areWatchesFruitless()).isFalse();
+  }
+
+  @Test
+  void aListThatMakesProgressIsNotBlind() {
+    ticker.advance(MINUTE);
+    assertThat(state.isBlindFor(MINUTE)).isTrue();
+    state.listed();
+    assertThat(state.isBlindFor(MINUTE)).isFalse();
+    assertThat(state.isWatched(MINUTE)).isFalse();
+  }
+}

@@ -1,0 +1,202 @@
+package io.github.csihealth.runtime.internal.election;
+
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Ticker;
+import io.github.csihealth.runtime.Clients;
+import io.github.csihealth.runtime.LeaderElection;
+import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.supervision.Log;
+import io.github.csihealth.runtime.testing.ManualTicker;
+import io.github.csihealth.runtime.testing.RecordingLogger;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(120)
+@Tag("slow")
+class LeaderElectorTest {
+
+  private static final ElectionSettings FAST =
+      election("lease", Duration.ofSeconds(3), Duration.ofSeconds(2), Duration.ofMillis(100));
+  private static final ElectionSettings SLOW =
+      election("lease", Duration.ofSeconds(600), Duration.ofSeconds(500), Duration.ofMillis(100));
+
+  private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final CountDownLatch lost = new CountDownLatch(1);
+  private final ApiCaller api = Clients.caller(server.url());
+  private final Log log = new Log(new RecordingLogger());
+  private final ManualTicker ticker = new ManualTicker();
+
+  @AfterEach
+  void close() {
+    server.close();
+  }
+
+  private static ElectionSettings election(
+      String name, Duration leaseDuration, Duration renewDeadline, Duration retryPeriod) {
+    return new ElectionSettings("shop", name, leaseDuration, renewDeadline, retryPeriod);
+  }
+
+  private LeaderElector compete(ElectionSettings election) {
+    return compete(election, Ticker.systemTicker());
+  }
+
+  private LeaderElector compete(ElectionSettings election, Ticker ticker) {
+    return new LeaderElector(api, election, new Candidate(), ticker, log, lost::countDown);
+  }
+
+  private String lease() {
+    return server.get("leases", "shop", "lease").orElse("");
+  }
+
+  // ---- The name
+
+  @Test
+  void noTwoDriversShareALease() {
+    List<String> names =
+        List.of("disk.csi.x.io", "disk-csi.x.io", "disk.csi-x.io", "Disk.csi.x.io", "DISK.csi.x.io")
+            .stream()
+            .map(LeaderElection::defaultLeaseName)
+            .toList();
+    assertThat(names)
+        .doesNotHaveDuplicates()
+        .allMatch(name -> name.matches("[a-z0-9]([-a-z0-9]*[a-z0-9])?"));
+  }
+
+  // ---- The election
+
+  @Test
+  @SuppressWarnings("try") // The first is closed early.
+  void oneLeadsAndTheNextFollowsAtOnceWhenItIsClosed() throws Exception {
+    try (LeaderElector first = compete(SLOW)) {
+      first.await(() -> true);
+      assertThat(first.isHeld()).isTrue();
+      try (LeaderElector second = compete(SLOW)) {
+        var won = CompletableFuture.runAsync(() -> await(second));
+        long reads = server.requestCount("get", "leases", "");
+        eventually("tries", () -> server.requestCount("get", "leases", "") > reads + 10);
+        assertThat(won).isNotDone();
+
+        first.close();
+        won.join();
+        assertThat(second.isHeld()).isTrue();
+      }
+    }
+    eventually("the lease is given up", () -> !lease().contains("holderIdentity"));
+    assertThat(lost.getCount()).as("closed is not lost").isEqualTo(1);
+    assertThat(server.requestCount("patch", "leases", "")).as("a right of its own").isZero();
+  }
+
+  private static void await(LeaderElector leadership) {
+    try {
+      leadership.await(() -> true);
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** As with the default times, the second regular renewal would come too late. */
+  @Test
+  void aLeaderSurvivesAFailedRenewal() throws Exception {
+    Duration renewDeadline = Duration.ofSeconds(4);
+    var leaders = new ArrayList<LeaderElector>();
+    try {
+      for (String verb : List.of("get", "update")) {
+        for (Fault fault :
+            List.of(Fault.status(500, "InternalError"), Fault.hang(), Fault.answerLost())) {
+          String name = "lease-" + leaders.size();
+          var leader =
+              compete(election(name, Duration.ofSeconds(6), renewDeadline, Duration.ofSeconds(2)));
+          leaders.add(leader);
+          leader.await(() -> true);
+          server.failNext(
+              1, request -> request.verb().equals(verb) && request.name().equals(name), fault);
+        }
+      }
+      assertThat(lost.await(renewDeadline.toMillis(), TimeUnit.MILLISECONDS)).isFalse();
+      assertThat(leaders).allMatch(LeaderElector::isHeld);
+      assertThat(server.unusedFaults()).isEmpty();
+    } finally {
+      leaders.forEach(LeaderElector::close);
+    }
+  }
+
+  /** Whether the API server refuses, or does not answer at all. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLeaderThatCannotRenewLosesBeforeTheLeaseEnds(boolean isAnswered) throws Exception {
+    try (LeaderElector leadership = compete(FAST, ticker)) {
+      leadership.await(() -> true);
+      server.failNext(
+          Integer.MAX_VALUE,
+          ApiRequest.matching(ApiRequest.ANY, "leases", ""),
+          isAnswered ? Fault.status(403, "Forbidden") : Fault.hang());
+      long reads = server.requestCount("get", "leases", "");
+      ticker.advance(FAST.renewDeadline().minusMillis(50));
+      eventually("it tries to renew", () -> server.requestCount("get", "leases", "") > reads);
+      assertThat(leadership.isHeld()).isTrue();
+
+      ticker.advance(Duration.ofMillis(50));
+      assertThat(leadership.isHeld()).isFalse();
+      lost.await();
+    } finally {
+      server.clearFaults();
+    }
+    assertThat(lease()).as("it ends by itself").contains("holderIdentity");
+  }
+
+  /** The time in the lease is by another machine's clock. */
+  @ParameterizedTest
+  @ValueSource(strings = {"2001-01-01T00:00:00.000000Z", "2099-01-01T00:00:00.000000Z"})
+  void aLeaseEndsByTheElapsedClock(String renewTime) throws Exception {
+    server.create(
+        """
+        {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
+         "metadata": {"namespace": "shop", "name": "lease", "labels": {"kept": "label"}},
+         "spec": {"holderIdentity": "other", "leaseDurationSeconds": 2, "renewTime": "%s"}}
+        """
+            .formatted(renewTime));
+    try (LeaderElector leadership = compete(FAST, ticker)) {
+      var won = CompletableFuture.runAsync(() -> await(leadership));
+      awaitAttempts();
+      ticker.advance(Duration.ofSeconds(2));
+      awaitAttempts();
+      assertThat(won).isNotDone();
+
+      ticker.advance(Duration.ofMillis(1));
+      won.join();
+      assertThat(lease()).contains("\"kept\":\"label\"");
+    }
+  }
+
+  private void awaitAttempts() {
+    long reads = server.requestCount("get", "leases", "");
+    eventually("two attempts", () -> server.requestCount("get", "leases", "") > reads + 1);
+  }
+
+  @Test
+  void aLeaseThatAnotherTookIsLost() throws Exception {
+    try (LeaderElector leadership = compete(SLOW)) {
+      leadership.await(() -> true);
+      String taken =
+          lease().replaceFirst("\"holderIdentity\":\"[^\"]*\"", "\"holderIdentity\":\"x\"");
+      server.delete("leases", "shop", "lease");
+      server.create(taken.replaceFirst("\"resourceVersion\":\"[^\"]*\",", ""));
+      lost.await();
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.github.csihealth.runtime.internal.monitor;
+
+import static io.github.csihealth.runtime.testing.MonitorRig.CLAIMS;
+import static io.github.csihealth.runtime.testing.MonitorRig.SLOW;
+import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
+import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.runtime.testing.MonitorRig;
+import io.github.csihealth.testkit.support.TestSecrets;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A driver that needs credentials for its storage system. */
+@Timeout(300)
+class CredentialsTest {
+
+  private static final String BACKEND = "backend";
+
+  private MonitorRig rig;
+
+  @BeforeEach
+  void open() throws Exception {
+    rig = new MonitorRig();
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    rig.close();
+  }
+
+  private void claim(String name, String secret) {
+    rig.claim(name, SLOW);
+    TestSecrets.nameSecret(rig.server, name, secret);
+  }
+
+  @Test
+  void eachCallForAVolumeHasTheSecretThatItsPersistentVolumeNames() {
+    rig.fake.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
+    TestSecrets.secret(rig.server, BACKEND, "userKey", "s3cret");
+    for (int i = 0; i < 20; i++) {
+      claim("data-" + i, BACKEND);
+    }
+    rig.claim("open", SLOW);
+    rig.start();
+    rig.awaitHealth("open", "Degraded/DiskSlow");
+    rig.awaitPolls(2);
+    assertThat(rig.fake.requests(GET_VOLUME_HEALTH))
+        .hasSizeGreaterThan(20)
+        .allSatisfy(
+            get ->
+                assertThat(get.getSecretsMap())
+                    .isEqualTo(
+                        get.getVolumeId().equals("open") ? Map.of() : Map.of("userKey", "s3cret")));
+    assertThat(rig.server.requestCount("get", "secrets", ""))
+        .as("all volumes share the Secret")
+        .isLessThan(20);
+  }
+
+  @Test
+  void aVolumeWhoseSecretIsMissingKeepsItsHealthAndOthersGoOn() {
+    rig.fake.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
+    TestSecrets.secret(rig.server, BACKEND, "userKey", "s3cret");
+    claim("data", BACKEND);
+    claim("locked", "missing");
+    rig.server.patchStatus(
+        CLAIMS,
+        "shop",
+        "locked",
+        "{\"status\":{\"healthStatus\":{\"healthConditions\":[{\"status\":\"Inaccessible\",\"reason\":\"Gone\"}]}}}");
+    rig.start();
+    rig.awaitHealth("data", "Degraded/DiskSlow");
+    rig.awaitPolls(2);
+    assertThat(rig.conditions("locked")).containsExactly("Inaccessible/Gone");
+    assertThat(rig.fake.requests(GET_VOLUME_HEALTH))
+        .allMatch(get -> get.getVolumeId().equals("data"));
+  }
+
+  @Test
+  void eachListHasItsSecret() {
+    TestSecrets.secret(rig.server, BACKEND, "userKey", "s3cret");
+    rig.source = rig.source.withListSecret(TestSecrets.NAMESPACE, BACKEND);
+    rig.claim("data", SLOW);
+    rig.start();
+    rig.awaitHealth("data", "Degraded/DiskSlow");
+    eventually("more lists", () -> rig.fake.calls(LIST_VOLUME_HEALTH) > 2);
+    assertThat(rig.fake.requests(LIST_VOLUME_HEALTH))
+        .allSatisfy(
+            list -> assertThat(list.getSecretsMap()).isEqualTo(Map.of("userKey", "s3cret")));
+  }
+}

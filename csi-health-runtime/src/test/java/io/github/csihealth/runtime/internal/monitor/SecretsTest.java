@@ -1,0 +1,87 @@
+package io.github.csihealth.runtime.internal.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.csihealth.runtime.Clients;
+import io.github.csihealth.runtime.testing.ManualTicker;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.support.TestSecrets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.assertj.core.api.InstanceOfAssertFactories;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class SecretsTest {
+
+  private static final SecretName NAME = new SecretName("storage", "backend");
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+
+  private final List<String> problems = new ArrayList<>();
+
+  private final ManualTicker ticker = new ManualTicker();
+
+  private final Secrets secrets = new Secrets(Clients.caller(server.url()), ticker, problems::add);
+
+  private void later() {
+    ticker.advance(Duration.ofSeconds(61));
+  }
+
+  private void isRefused(String... reasons) {
+    problems.clear();
+    for (int i = 0; i < 3; i++) {
+      assertThatThrownBy(() -> secrets.get(NAME, "volume vol-1"))
+          .isInstanceOf(IllegalStateException.class);
+    }
+    assertThat(problems)
+        .singleElement(InstanceOfAssertFactories.STRING)
+        .startsWith("Secret storage/backend for volume vol-1 cannot be used: ")
+        .contains(reasons);
+  }
+
+  @Test
+  void aSecretIsReadOnceInAMinute() {
+    TestSecrets.secret(server, NAME.name(), "key", "old");
+    assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "old"));
+    server.delete("secrets", "storage", "backend");
+    TestSecrets.secret(server, NAME.name(), "key", "new");
+    assertThat(secrets.get(NAME, "volume vol-2")).isEqualTo(Map.of("key", "old"));
+    later();
+    assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "new"));
+    assertThat(server.requests())
+        .hasSize(2)
+        .allMatch(ApiRequest.matching("get", "secrets", "")); // More needs more rights.
+  }
+
+  @Test
+  void whatIsWrongIsToldOnceInAMinuteWithWhatToDo() {
+    isRefused("it does not exist: create it");
+    later();
+    server.failNext(1, request -> true, Fault.status(403, "Forbidden").withMessage("may not get"));
+    isRefused("403 may not get: allow get on this Secret");
+    later();
+    server.failNext(1, request -> true, Fault.status(500, "InternalError"));
+    isRefused("500");
+    later();
+    server.failNext(9, request -> true, Fault.cut()); // The client tries more than once.
+    isRefused("Exception");
+    server.clearFaults();
+    later();
+    TestSecrets.secret(server, NAME.name(), "key", "good");
+    assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "good"));
+  }
+
+  @Test
+  void whatIsNotTextIsRefusedAndNotQuoted() {
+    server.create(
+        "{\"kind\":\"Secret\",\"metadata\":{\"namespace\":\"storage\",\"name\":\"backend\"},\"data\":{\"key\":\"w7/D\"}}");
+    isRefused("not all text");
+    assertThat(problems.get(0)).doesNotContain("w7/D", "\u00ff");
+  }
+}

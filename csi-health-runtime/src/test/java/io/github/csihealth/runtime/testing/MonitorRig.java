@@ -1,0 +1,140 @@
+package io.github.csihealth.runtime.testing;
+
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
+import static io.github.csihealth.testkit.driver.CsiMethods.CONTROLLER_GET_CAPABILITIES;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.runtime.Clients;
+import io.github.csihealth.runtime.CsiSource;
+import io.github.csihealth.runtime.Fabric8;
+import io.github.csihealth.runtime.HealthMonitor;
+import io.github.csihealth.runtime.Metric;
+import io.github.csihealth.runtime.MonitorException;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/** A monitor in this process, between a fake driver and an API server in memory. */
+public final class MonitorRig {
+
+  public static final int WORKERS = 4;
+  public static final String CLAIMS = "persistentvolumeclaims";
+  public static final Predicate<ApiRequest> PATCH = ApiRequest.matching("patch", CLAIMS, "status");
+  public static final VolumeHealthEntry SLOW = FakeDriver.entry(DEGRADED, "DiskSlow", "");
+
+  public final FakeDriver fake = FakeDriver.start();
+  public final InMemoryApiServer server;
+  private final KubernetesClient client;
+  private final CompletableFuture<MonitorException> end = new CompletableFuture<>();
+  private HealthMonitor monitor;
+
+  /** Whether the monitor may store health in annotations. */
+  public boolean annotates;
+
+  public boolean reportsHealthy;
+  public int qps = 1000;
+
+  /** Between two polls. */
+  public Duration interval = Duration.ofMillis(10);
+
+  public CsiSource source = CsiSource.of(fake.channel()).withVolumeSecrets();
+
+  public MonitorRig() {
+    this(KubernetesVersion.V1_37);
+  }
+
+  public MonitorRig(KubernetesVersion version) {
+    server = InMemoryApiServer.start(version);
+    client = Clients.fabric8(server.kubeconfig());
+  }
+
+  /** A claim that is bound to a volume with the same name. */
+  public void claim(String name, VolumeHealthEntry... health) {
+    server.boundClaim("shop", name, fake.name(), name);
+    fake.setHealth(name, health);
+  }
+
+  public HealthMonitor start() {
+    return start("");
+  }
+
+  public HealthMonitor start(String claimSelector) {
+    monitor =
+        HealthMonitor.builder(Fabric8.api(client), fake.name())
+            .source(source.withPoller(poller -> poller.withMaxCalls(WORKERS)))
+            .interval(interval)
+            .timeout(Duration.ofMinutes(5)) // Longer than any test.
+            .claimSelector(claimSelector)
+            .annotations(annotates)
+            .heartbeat("storage")
+            .controller(options -> options.explicitHealth(reportsHealthy).rateLimit(qps, qps))
+            .onFailure(end::complete)
+            .logger(new RecordingLogger())
+            .start();
+    eventually("it leads", () -> monitor.isLeader() || end.isDone());
+    return monitor;
+  }
+
+  public HealthMonitor monitor() {
+    return monitor;
+  }
+
+  /** What ended the monitor; waits for it. */
+  public MonitorException end() {
+    return end.join();
+  }
+
+  public double successfulPolls() {
+    return monitor.metrics().stream()
+        .filter(sample -> sample.metric() == Metric.POLLS)
+        .mapToDouble(Metric.Sample::value)
+        .sum();
+  }
+
+  public List<String> conditions(String claim) {
+    return Claim.parse(server.get(CLAIMS, "shop", claim).orElseThrow())
+        .health()
+        .conditions()
+        .stream()
+        .map(Object::toString)
+        .toList();
+  }
+
+  public void awaitHealth(String claim, String... conditions) {
+    eventually(
+        claim + " stores " + List.of(conditions),
+        () -> conditions(claim).equals(List.of(conditions)));
+  }
+
+  /** Waits until the monitor has made this many polls more. */
+  public void awaitPolls(int count) {
+    int wanted = polls() + count + 1;
+    eventually("polls", () -> polls() >= wanted);
+  }
+
+  /** How many have begun. Each reads the capabilities. */
+  public int polls() {
+    return fake.calls(CONTROLLER_GET_CAPABILITIES);
+  }
+
+  public long writes() {
+    return server.requestCount("patch", CLAIMS, "status");
+  }
+
+  public void close() throws Exception {
+    if (monitor != null) {
+      monitor.close();
+    }
+    client.close();
+    server.close();
+    fake.close();
+  }
+}
