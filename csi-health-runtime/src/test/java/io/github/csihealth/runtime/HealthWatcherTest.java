@@ -305,7 +305,7 @@ class HealthWatcherTest {
         "csinodes",
         "persistentvolumeclaims"
       })
-  void whatCannotBeReadBlocks(String resource) {
+  void aFailedListBlocksAReplacement(String resource) {
     failForFiveMinutes();
     awaitReason(Reason.SAFE);
     var list = ApiRequest.matching("list", resource, "");

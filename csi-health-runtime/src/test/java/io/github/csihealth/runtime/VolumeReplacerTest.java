@@ -92,7 +92,7 @@ class VolumeReplacerTest {
   }
 
   @Test
-  void threadsTakeTurns() throws Exception {
+  void concurrentCallsDeleteOnlyOneClaim() throws Exception {
     try (var health = watch(Clients.plain(server.url()))) {
       var safe = new Decision(Reason.SAFE, "", Optional.empty());
       // The first replacement never ends, because its pod is not evicted.

@@ -83,7 +83,8 @@ public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retr
    * Sends a GET request, and returns when a 2xx response begins.
    *
    * @param idleLimit how long a read may wait for data
-   * @param pingedIdleLimit the same, if the client notices a dead connection by itself
+   * @param pingedIdleLimit replaces {@code idleLimit} if the client detects a dead connection by
+   *     itself
    */
   public IdleLimitedStream stream(String path, Duration idleLimit, Duration pingedIdleLimit)
       throws ApiException, InterruptedException {

@@ -144,7 +144,7 @@ public final class DispatchLoop implements AutoCloseable {
     }
   }
 
-  /** Returns what tells the controller the outcome. */
+  /** Sends a request, and returns the action that passes its outcome to the controller. */
   private Runnable send(ControllerRequest request) {
     if (!mayWrite.getAsBoolean()) {
       return failure(request, "another replica may be leader now");

@@ -82,14 +82,16 @@ final class WatchState {
   synchronized void ended(boolean wasRejected) {
     Duration time = since(openedAt);
     boolean isFruitless = !hasDelivered && (wasRejected || time.compareTo(shortest) < 0);
-    if (!isFruitless || probation.isZero()) {
+    if (!isFruitless || fruitlessInARow == 0) {
       workedAt = ticker.read();
     }
-    probation =
-        isFruitless
-            ? Comparators.min(time.multipliedBy(2).plus(shortest), longestProbation)
-            : Duration.ZERO;
-    fruitlessInARow = isFruitless ? Math.min(fruitlessInARow + 1, MAX_FRUITLESS) : 0;
+    if (isFruitless) {
+      fruitlessInARow = Math.min(fruitlessInARow + 1, MAX_FRUITLESS);
+      probation = Comparators.min(time.multipliedBy(2).plus(shortest), longestProbation);
+    } else {
+      fruitlessInARow = 0;
+      probation = Duration.ZERO;
+    }
     isOpen = false;
   }
 
@@ -106,7 +108,7 @@ final class WatchState {
 
   /** Whether the API server accepts watches, and the last one was of no use. */
   synchronized boolean areWatchesFruitless() {
-    return !probation.isZero() && !isRefused;
+    return fruitlessInARow > 0 && !isRefused;
   }
 
   private Duration since(long time) {

@@ -126,6 +126,18 @@ public final class Lifecycle {
 
   /** Works until its thread is interrupted. */
   public void run() throws MonitorFailure, InterruptedException {
+    checkPermissions();
+    if (settings.heartbeatNamespace().isPresent()) {
+      addHeartbeat(settings.heartbeatNamespace().get());
+    }
+    if (settings.election().isPresent()) {
+      compete(settings.election().get());
+    } else {
+      runTerm(() -> true);
+    }
+  }
+
+  private void checkPermissions() throws MonitorFailure, InterruptedException {
     if (settings.election().isPresent()) {
       // A standby lists nothing, and would find out only when it has to take over.
       retry(() -> permissions.requireWatches(settings.claimSelector()));
@@ -143,14 +155,6 @@ public final class Lifecycle {
     if (settings.election().isPresent()) {
       ElectionSettings election = settings.election().get();
       retry(() -> permissions.requireLease(election.namespace(), election.leaseName()));
-    }
-    if (settings.heartbeatNamespace().isPresent()) {
-      addHeartbeat(settings.heartbeatNamespace().get());
-    }
-    if (settings.election().isPresent()) {
-      compete(settings.election().get());
-    } else {
-      runTerm(() -> true);
     }
   }
 

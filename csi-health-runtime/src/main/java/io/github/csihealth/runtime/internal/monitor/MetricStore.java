@@ -8,6 +8,7 @@ import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -105,15 +106,14 @@ public final class MetricStore {
               sample(Metric.PROBES, probes.successes.doubleValue(), driver, method, "success"));
           samples.add(sample(Metric.PROBES, probes.errors.doubleValue(), driver, method, "error"));
         });
-    now.unhealthyClaims()
-        .forEach(
-            (claim, health) ->
-                health.conditions().stream()
-                    .map(condition -> condition.status().value())
-                    .distinct()
-                    .forEach(
-                        status -> samples.add(one(Metric.HEALTH_STATUS, claim + "/" + status))));
-    now.missingClaims().forEach(claim -> samples.add(one(Metric.VOLUME_MISSING, claim)));
+    for (var claim : now.unhealthyClaims().entrySet()) {
+      var statuses = new LinkedHashSet<String>();
+      claim.getValue().conditions().forEach(condition -> statuses.add(condition.status().value()));
+      for (String status : statuses) {
+        samples.add(ofClaim(Metric.HEALTH_STATUS, claim.getKey() + "/" + status));
+      }
+    }
+    now.missingClaims().forEach(claim -> samples.add(ofClaim(Metric.VOLUME_MISSING, claim)));
     return Collections.unmodifiableList(samples);
   }
 
@@ -121,7 +121,8 @@ public final class MetricStore {
     return new Sample(metric, List.of(labelValues), value);
   }
 
-  private static Sample one(Metric metric, String labelValues) {
+  /** A sample with the value 1, whose label values are separated by slashes. */
+  private static Sample ofClaim(Metric metric, String labelValues) {
     return new Sample(metric, Splitter.on('/').splitToList(labelValues), 1);
   }
 }

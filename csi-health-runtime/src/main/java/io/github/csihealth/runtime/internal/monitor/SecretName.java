@@ -10,10 +10,10 @@ public record SecretName(String namespace, String name) {
   private static final String PROVISIONER = "volume.kubernetes.io/provisioner-deletion-secret-";
 
   /**
-   * The Secret that a CSI volume names for calls to its controller. The one to expand it comes
-   * first, since that works on the volume in the storage system, as a health call does. The one to
-   * publish it may be for nodes only. The one to delete it is an annotation, which only volumes
-   * have that were made for a claim.
+   * Returns the Secret that a PV references for calls to its controller plugin. The expand Secret
+   * comes first, because expanding accesses the storage system, as a health call does. The publish
+   * Secret may be valid only for nodes. The deletion Secret exists only on dynamically provisioned
+   * PVs.
    */
   static Optional<SecretName> ofVolume(JsonNode volume) {
     JsonNode csi = volume.path("spec").path("csi");

@@ -22,42 +22,42 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The Secrets that a driver needs to tell health. They are only got by their names, so that the
- * monitor needs no right to list or watch them. Nothing here tells what is in them.
+ * Reads and caches the Secrets for a driver's health calls. It gets each by name, so the monitor
+ * needs no permission to list or watch them. No message contains their values.
  */
 final class Secrets {
 
   /** Many volumes share a Secret, and a poll may take long. */
-  private static final Duration TIME_TO_KEEP = Duration.ofMinutes(1);
+  private static final Duration CACHE_TIME = Duration.ofMinutes(1);
 
   private final ApiCaller api;
   private final Consumer<String> problems;
 
-  /** Empty for those that cannot be used, so that not each volume tries. */
-  private final Cache<SecretName, Optional<Map<String, String>>> kept;
+  /** Empty for an unusable Secret, so that it is not read again for each volume. */
+  private final Cache<SecretName, Optional<Map<String, String>>> cache;
 
   /**
-   * Nothing is read yet.
+   * Creates an empty cache.
    *
-   * @param problems is told which Secret cannot be used, why, and what to do
+   * @param problems receives a message with the cause and the remedy for each unusable Secret
    */
   Secrets(ApiCaller api, Ticker clock, Consumer<String> problems) {
     this.api = api;
     this.problems = problems;
-    kept = CacheBuilder.newBuilder().expireAfterWrite(TIME_TO_KEEP).ticker(clock).build();
+    cache = CacheBuilder.newBuilder().expireAfterWrite(CACHE_TIME).ticker(clock).build();
   }
 
   /**
    * The content of a Secret, as it was at most a minute ago.
    *
-   * @param user what needs it, for people
+   * @param user what needs it, for the message
    * @throws IllegalStateException if it cannot be used
    */
   Map<String, String> get(SecretName name, String user) {
-    Optional<Map<String, String>> content = kept.getIfPresent(name);
+    Optional<Map<String, String>> content = cache.getIfPresent(name);
     if (content == null) {
       content = read(name, user);
-      kept.put(name, content);
+      cache.put(name, content);
     }
     return content.orElseThrow(
         () -> new IllegalStateException("a Secret cannot be used: see the previous log lines"));

@@ -37,7 +37,7 @@ final class Term implements AutoCloseable {
   private final ListWatcher volumes;
   private final ListWatcher claims;
 
-  /** That of the poll loop; null until it runs. */
+  /** The task of the poll loop; null until that runs. */
   private volatile Supervisor.@Nullable Task polling;
 
   private int failedPolls;
@@ -186,7 +186,7 @@ final class Term implements AutoCloseable {
     if (!hasListed) {
       return ProbeResults.failing("waiting for the initial list of PVCs and PVs");
     }
-    return isWatched(WATCH_GRACE)
+    return volumes.isWatched(WATCH_GRACE) && claims.isWatched(WATCH_GRACE)
         ? ProbeResults.OK
         : ProbeResults.failing("waiting to re-establish the watches of PVCs and PVs");
   }
@@ -195,10 +195,6 @@ final class Term implements AutoCloseable {
   Optional<String> blindness() {
     boolean isServerUp = settings.election().isPresent();
     return volumes.blindness(isServerUp).or(() -> claims.blindness(isServerUp));
-  }
-
-  private boolean isWatched(Duration grace) {
-    return volumes.isWatched(grace) && claims.isWatched(grace);
   }
 
   /** Ends its watches and its sending, and waits for nothing. Any thread may call it. */

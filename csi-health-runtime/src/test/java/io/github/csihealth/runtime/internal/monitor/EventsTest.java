@@ -194,7 +194,7 @@ class EventsTest {
   }
 
   @Test
-  void healthThatMovesIsNoNews() {
+  void healthInAnnotationsEmitsOneEventPerTransition() {
     rig.server.setVolumeHealthEnabled(false);
     rig.annotates = true;
     rig.claim("data", SLOW);
