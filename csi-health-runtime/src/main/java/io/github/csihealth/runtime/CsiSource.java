@@ -4,6 +4,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import io.github.csihealth.csi.HealthPoller;
+import io.github.csihealth.runtime.internal.monitor.DriverSource;
+import io.github.csihealth.runtime.internal.monitor.SecretName;
+import io.github.csihealth.runtime.internal.monitor.Source;
 import io.grpc.Channel;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,11 +25,11 @@ import java.util.function.UnaryOperator;
  * leadership.
  */
 public final class CsiSource {
-  final Channel channel;
-  final UnaryOperator<HealthPoller> pollerOptions;
-  final Optional<Duration> perVolumeInterval;
-  final boolean usesVolumeSecrets;
-  final Optional<SecretName> listSecret;
+  private final Channel channel;
+  private final UnaryOperator<HealthPoller> pollerOptions;
+  private final Optional<Duration> perVolumeInterval;
+  private final boolean usesVolumeSecrets;
+  private final Optional<SecretName> listSecret;
 
   private CsiSource(
       Channel channel,
@@ -93,5 +96,11 @@ public final class CsiSource {
   public CsiSource withListSecret(String namespace, String name) {
     var secret = Optional.of(new SecretName(namespace, name));
     return new CsiSource(channel, pollerOptions, perVolumeInterval, usesVolumeSecrets, secret);
+  }
+
+  Source newSource() {
+    return new DriverSource(
+        new DriverSource.Options(
+            channel, pollerOptions, perVolumeInterval, usesVolumeSecrets, listSecret));
   }
 }

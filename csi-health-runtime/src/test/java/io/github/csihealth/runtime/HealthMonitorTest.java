@@ -13,6 +13,8 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.runtime.MonitorException.Reason;
+import io.github.csihealth.runtime.testing.MonitorRig;
+import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -165,11 +167,9 @@ class HealthMonitorTest {
     vendor = () -> reports;
     HealthMonitor monitor = start(builder());
     eventually(
-        "it is counted",
-        () -> !isHealthy() && monitor.metrics().contains(Metric.OMITTED_VOLUMES.sample(1, DRIVER)));
+        "it is counted", () -> !isHealthy() && monitor.metrics().contains(omittedVolumes(1)));
     vendor = () -> Map.of("vol-1", VolumeHealthReport.HEALTHY, "vol-2", VolumeHealthReport.HEALTHY);
-    eventually(
-        "it is back", () -> monitor.metrics().contains(Metric.OMITTED_VOLUMES.sample(0, DRIVER)));
+    eventually("it is back", () -> monitor.metrics().contains(omittedVolumes(0)));
     assertThat(log.lines)
         .filteredOn(line -> line.startsWith("WARNING"))
         .singleElement()
@@ -380,5 +380,9 @@ class HealthMonitorTest {
     assertThatIllegalArgumentException().isThrownBy(() -> PATIENT.withLeaseName("a/b"));
     assertThatIllegalArgumentException()
         .isThrownBy(builder().controller(options -> options.rateLimit(0, 0))::start);
+  }
+
+  private static Metric.Sample omittedVolumes(int count) {
+    return new Metric.Sample(Metric.OMITTED_VOLUMES, List.of(DRIVER), count);
   }
 }
