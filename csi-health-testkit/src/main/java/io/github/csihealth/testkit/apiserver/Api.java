@@ -11,9 +11,8 @@ import java.lang.System.Logger.Level;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 
-/** Does what requests ask for. */
+/** Routes a request to the read or write that it asks for, and turns errors into responses. */
 final class Api {
-  private static final Logger LOGGER = System.getLogger(InMemoryApiServer.class.getName());
   private static final String EVICTION = "eviction";
   private static final String NO_PROTOBUF =
       "this server takes JSON, not protobuf. With client-go, set ContentType = \"application/json\" in the rest.Config";
@@ -22,18 +21,28 @@ final class Api {
   private final ResourceTypes types;
   private final Writes writes;
   private final AtomicBoolean hasSeenProtobuf = new AtomicBoolean();
-  final Lists lists;
+  private final Lists lists;
+  private final Logger logger;
 
-  Api(ObjectStore store, ResourceTypes types, Writes writes) {
+  Api(ObjectStore store, ResourceTypes types, Writes writes, Logger logger) {
     this.store = store;
     this.types = types;
     this.writes = writes;
     this.lists = new Lists(store);
+    this.logger = logger;
   }
 
-  Reply reply(ApiRequest request) {
+  /** Enables or disables short list pages, and a bookmark after each change in a watch. */
+  void setUnusualReads(boolean enabled) {
+    lists.hasShortPages = enabled;
+    store.setEagerBookmarks(enabled);
+  }
+
+  Reply reply(Request request) {
     try {
-      return request.resource().isEmpty() ? aboutServer(request.path()) : aboutObjects(request);
+      return request.resource().isEmpty()
+          ? routeNonResource(request.path())
+          : routeResource(request);
     } catch (ApiException e) {
       return Answer.refusal(e);
     } catch (MalformedException e) {
@@ -45,7 +54,7 @@ final class Api {
     }
   }
 
-  private Reply aboutServer(String path) {
+  private Reply routeNonResource(String path) {
     return switch (path) {
       case "/healthz", "/livez", "/readyz" -> Answer.ok(TextNode.valueOf("ok"));
       default ->
@@ -55,7 +64,7 @@ final class Api {
     };
   }
 
-  private Reply aboutObjects(ApiRequest request) {
+  private Reply routeResource(Request request) {
     ResourceType type = allowedType(request);
     ObjectKey key = new ObjectKey(type, request.namespace(), request.name());
     String body = request.body();
@@ -66,7 +75,7 @@ final class Api {
     }
     if (request.contentType().equals("application/vnd.kubernetes.protobuf")) {
       if (!hasSeenProtobuf.getAndSet(true)) { // Clients drop a rejected Event silently.
-        LOGGER.log(
+        logger.log(
             Level.WARNING,
             "{0} {1} is rejected: {2}",
             request.method(),
@@ -95,7 +104,7 @@ final class Api {
     };
   }
 
-  private ResourceType allowedType(ApiRequest request) {
+  private ResourceType allowedType(Request request) {
     boolean isAboutAll = request.name().isEmpty();
     boolean hasNamespace = !request.namespace().isEmpty();
     String subresource = request.subresource();
@@ -152,10 +161,11 @@ final class Api {
     if (target.manager().isEmpty()) {
       throw ApiException.of(422, "Invalid", "fieldManager is required for apply");
     }
-    return writes.apply(target, Patch.parse(body, JsonNodeType.OBJECT));
+    Writes.Applied applied = writes.apply(target, Patch.parse(body, JsonNodeType.OBJECT));
+    return new Answer(applied.isCreated() ? 201 : 200, applied.object());
   }
 
-  private Answer scale(ApiRequest request, WriteTarget workload) {
+  private Answer scale(Request request, WriteTarget workload) {
     ObjectKey key = workload.key();
     Scale scale = key.type().scale();
     ObjectNode scaled =

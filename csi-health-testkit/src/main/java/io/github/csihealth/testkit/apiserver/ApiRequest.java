@@ -1,11 +1,6 @@
 package io.github.csihealth.testkit.apiserver;
 
-import com.google.common.base.Preconditions;
-import com.google.common.base.Strings;
-import java.util.Locale;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * An HTTP request that an {@link InMemoryApiServer} has received. Components that do not apply,
@@ -43,15 +38,6 @@ public record ApiRequest(
   /** The wildcard that matches any verb, resource or subresource in {@link #matching}. */
   public static final String ANY = "*";
 
-  // The last alternative lets paths that name no resource match without any group.
-  private static final Pattern PATH =
-      Pattern.compile(
-          "/(?:api|apis/(?<group>[^/]+))/(?<version>v\\d[^/]*)"
-              + "(?:/namespaces/(?<namespace>[^/]+)(?=/[^/]))?"
-              + "/(?<resource>[^/]+)(?:/(?<name>[^/]+)(?:/(?<subresource>[^/]+))?)?/?"
-              + "|.*",
-          Pattern.DOTALL);
-
   /**
    * Returns a predicate that selects requests, typically for {@link InMemoryApiServer#failNext}.
    *
@@ -80,56 +66,20 @@ public record ApiRequest(
             && (subresource.equals(ANY) || subresource.equals(request.subresource));
   }
 
-  static ApiRequest of(String method, String path, String query, String contentType, String body) {
-    Matcher parts = PATH.matcher(path);
-    Preconditions.checkState(parts.matches(), "the pattern matches any path");
-    String resource = Strings.nullToEmpty(parts.group("resource"));
-    String name = Strings.nullToEmpty(parts.group("name"));
+  static ApiRequest of(Request request, int code) {
     return new ApiRequest(
-        method,
-        path,
-        query,
-        resource.isEmpty() ? method.toLowerCase(Locale.ROOT) : verb(method, name, query),
-        Strings.nullToEmpty(parts.group("group")),
-        resource,
-        Strings.nullToEmpty(parts.group("namespace")),
-        name,
-        Strings.nullToEmpty(parts.group("subresource")),
-        contentType,
-        body,
-        0);
-  }
-
-  /** The version of the API in the path; empty for a path that names no resource. */
-  String version() {
-    Matcher parts = PATH.matcher(path);
-    return parts.matches() ? Strings.nullToEmpty(parts.group("version")) : "";
-  }
-
-  private static String verb(String method, String name, String query) {
-    return switch (method) {
-      case "GET" -> Query.parse(query).flag("watch") ? "watch" : name.isEmpty() ? "list" : "get";
-      case "POST" -> "create";
-      case "PUT" -> "update";
-      case "DELETE" -> name.isEmpty() ? "deletecollection" : "delete";
-      default -> method.toLowerCase(Locale.ROOT);
-    };
-  }
-
-  ApiRequest answered(int answeredCode) {
-    return new ApiRequest(
-        method,
-        path,
-        query,
-        verb,
-        group,
-        resource,
-        namespace,
-        name,
-        subresource,
-        contentType,
-        body,
-        answeredCode);
+        request.method(),
+        request.path(),
+        request.query(),
+        request.verb(),
+        request.group(),
+        request.resource(),
+        request.namespace(),
+        request.name(),
+        request.subresource(),
+        request.contentType(),
+        request.body(),
+        code);
   }
 
   /** Returns a one-line summary without the body, such as {@code GET /api/v1/pods -> 200}. */

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.apiserver;
 
+import io.github.csihealth.testkit.apiserver.FaultSpec.Kind;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -21,33 +22,10 @@ import java.util.Objects;
  * the other faults, it reads and writes nothing.
  */
 public final class Fault {
-  enum Kind {
-    STATUS,
-    CUT,
-    ANSWER_LOST,
-    HANG,
-    DELAY
-  }
+  private final FaultSpec spec;
 
-  private final Kind kind;
-  private final int code;
-  private final String reason;
-  private final String message;
-  private final int retryAfterSeconds;
-  private final Duration delay;
-
-  private Fault(Kind kind) {
-    this(kind, 0, "", "", 0, Duration.ZERO);
-  }
-
-  private Fault(
-      Kind kind, int code, String reason, String message, int retryAfterSeconds, Duration delay) {
-    this.kind = kind;
-    this.code = code;
-    this.reason = reason;
-    this.message = message;
-    this.retryAfterSeconds = retryAfterSeconds;
-    this.delay = delay;
+  private Fault(FaultSpec spec) {
+    this.spec = spec;
   }
 
   /**
@@ -61,13 +39,12 @@ public final class Fault {
     if (code < 400 || code > 599) {
       throw new IllegalArgumentException("code must be from 400 to 599: " + code);
     }
-    return new Fault(
-        Kind.STATUS, code, Objects.requireNonNull(reason), "injected fault", 0, Duration.ZERO);
+    return new Fault(FaultSpec.status(code, Objects.requireNonNull(reason)));
   }
 
   /** Returns a fault that closes the connection without executing the request or responding. */
   public static Fault cut() {
-    return new Fault(Kind.CUT);
+    return new Fault(FaultSpec.of(Kind.CUT));
   }
 
   /**
@@ -75,7 +52,7 @@ public final class Fault {
    * it to test a write that succeeds although the client sees an error.
    */
   public static Fault answerLost() {
-    return new Fault(Kind.ANSWER_LOST);
+    return new Fault(FaultSpec.of(Kind.ANSWER_LOST));
   }
 
   /**
@@ -83,7 +60,7 @@ public final class Fault {
    * request or responding. Use it to test a client's timeout.
    */
   public static Fault hang() {
-    return new Fault(Kind.HANG);
+    return new Fault(FaultSpec.of(Kind.HANG));
   }
 
   /**
@@ -93,7 +70,7 @@ public final class Fault {
    * @param delay the delay in real time, regardless of the server's clock
    */
   public static Fault delay(Duration delay) {
-    return new Fault(Kind.DELAY, 0, "", "", 0, delay);
+    return new Fault(FaultSpec.delayed(delay));
   }
 
   /**
@@ -104,13 +81,13 @@ public final class Fault {
    *     less than 1
    */
   public Fault withRetryAfter(int seconds) {
-    if (kind != Kind.STATUS) {
+    if (spec.kind() != Kind.STATUS) {
       throw new IllegalArgumentException("Retry-After requires a fault created with status(…)");
     }
     if (seconds < 1) {
       throw new IllegalArgumentException("seconds must be at least 1: " + seconds);
     }
-    return new Fault(kind, code, reason, message, seconds, delay);
+    return new Fault(spec.withRetryAfter(seconds));
   }
 
   /**
@@ -118,24 +95,15 @@ public final class Fault {
    * body. The default is "injected fault". Other kinds of fault ignore the message.
    */
   public Fault withMessage(String text) {
-    return new Fault(kind, code, reason, text, retryAfterSeconds, delay);
+    return new Fault(spec.withMessage(text));
   }
 
-  Kind kind() {
-    return kind;
-  }
-
-  Duration delay() {
-    return delay;
-  }
-
-  ApiException toException() {
-    ApiException exception = ApiException.of(code, reason, message);
-    return retryAfterSeconds == 0 ? exception : exception.withRetryAfter(retryAfterSeconds);
+  FaultSpec spec() {
+    return spec;
   }
 
   @Override
   public String toString() {
-    return kind == Kind.STATUS ? code + " " + reason : kind.name();
+    return spec.toString();
   }
 }

@@ -14,7 +14,7 @@ final class FaultPlan {
   private final List<Rule> rules = new CopyOnWriteArrayList<>();
 
   private record Rule(
-      int times, AtomicInteger left, Predicate<ApiRequest> requests, Fault fault, String origin) {
+      int times, AtomicInteger left, Predicate<Request> requests, FaultSpec fault, String origin) {
 
     /** Whether the fault is due once more; counts it if so. */
     boolean take() {
@@ -27,7 +27,7 @@ final class FaultPlan {
    *
    * @param origin the line of the test that wants it
    */
-  void add(int times, Predicate<ApiRequest> requests, Fault fault, String origin) {
+  void add(int times, Predicate<Request> requests, FaultSpec fault, String origin) {
     if (times < 1) {
       throw new IllegalArgumentException("times must be at least 1: " + times);
     }
@@ -47,7 +47,7 @@ final class FaultPlan {
   }
 
   /** Takes the fault that is due for a request: that of the oldest rule which matches. */
-  Optional<Fault> take(ApiRequest request) {
+  Optional<FaultSpec> take(Request request) {
     return rules.stream()
         .filter(rule -> rule.left.get() > 0 && rule.requests.test(request) && rule.take())
         .findFirst()

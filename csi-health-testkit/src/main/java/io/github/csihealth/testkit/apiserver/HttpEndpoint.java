@@ -17,7 +17,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 
 /** Takes requests over HTTP on loopback, and lets some fail as planned. */
 final class HttpEndpoint {
@@ -36,17 +35,23 @@ final class HttpEndpoint {
   private final ObjectStore store;
   private final Api api;
   private final FaultPlan faults;
-  private final BiConsumer<ApiRequest, String> log;
+  private final RequestLog log;
   private final CountDownLatch closing = new CountDownLatch(1);
 
-  /**
-   * Starts to take requests.
-   *
-   * @param log gets each request with the code of its answer, and the reason if the server has
-   *     rejected it by itself, before anyone can see its effect
-   */
-  HttpEndpoint(ObjectStore store, Api api, FaultPlan faults, BiConsumer<ApiRequest, String> log)
-      throws IOException {
+  /** Receives each request before anyone can see its effect. */
+  interface RequestLog {
+    /**
+     * Records a request.
+     *
+     * @param code the status code of the response; 0 if there is none
+     * @param rejection why the server rejected the request; empty if it did not, or if a fault was
+     *     injected
+     */
+    void record(Request request, int code, String rejection);
+  }
+
+  /** Starts to listen on a free port. */
+  HttpEndpoint(ObjectStore store, Api api, FaultPlan faults, RequestLog log) throws IOException {
     this.store = store;
     this.api = api;
     this.faults = faults;
@@ -83,16 +88,16 @@ final class HttpEndpoint {
         exchange.sendResponseHeaders(200, -1);
         return;
       }
-      ApiRequest request = read(exchange);
-      Optional<Fault> fault = faults.take(request);
+      Request request = read(exchange);
+      Optional<FaultSpec> fault = faults.take(request);
       Optional<Reply> reply = store.exclusively(() -> replyAndLog(request, fault));
-      Duration delay = fault.map(Fault::delay).orElse(Duration.ZERO);
+      Duration delay = fault.map(FaultSpec::delay).orElse(Duration.ZERO);
       if (!delay.isZero() && closing.await(delay.toNanos(), TimeUnit.NANOSECONDS)) {
         return;
       }
       if (reply.isPresent()) {
         write(exchange, reply.get());
-      } else if (fault.filter(f -> f.kind() == Fault.Kind.HANG).isPresent()) {
+      } else if (fault.filter(f -> f.kind() == FaultSpec.Kind.HANG).isPresent()) {
         closing.await();
       }
     } catch (InterruptedException e) {
@@ -100,17 +105,17 @@ final class HttpEndpoint {
     }
   }
 
-  private Optional<Reply> replyAndLog(ApiRequest request, Optional<Fault> fault) {
+  private Optional<Reply> replyAndLog(Request request, Optional<FaultSpec> fault) {
     Optional<Reply> reply = reply(request, fault);
     String rejection =
         fault.isEmpty() && reply.orElseThrow() instanceof Answer answer && answer.code() >= 400
             ? answer.body().path("message").asText()
             : "";
-    log.accept(request.answered(reply.map(Reply::code).orElse(0)), rejection);
+    log.record(request, reply.map(Reply::code).orElse(0), rejection);
     return reply;
   }
 
-  private Optional<Reply> reply(ApiRequest request, Optional<Fault> fault) {
+  private Optional<Reply> reply(Request request, Optional<FaultSpec> fault) {
     if (fault.isEmpty()) {
       return Optional.of(api.reply(request));
     }
@@ -125,8 +130,8 @@ final class HttpEndpoint {
     };
   }
 
-  private static ApiRequest read(HttpExchange exchange) throws IOException {
-    return ApiRequest.of(
+  private static Request read(HttpExchange exchange) throws IOException {
+    return Request.parse(
         exchange.getRequestMethod(),
         exchange.getRequestURI().getPath(),
         Strings.nullToEmpty(exchange.getRequestURI().getRawQuery()),

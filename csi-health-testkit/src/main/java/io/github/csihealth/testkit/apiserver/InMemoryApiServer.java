@@ -104,11 +104,12 @@ public final class InMemoryApiServer implements AutoCloseable {
     health = new StoredHealth(store, writes, clock);
     this.clock = clock;
     NettyVersions.warnIfMixed();
-    api = new Api(store, types, writes);
+    api = new Api(store, types, writes, LOGGER);
     endpoint = new HttpEndpoint(store, api, faults, this::record);
   }
 
-  private void record(ApiRequest request, String rejection) {
+  private void record(Request received, int code, String rejection) {
+    ApiRequest request = ApiRequest.of(received, code);
     if (!rejection.isEmpty()) {
       rejections.add(request + ": " + rejection);
     }
@@ -117,7 +118,7 @@ public final class InMemoryApiServer implements AutoCloseable {
 
   /** A request of a simulated part of the cluster. It meets no fault, and is not recorded. */
   Reply.Answer sendDirectly(String method, String path, String contentType, String body) {
-    return (Reply.Answer) api.reply(ApiRequest.of(method, path, "", contentType, body));
+    return (Reply.Answer) api.reply(Request.parse(method, path, "", contentType, body));
   }
 
   /** Runs an action between two requests. */
@@ -449,7 +450,7 @@ public final class InMemoryApiServer implements AutoCloseable {
             .walk(frames -> frames.skip(1).findFirst())
             .orElseThrow()
             .toString();
-    faults.add(times, matching, fault, caller);
+    faults.add(times, request -> matching.test(ApiRequest.of(request, 0)), fault.spec(), caller);
   }
 
   /**
@@ -492,8 +493,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    * allows bookmarks gets one after each change. It is disabled by default.
    */
   public void setUnusualReads(boolean enabled) {
-    api.lists.hasShortPages = enabled;
-    store.hasEagerBookmarks = enabled;
+    api.setUnusualReads(enabled);
   }
 
   /**

@@ -30,7 +30,7 @@ final class ObjectStore {
   private long epoch;
 
   /** Whether watches send a bookmark after each change of any resource. */
-  volatile boolean hasEagerBookmarks;
+  private volatile boolean hasEagerBookmarks;
 
   /**
    * One change.
@@ -155,5 +155,13 @@ final class ObjectStore {
   synchronized void forgetChanges() {
     changes.clear();
     forgotten = ++revision;
+  }
+
+  boolean hasEagerBookmarks() {
+    return hasEagerBookmarks;
+  }
+
+  void setEagerBookmarks(boolean enabled) {
+    hasEagerBookmarks = enabled;
   }
 }

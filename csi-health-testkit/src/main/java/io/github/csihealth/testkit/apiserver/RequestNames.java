@@ -71,7 +71,7 @@ final class RequestNames {
   }
 
   private static Optional<String> find(Predicate<ResourceType> wanted) {
-    return ResourceTypes.BUILT_IN.stream().filter(wanted).findFirst().map(ResourceType::plural);
+    return BuiltInTypes.ALL.stream().filter(wanted).findFirst().map(ResourceType::plural);
   }
 
   private static boolean isOtherName(String name, ResourceType type) {

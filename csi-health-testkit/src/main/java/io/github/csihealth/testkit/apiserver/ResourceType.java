@@ -51,7 +51,7 @@ record ResourceType(
 
   /** Whether a CustomResourceDefinition added it. */
   boolean isCustom() {
-    return !ResourceTypes.BUILT_IN.contains(this);
+    return !BuiltInTypes.ALL.contains(this);
   }
 
   /** The field of the status that holds health; empty if there is none. */

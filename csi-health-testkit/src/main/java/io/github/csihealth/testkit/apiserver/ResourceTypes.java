@@ -1,13 +1,7 @@
 package io.github.csihealth.testkit.apiserver;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.base.Splitter;
-import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
-import com.google.common.io.Resources;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -20,71 +14,19 @@ import java.util.stream.Stream;
  * CustomResourceDefinitions define.
  */
 final class ResourceTypes {
-  static final ImmutableList<ResourceType> BUILT_IN = readBuiltIn();
-
-  static final ResourceType CLAIM = builtIn("persistentvolumeclaims");
-  static final ResourceType POD = builtIn("pods");
-  static final ResourceType CSI_NODE = builtIn("csinodes.storage.k8s.io");
-  static final ResourceType DEFINITION = builtIn("customresourcedefinitions.apiextensions.k8s.io");
-
   private final ObjectStore store;
 
   ResourceTypes(ObjectStore store) {
     this.store = store;
   }
 
-  private static ImmutableList<ResourceType> readBuiltIn() {
-    try {
-      String table =
-          Resources.toString(
-              Resources.getResource(ResourceTypes.class, "resource-types.txt"),
-              StandardCharsets.UTF_8);
-      return table
-          .lines()
-          .filter(line -> !line.startsWith("#"))
-          .map(line -> builtIn(Splitter.on(' ').splitToList(line)))
-          .collect(ImmutableList.toImmutableList());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static ResourceType builtIn(List<String> columns) {
-    String apiVersion = columns.get(0);
-    int slash = apiVersion.indexOf('/');
-    return new ResourceType(
-        apiVersion.substring(0, Math.max(slash, 0)),
-        apiVersion.substring(slash + 1),
-        columns.get(1),
-        columns.get(2).toLowerCase(Locale.ROOT),
-        columns.get(2),
-        columns.get(3).equals("Namespaced"),
-        names(columns.get(4)),
-        names(columns.get(5)),
-        Scale.USUAL,
-        names(columns.get(6)));
-  }
-
-  private static ImmutableSet<String> names(String column) {
-    return column.equals("-")
-        ? ImmutableSet.of()
-        : ImmutableSet.copyOf(Splitter.on(',').split(column));
-  }
-
-  private static ResourceType builtIn(String fullName) {
-    return BUILT_IN.stream()
-        .filter(type -> type.fullName().equals(fullName))
-        .findFirst()
-        .orElseThrow();
-  }
-
   /** All, in all versions; the preferred version of a resource comes first. */
   List<ResourceType> all() {
-    return Stream.concat(BUILT_IN.stream(), custom()).toList();
+    return Stream.concat(BuiltInTypes.ALL.stream(), custom()).toList();
   }
 
   private Stream<ResourceType> custom() {
-    return store.list(DEFINITION).objects().stream()
+    return store.list(BuiltInTypes.DEFINITION).objects().stream()
         .flatMap(definition -> defined(definition.path("spec")).stream());
   }
 
@@ -127,7 +69,7 @@ final class ResourceTypes {
 
   /** Definitions are only read for what Kubernetes does not have, since that takes longer. */
   private Optional<ResourceType> find(Predicate<ResourceType> wanted) {
-    return BUILT_IN.stream()
+    return BuiltInTypes.ALL.stream()
         .filter(wanted)
         .findFirst()
         .or(() -> custom().filter(wanted).findFirst());

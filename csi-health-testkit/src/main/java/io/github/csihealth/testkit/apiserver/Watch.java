@@ -74,7 +74,7 @@ final class Watch implements Reply {
           send(out, change);
           position = change.revision();
         }
-        if (store.hasEagerBookmarks) {
+        if (store.hasEagerBookmarks()) {
           sendBookmark(out, Json.object());
         }
       }

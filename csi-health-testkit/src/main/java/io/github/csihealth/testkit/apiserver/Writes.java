@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.KubernetesVersion;
-import io.github.csihealth.testkit.apiserver.Reply.Answer;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -115,7 +114,7 @@ final class Writes {
     if (hasGeneration(type)) {
       metadata.put("generation", 1);
     }
-    if (type.equals(ResourceTypes.DEFINITION)) {
+    if (type.equals(BuiltInTypes.DEFINITION)) {
       establish(created);
     }
     String name = Json.metadata(created, "name");
@@ -181,8 +180,11 @@ final class Writes {
     }
   }
 
+  /** The object after a server-side apply, and whether the apply created it. */
+  record Applied(ObjectNode object, boolean isCreated) {}
+
   /** Carries out a server-side apply, which creates an object that is missing. */
-  Answer apply(WriteTarget target, JsonNode given) {
+  Applied apply(WriteTarget target, JsonNode given) {
     ObjectKey key = target.key();
     ObjectNode configuration = ObjectForm.of(key.type(), given, version);
     UnaryOperator<ObjectNode> apply =
@@ -194,9 +196,9 @@ final class Writes {
           if (!target.isStatus() && store.get(key).isEmpty()) {
             ObjectNode created = apply.apply(Json.object());
             setName(key, created);
-            return new Answer(201, create(key.type(), key.namespace(), created));
+            return new Applied(create(key.type(), key.namespace(), created), /* isCreated= */ true);
           }
-          return Answer.ok(change(target, apply));
+          return new Applied(change(target, apply), /* isCreated= */ false);
         });
   }
 
@@ -295,7 +297,7 @@ final class Writes {
       restore(changed, old, STATUS);
     }
     // Unlike that of a claim or pod, the status of a CSINode is written without labels and such.
-    if (target.isStatus() && target.type().equals(ResourceTypes.CSI_NODE)) {
+    if (target.isStatus() && target.type().equals(BuiltInTypes.CSI_NODE)) {
       restore(metadata, oldMetadata, "labels", "annotations", "finalizers", "ownerReferences");
     }
   }

@@ -31,7 +31,7 @@ class DifferentialRealTest {
 
   private static final int WRITES = 12;
   private static final List<ResourceType> TYPES =
-      List.of(ResourceTypes.CLAIM, ResourceTypes.POD, ResourceTypes.CSI_NODE);
+      List.of(BuiltInTypes.CLAIM, BuiltInTypes.POD, BuiltInTypes.CSI_NODE);
 
   /** The path below that of a claim, and what a writer sends there. */
   private static final List<List<String>> PATCHES =
@@ -75,7 +75,7 @@ class DifferentialRealTest {
     Rest withoutHealth = inMemory.version() == V1_37 ? kube.startOldest() : kube.start(false);
     inMemory.setVolumeHealthEnabled(false);
     withoutHealth.post("/api/v1/namespaces", "{\"metadata\": {\"name\": \"shop\"}}");
-    Twin annotated = Twin.create(withoutHealth, ResourceTypes.CLAIM, OBJECTS);
+    Twin annotated = Twin.create(withoutHealth, BuiltInTypes.CLAIM, OBJECTS);
     annotated.comparePatches(withoutHealth);
 
     kube.kill();
@@ -122,7 +122,7 @@ class DifferentialRealTest {
 
   /** Whatever the server in memory offers is offered in the same way by a real one. */
   private static void compareDiscovery(Rest real) {
-    ResourceTypes.BUILT_IN.stream()
+    BuiltInTypes.ALL.stream()
         .map(type -> (type.group().isEmpty() ? "/api/" : "/apis/") + type.apiVersion())
         .distinct()
         .forEach(path -> assertThat(resources(real, path)).containsAll(resources(simple, path)));
@@ -213,7 +213,7 @@ class DifferentialRealTest {
       String path = collection + "/object-" + seed;
       for (Rest server : List.of(real, simple)) {
         assertThat(server.post(collection, object).code()).isEqualTo(201);
-        if (type.equals(ResourceTypes.CLAIM)) {
+        if (type.equals(BuiltInTypes.CLAIM)) {
           // A real server stores the phase of a new claim with the next write, whatever it is.
           server.patch(path + "/status", Rest.MERGE, "{\"status\": {\"phase\": \"Bound\"}}");
         }

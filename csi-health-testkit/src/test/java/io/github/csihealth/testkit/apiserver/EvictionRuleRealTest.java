@@ -91,9 +91,9 @@ class EvictionRuleRealTest {
       fake.boundClaim("default", "data", "disk.example.com", "vol-1");
       fake.setHealth(
           "default", "data", FAILED, new VolumeHealthCondition(INACCESSIBLE, "DiskFailure", ""));
-      claim = fake.trees("persistentvolumeclaims").get(0);
+      claim = Rest.json(fake.list("persistentvolumeclaims").get(0));
       view.observe(CLAIMS, claim, FAILED);
-      view.observe(VOLUMES, fake.trees("persistentvolumes").get(0), FAILED);
+      view.observe(VOLUMES, Rest.json(fake.list("persistentvolumes").get(0)), FAILED);
       view.listEnded(CLAIMS, FAILED);
       view.listEnded(VOLUMES, FAILED);
     }

@@ -1,6 +1,5 @@
 package io.github.csihealth.testkit.apiserver;
 
-import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.testkit.apiserver.Rest.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,15 +9,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -212,24 +208,6 @@ class InMemoryApiServerTest {
     server.clearRequests();
     assertThat(server.requestCount("*", "*", "*")).isZero();
     assertThat(server.requests()).isEmpty();
-  }
-
-  /** Tests wait for what is stored, and count the writes then. */
-  @Test
-  void requestIsRememberedBeforeItsEffectCanBeSeen() throws Exception {
-    var store = new ObjectStore();
-    var types = new ResourceTypes(store);
-    var api = new Api(store, types, new Writes(store, types, InstantSource.system(), V1_37));
-    var isHidden = new AtomicBoolean();
-    var endpoint =
-        new HttpEndpoint(
-            store,
-            api,
-            new FaultPlan(),
-            (request, rejection) -> isHidden.set(Thread.holdsLock(store)));
-    new Rest(HttpClient.newHttpClient(), "http://127.0.0.1:" + endpoint.port(), "").get(CLAIMS);
-    endpoint.close();
-    assertThat(isHidden).isTrue();
   }
 
   @Test

@@ -83,13 +83,13 @@ final class RandomWrites {
     if (oneIn(30)) {
       return strange();
     }
-    if (type.equals(ResourceTypes.CLAIM)) {
+    if (type.equals(BuiltInTypes.CLAIM)) {
       return volumeHealth(Json.object());
     }
     ArrayNode entries = JsonNodeFactory.instance.arrayNode();
     for (int count = random.nextInt(3); count > 0; count--) {
       ObjectNode entry = entries.addObject();
-      if (type.equals(ResourceTypes.POD)) {
+      if (type.equals(BuiltInTypes.POD)) {
         podVolume(entry.put("name", one(List.of("data", "data", "logs", "logs", "other", ""))));
       } else {
         entry.put(
@@ -138,7 +138,7 @@ final class RandomWrites {
       if (oneIn(2)) {
         condition.put("message", one(oneIn(10) ? LONG_MESSAGES : MESSAGES));
       }
-      if (type.equals(ResourceTypes.CSI_NODE) && oneIn(3)) {
+      if (type.equals(BuiltInTypes.CSI_NODE) && oneIn(3)) {
         condition.put("accessMode", one(List.of("ReadWriteOnce", "ReadWriteMany", "Other")));
         condition.put("volumeMode", one(List.of("Filesystem", "Block", "Other")));
         condition.put("lastTransitionTime", one(TIMES));

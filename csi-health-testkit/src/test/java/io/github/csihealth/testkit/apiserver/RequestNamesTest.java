@@ -60,7 +60,7 @@ class RequestNamesTest {
 
   @Test
   void groupTellsResourcesOfOneNameApart() {
-    ApiRequest request = ApiRequest.of("GET", "/apis/batch/v1/jobs", "", "", "");
+    ApiRequest request = ApiRequest.of(Request.parse("GET", "/apis/batch/v1/jobs", "", "", ""), 0);
 
     assertThat(request)
         .matches(ApiRequest.matching("list", "jobs", ""))

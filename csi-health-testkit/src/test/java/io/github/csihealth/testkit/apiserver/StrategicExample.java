@@ -117,28 +117,28 @@ record StrategicExample(
             500),
         new StrategicExample(
             "$setElementOrder without any condition is rejected",
-            ResourceTypes.CLAIM,
+            BuiltInTypes.CLAIM,
             "{}",
             "'healthStatus': {" + ORDER + ": [{'status': 'Degraded'}], 'healthConditions': []}",
             500,
             "{}"),
         new StrategicExample(
             "the volumes of a pod are replaced",
-            ResourceTypes.POD,
+            BuiltInTypes.POD,
             "[{'name': 'data', 'healthConditions': [Degraded/A]}, {'name': 'logs'}]",
             "'volumeHealth': [{'name': 'data', 'healthConditions': [DataLoss/B]}]",
             200,
             "[{'name': 'data', 'healthConditions': [DataLoss/B]}]"),
         new StrategicExample(
             "drivers are merged by name, and their conditions are replaced",
-            ResourceTypes.CSI_NODE,
+            BuiltInTypes.CSI_NODE,
             "[{'name': 'a', 'healthConditions': [StorageDegraded/A]}, {'name': 'b'}]",
             "'storageHealth': [{'name': 'a', 'healthConditions': [StorageUnreachable/B]}]",
             200,
             "[{'name': 'a', 'healthConditions': [StorageUnreachable/B]}, {'name': 'b'}]"),
         new StrategicExample(
             "$patch: delete removes one driver",
-            ResourceTypes.CSI_NODE,
+            BuiltInTypes.CSI_NODE,
             "[{'name': 'a'}, {'name': 'b'}]",
             "'$setElementOrder/storageHealth': [{'name': 'b'}],"
                 + " 'storageHealth': [{'name': 'a', '$patch': 'delete'}]",
@@ -146,7 +146,7 @@ record StrategicExample(
             "[{'name': 'b'}]"),
         new StrategicExample(
             "$patch: replace in the status replaces all drivers",
-            ResourceTypes.CSI_NODE,
+            BuiltInTypes.CSI_NODE,
             "[{'name': 'a'}]",
             "'$patch': 'replace', 'storageHealth': [{'name': 'b'}]",
             200,
@@ -160,14 +160,14 @@ record StrategicExample(
 
   private static StrategicExample claim(String name, String stored, String patch, String result) {
     return new StrategicExample(
-        name, ResourceTypes.CLAIM, stored, "'healthStatus': " + patch, 200, result);
+        name, BuiltInTypes.CLAIM, stored, "'healthStatus': " + patch, 200, result);
   }
 
   private static StrategicExample rejected(String what, String patch, int code) {
     String stored = list("Degraded/A, Degraded/B");
     return new StrategicExample(
         what + " is rejected",
-        ResourceTypes.CLAIM,
+        BuiltInTypes.CLAIM,
         stored,
         "'healthStatus': " + patch,
         code,

@@ -33,7 +33,7 @@ class StrategicMergePatchTest extends ServerFixture {
   void conditionsOfAPvcAreReplacedOnV138() {
     try (InMemoryApiServer newer = InMemoryApiServer.start(V1_38)) {
       String health = "{'healthStatus': {'healthConditions': [%s]}}";
-      String path = create(newer, ResourceTypes.CLAIM, health.formatted("DataLoss/A"));
+      String path = create(newer, BuiltInTypes.CLAIM, health.formatted("DataLoss/A"));
       String status = health.formatted("Degraded/A, Degraded/B");
 
       assertThat(patchStatus(new Rest(newer), path, status)).isEqualTo(json(status));
@@ -47,7 +47,7 @@ class StrategicMergePatchTest extends ServerFixture {
       String logs = "{'name': 'logs', 'healthStatus': {'healthConditions': [Degraded/B]}}";
       String changed = logs.replace("Degraded", "DataLoss");
       String volumes = "{'volumeStatuses': [%s]}";
-      String path = create(newer, ResourceTypes.POD, volumes.formatted(data + ", " + logs));
+      String path = create(newer, BuiltInTypes.POD, volumes.formatted(data + ", " + logs));
 
       assertThat(patchStatus(new Rest(newer), path, volumes.formatted(changed)))
           .isEqualTo(json(volumes.formatted(data + ", " + changed)));
@@ -56,7 +56,7 @@ class StrategicMergePatchTest extends ServerFixture {
 
   @Test
   void otherFieldsAreMergedAlongWithHealth() {
-    String path = create(server, ResourceTypes.CLAIM, "{'capacity': {'a': '1', 'b': '2'}}");
+    String path = create(server, BuiltInTypes.CLAIM, "{'capacity': {'a': '1', 'b': '2'}}");
     String health = "'healthStatus': {'healthConditions': [Degraded/A]}";
 
     assertThat(patchStatus(rest, path, "{'capacity': {'a': null, 'c': '3'}, " + health + "}"))
@@ -65,7 +65,7 @@ class StrategicMergePatchTest extends ServerFixture {
 
   @Test
   void unusedDirectivesAreNotStored() {
-    String path = create(server, ResourceTypes.CLAIM, "{'phase': 'Bound'}");
+    String path = create(server, BuiltInTypes.CLAIM, "{'phase': 'Bound'}");
 
     assertThat(patchStatus(rest, path, "{'$patch': 'replace', '$retainKeys': [], 'phase': 'Lost'}"))
         .isEqualTo(json("{'phase': 'Lost'}"));
@@ -82,7 +82,7 @@ class StrategicMergePatchTest extends ServerFixture {
         "{'status': {'$setElementOrder/conditions': [{'type': 'Resizing'}]}}"
       })
   void listsAndDirectivesOutsideHealthAreUnsupported(String patch) {
-    assertUnsupported(ResourceTypes.CLAIM, patch);
+    assertUnsupported(BuiltInTypes.CLAIM, patch);
   }
 
   @ParameterizedTest
@@ -100,13 +100,13 @@ class StrategicMergePatchTest extends ServerFixture {
         "'$setElementOrder/healthConditions': [], 'healthConditions': null"
       })
   void malformedListsAndDirectivesAreUnsupported(String members) {
-    assertUnsupported(ResourceTypes.CLAIM, "{'status': {'healthStatus': {" + members + "}}}");
+    assertUnsupported(BuiltInTypes.CLAIM, "{'status': {'healthStatus': {" + members + "}}}");
   }
 
   @Test
   void orderOfAListThatIsNotMergedIsUnsupported() {
     assertUnsupported(
-        ResourceTypes.POD, "{'status': {'$setElementOrder/volumeHealth': [{'name': 'data'}]}}");
+        BuiltInTypes.POD, "{'status': {'$setElementOrder/volumeHealth': [{'name': 'data'}]}}");
   }
 
   @ParameterizedTest
