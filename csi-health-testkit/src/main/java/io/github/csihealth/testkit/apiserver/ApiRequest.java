@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.apiserver;
 
+import io.github.csihealth.testkit.internal.apiserver.http.Request;
+import io.github.csihealth.testkit.internal.apiserver.http.RequestNames;
 import java.util.function.Predicate;
 
 /**

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Streams;
 import io.github.csihealth.model.Pod;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
+import io.github.csihealth.testkit.internal.apiserver.http.Reply;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

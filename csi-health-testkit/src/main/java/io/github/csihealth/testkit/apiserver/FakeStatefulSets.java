@@ -5,6 +5,7 @@ import static io.github.csihealth.testkit.apiserver.FakeObjects.PODS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import java.util.LinkedHashSet;
 
 /** The StatefulSet controller of a {@link FakeCluster}. */

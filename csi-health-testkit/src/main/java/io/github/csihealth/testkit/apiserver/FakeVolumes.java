@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 import io.github.csihealth.testkit.internal.VolumeObjects;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

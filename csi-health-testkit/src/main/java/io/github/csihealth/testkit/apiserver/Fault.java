@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.apiserver;
 
-import io.github.csihealth.testkit.apiserver.FaultSpec.Kind;
+import io.github.csihealth.testkit.internal.apiserver.http.FaultSpec;
+import io.github.csihealth.testkit.internal.apiserver.http.FaultSpec.Kind;
 import java.time.Duration;
 import java.util.Objects;
 

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What an operator that acts on health also touches. */
-class AnyResourceTest extends ServerFixture {
+public class AnyResourceTest extends ServerFixture {
   private static final String JOBS = "/apis/batch/v1/namespaces/shop/jobs";
   private static final String WIDGETS = "/apis/example.com/v1/namespaces/shop/widgets";
 
@@ -54,7 +54,7 @@ class AnyResourceTest extends ServerFixture {
         .isEqualTo("v1");
   }
 
-  static String definition() {
+  public static String definition() {
     return """
         {"kind": "CustomResourceDefinition", "metadata": {"name": "widgets.example.com"},
          "spec": {"group": "example.com", "scope": "Namespaced",

@@ -16,11 +16,11 @@ import java.util.stream.Stream;
 
 /** Plain HTTP requests to a server, for tests. */
 public final class Rest {
-  static final String MERGE = "application/merge-patch+json";
-  static final String STRATEGIC = "application/strategic-merge-patch+json";
-  static final String JSON_PATCH = "application/json-patch+json";
-  static final String APPLY = "application/apply-patch+yaml";
-  static final String CLAIMS = "/api/v1/namespaces/shop/persistentvolumeclaims";
+  public static final String MERGE = "application/merge-patch+json";
+  public static final String STRATEGIC = "application/strategic-merge-patch+json";
+  public static final String JSON_PATCH = "application/json-patch+json";
+  public static final String APPLY = "application/apply-patch+yaml";
+  public static final String CLAIMS = "/api/v1/namespaces/shop/persistentvolumeclaims";
 
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -28,29 +28,29 @@ public final class Rest {
   private final String url;
   private final String token;
 
-  Rest(InMemoryApiServer server) {
+  public Rest(InMemoryApiServer server) {
     this(HttpClient.newHttpClient(), server.url(), "");
   }
 
   /** Sends the token with each request. */
-  Rest(HttpClient client, String url, String token) {
+  public Rest(HttpClient client, String url, String token) {
     this.client = client;
     this.url = url;
     this.token = token;
   }
 
-  record Answer(int code, HttpHeaders headers, String text) {
+  public record Answer(int code, HttpHeaders headers, String text) {
 
-    JsonNode json() {
+    public JsonNode json() {
       return Rest.json(text);
     }
 
-    String resourceVersion() {
+    public String resourceVersion() {
       return json().at("/metadata/resourceVersion").asText();
     }
 
     /** The causes of a refusal, each as {@code reason field}. */
-    List<String> causes() {
+    public List<String> causes() {
       List<String> out = new ArrayList<>();
       json()
           .at("/details/causes")
@@ -59,27 +59,27 @@ public final class Rest {
     }
   }
 
-  Answer get(String path) {
+  public Answer get(String path) {
     return send("GET", path, "", "");
   }
 
-  Answer post(String path, String body) {
+  public Answer post(String path, String body) {
     return send("POST", path, "application/json", body);
   }
 
-  Answer put(String path, String body) {
+  public Answer put(String path, String body) {
     return send("PUT", path, "application/json", body);
   }
 
-  Answer delete(String path) {
+  public Answer delete(String path) {
     return send("DELETE", path, "", "");
   }
 
-  Answer patch(String path, String contentType, String body) {
+  public Answer patch(String path, String contentType, String body) {
     return send("PATCH", path, contentType, body);
   }
 
-  Answer send(String method, String path, String contentType, String body) {
+  public Answer send(String method, String path, String contentType, String body) {
     try {
       return trySend(method, path, contentType, body);
     } catch (IOException e) {
@@ -87,7 +87,8 @@ public final class Rest {
     }
   }
 
-  Answer trySend(String method, String path, String contentType, String body) throws IOException {
+  public Answer trySend(String method, String path, String contentType, String body)
+      throws IOException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(url + path))
             .header("Authorization", "Bearer " + token)
@@ -135,7 +136,7 @@ public final class Rest {
     }
   }
 
-  static JsonNode json(String text) {
+  public static JsonNode json(String text) {
     try {
       return MAPPER.readTree(text);
     } catch (IOException e) {

@@ -13,6 +13,7 @@ import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -1,0 +1,107 @@
+package io.github.csihealth.testkit.internal.apiserver.base;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+
+/** A refused request: an HTTP code and a Kubernetes {@code Status}. */
+public final class ApiException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final int code;
+  private final String reason;
+  private final String message;
+  private final transient ObjectNode details;
+
+  private ApiException(int code, String reason, String message, ObjectNode details) {
+    super(message);
+    this.code = code;
+    this.reason = reason;
+    this.message = message;
+    this.details = details;
+  }
+
+  public static ApiException of(int code, String reason, String message) {
+    return new ApiException(code, reason, message, Json.object());
+  }
+
+  public static ApiException badRequest(String message) {
+    return of(400, "BadRequest", message);
+  }
+
+  /** A version or page that is too old: the client must list again. */
+  public static ApiException expired(String message) {
+    return of(410, "Expired", message);
+  }
+
+  public static ApiException methodNotAllowed() {
+    return of(405, "MethodNotAllowed", "the server does not allow this method on the resource");
+  }
+
+  public static ApiException notFound(ObjectKey key) {
+    return about(key, 404, "NotFound", named(key) + " not found");
+  }
+
+  public static ApiException alreadyExists(ObjectKey key) {
+    return about(key, 409, "AlreadyExists", named(key) + " already exists");
+  }
+
+  public static ApiException conflict(ObjectKey key, String why) {
+    return about(
+        key, 409, "Conflict", "Operation cannot be fulfilled on " + named(key) + ": " + why);
+  }
+
+  /** The object would not be valid. */
+  public static ApiException invalid(ObjectKey key, List<Cause> causes) {
+    String kind = key.type().kind();
+    String group = key.type().group();
+    Object why = causes.size() == 1 ? causes.get(0) : causes;
+    ApiException invalid =
+        about(
+            key,
+            422,
+            "Invalid",
+            kind
+                + (group.isEmpty() ? "" : "." + group)
+                + " \""
+                + key.name()
+                + "\" is invalid: "
+                + why);
+    invalid.details.put("kind", kind);
+    ArrayNode list = invalid.details.putArray("causes");
+    causes.forEach(cause -> list.add(cause.toJson()));
+    return invalid;
+  }
+
+  private static ApiException about(ObjectKey key, int code, String reason, String message) {
+    ObjectNode details = Json.object().put("name", key.name());
+    if (!key.type().group().isEmpty()) {
+      details.put("group", key.type().group());
+    }
+    return new ApiException(code, reason, message, details.put("kind", key.type().plural()));
+  }
+
+  private static String named(ObjectKey key) {
+    return key.type().fullName() + " \"" + key.name() + "\"";
+  }
+
+  public ApiException withRetryAfter(int seconds) {
+    return new ApiException(
+        code, reason, message, details.deepCopy().put("retryAfterSeconds", seconds));
+  }
+
+  public int code() {
+    return code;
+  }
+
+  /** The body of the answer. */
+  public ObjectNode toStatus() {
+    ObjectNode status = Json.object().put("kind", "Status").put("apiVersion", "v1");
+    status.putObject("metadata");
+    status.put("status", "Failure").put("message", message).put("reason", reason);
+    if (!details.isEmpty()) {
+      status.set("details", details);
+    }
+    return status.put("code", code);
+  }
+}

@@ -1,0 +1,68 @@
+package io.github.csihealth.testkit.internal.apiserver.base;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+
+/** Small helpers for JSON trees. */
+public final class Json {
+  private static final JsonMapper MAPPER =
+      JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
+
+  private Json() {}
+
+  public static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  /**
+   * Parses one document.
+   *
+   * @throws MalformedException if the text is empty or is not JSON
+   */
+  public static JsonNode parse(String text) {
+    try {
+      JsonNode node = MAPPER.readTree(text);
+      if (!node.isMissingNode()) {
+        return node;
+      }
+    } catch (JsonProcessingException e) {
+      throw new MalformedException("not JSON: " + e.getOriginalMessage());
+    }
+    throw new MalformedException("expected JSON, got an empty text");
+  }
+
+  public static JsonNode tree(Object value) {
+    return MAPPER.valueToTree(value);
+  }
+
+  public static String write(JsonNode node) {
+    try {
+      return MAPPER.writeValueAsString(node);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("a tree of plain nodes can always be written", e);
+    }
+  }
+
+  /** A text as JSON, in quotation marks. */
+  public static String quote(String text) {
+    return write(TextNode.valueOf(text));
+  }
+
+  /** A text in an object's metadata; empty if there is none. */
+  public static String metadata(JsonNode object, String field) {
+    return object.path("metadata").path(field).asText();
+  }
+
+  /** Removes all members that are null, at any depth. */
+  public static void removeNulls(JsonNode node) {
+    if (node instanceof ObjectNode object) {
+      object.properties().removeIf(member -> member.getValue().isNull());
+    }
+    node.forEach(Json::removeNulls);
+  }
+}

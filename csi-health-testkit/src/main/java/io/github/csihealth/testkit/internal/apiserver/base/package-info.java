@@ -1,0 +1,5 @@
+/** Resource types, object keys, errors and JSON helpers of the in-memory API server. */
+@NullMarked
+package io.github.csihealth.testkit.internal.apiserver.base;
+
+import org.jspecify.annotations.NullMarked;

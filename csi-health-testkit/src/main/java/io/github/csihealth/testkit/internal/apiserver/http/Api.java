@@ -1,0 +1,213 @@
+package io.github.csihealth.testkit.internal.apiserver.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeType;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.base.Throwables;
+import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
+import io.github.csihealth.testkit.internal.apiserver.base.MalformedException;
+import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
+import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
+import io.github.csihealth.testkit.internal.apiserver.base.Scale;
+import io.github.csihealth.testkit.internal.apiserver.base.WriteTarget;
+import io.github.csihealth.testkit.internal.apiserver.http.Reply.Answer;
+import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
+import io.github.csihealth.testkit.internal.apiserver.store.Patch;
+import io.github.csihealth.testkit.internal.apiserver.store.ResourceTypes;
+import io.github.csihealth.testkit.internal.apiserver.store.Writes;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+
+/** Routes a request to the read or write that it asks for, and turns errors into responses. */
+public final class Api {
+  private static final String EVICTION = "eviction";
+  private static final String NO_PROTOBUF =
+      "this server takes JSON, not protobuf. With client-go, set ContentType = \"application/json\" in the rest.Config";
+
+  private final ObjectStore store;
+  private final ResourceTypes types;
+  private final Writes writes;
+  private final AtomicBoolean hasSeenProtobuf = new AtomicBoolean();
+  private final Lists lists;
+  private final Logger logger;
+
+  public Api(ObjectStore store, ResourceTypes types, Writes writes, Logger logger) {
+    this.store = store;
+    this.types = types;
+    this.writes = writes;
+    this.lists = new Lists(store);
+    this.logger = logger;
+  }
+
+  /** Enables or disables short list pages, and a bookmark after each change in a watch. */
+  public void setUnusualReads(boolean enabled) {
+    lists.hasShortPages = enabled;
+    store.setEagerBookmarks(enabled);
+  }
+
+  public Reply reply(Request request) {
+    try {
+      return request.resource().isEmpty()
+          ? routeNonResource(request.path())
+          : routeResource(request);
+    } catch (ApiException e) {
+      return Answer.refusal(e);
+    } catch (MalformedException e) {
+      return Answer.refusal(ApiException.badRequest(String.valueOf(e.getMessage())));
+    } catch (RuntimeException e) {
+      // A bug here must show in the test that met it.
+      String message = "bug of the in-memory API server: " + Throwables.getStackTraceAsString(e);
+      return Answer.refusal(ApiException.of(500, "InternalError", message));
+    }
+  }
+
+  private Reply routeNonResource(String path) {
+    return switch (path) {
+      case "/healthz", "/livez", "/readyz" -> Answer.ok(TextNode.valueOf("ok"));
+      default ->
+          Discovery.document(path, types, writes.version())
+              .map(Answer::ok)
+              .orElseThrow(() -> notServed(path));
+    };
+  }
+
+  private Reply routeResource(Request request) {
+    ResourceType type = allowedType(request);
+    ObjectKey key = new ObjectKey(type, request.namespace(), request.name());
+    String body = request.body();
+    Query query = Query.parse(request.query());
+    boolean isDryRun = !query.text("dryRun").isEmpty();
+    if (isDryRun && !request.subresource().equals(EVICTION)) {
+      throw ApiException.badRequest("dryRun is not supported");
+    }
+    if (request.contentType().equals("application/vnd.kubernetes.protobuf")) {
+      if (!hasSeenProtobuf.getAndSet(true)) { // Clients drop a rejected Event silently.
+        logger.log(
+            Level.WARNING,
+            "{0} {1} is rejected: {2}",
+            request.method(),
+            request.path(),
+            NO_PROTOBUF);
+      }
+      throw ApiException.of(415, "UnsupportedMediaType", NO_PROTOBUF);
+    }
+    WriteTarget target = new WriteTarget(key, request.subresource(), query.text("fieldManager"));
+    if (request.subresource().equals(Scale.NAME)) {
+      return scale(request, new WriteTarget(key, "", target.manager()));
+    }
+    return switch (request.verb()) {
+      case "get" -> Answer.ok(store.require(key));
+      case "list" -> Answer.ok(lists.list(key, query));
+      case "watch" -> new Watch(store, type, Selector.of(key, query), query);
+      case "create" ->
+          request.subresource().equals(EVICTION)
+              ? evict(key, Json.parse(body), isDryRun)
+              : new Answer(201, writes.create(type, request.namespace(), Json.parse(body)));
+      case "update" -> Answer.ok(writes.replace(target, Json.parse(body)));
+      case "patch" -> patch(target, request.contentType(), body);
+      case "delete" -> Answer.ok(writes.delete(key, preconditions(body)));
+      case "deletecollection" -> Answer.ok(deleteAll(key, query));
+      default -> throw ApiException.methodNotAllowed();
+    };
+  }
+
+  private ResourceType allowedType(Request request) {
+    boolean isAboutAll = request.name().isEmpty();
+    boolean hasNamespace = !request.namespace().isEmpty();
+    String subresource = request.subresource();
+    ResourceType type =
+        types
+            .find(request.group(), request.version(), request.resource())
+            .filter(found -> found.namespaced() ? hasNamespace || isAboutAll : !hasNamespace)
+            .filter(found -> subresource.isEmpty() || found.subresources().contains(subresource))
+            .orElseThrow(() -> notServed(request.path()));
+    boolean isAllowed =
+        switch (request.verb()) {
+          case "create" ->
+              isAboutAll ? hasNamespace == type.namespaced() : subresource.equals(EVICTION);
+          case "update", "patch" -> !isAboutAll && !subresource.equals(EVICTION);
+          case "get" -> !subresource.equals(EVICTION);
+          case "delete" -> subresource.isEmpty();
+          default -> true;
+        };
+    if (!isAllowed) {
+      throw ApiException.methodNotAllowed();
+    }
+    return type;
+  }
+
+  private static ApiException notServed(String path) {
+    return ApiException.of(404, "NotFound", "this server does not serve " + path);
+  }
+
+  /** Deletes what a list with the same query has, and returns that list. */
+  private ObjectNode deleteAll(ObjectKey scope, Query query) {
+    return store.exclusively(
+        () -> {
+          ObjectNode list = lists.list(scope, query);
+          for (JsonNode item : list.path("items")) {
+            String namespace = Json.metadata(item, "namespace");
+            writes.delete(
+                new ObjectKey(scope.type(), namespace, Json.metadata(item, "name")), Json.object());
+          }
+          return list;
+        });
+  }
+
+  private static JsonNode preconditions(String deleteOptions) {
+    return deleteOptions.isEmpty()
+        ? Json.object()
+        : Json.parse(deleteOptions).path("preconditions");
+  }
+
+  private Answer patch(WriteTarget target, String contentType, String body) {
+    if (!contentType.equals("application/apply-patch+yaml")) {
+      return Answer.ok(
+          writes.patch(target, Patch.parse(contentType, body, target.type(), writes.version())));
+    }
+    if (target.manager().isEmpty()) {
+      throw ApiException.of(422, "Invalid", "fieldManager is required for apply");
+    }
+    Writes.Applied applied = writes.apply(target, Patch.parse(body, JsonNodeType.OBJECT));
+    return new Answer(applied.isCreated() ? 201 : 200, applied.object());
+  }
+
+  private Answer scale(Request request, WriteTarget workload) {
+    ObjectKey key = workload.key();
+    Scale scale = key.type().scale();
+    ObjectNode scaled =
+        switch (request.verb()) {
+          case "get" -> store.require(key);
+          case "update" -> {
+            JsonNode given = Json.parse(request.body());
+            yield writes.patch(workload, old -> scale.set(key, old, given));
+          }
+          case "patch" -> {
+            UnaryOperator<JsonNode> patch =
+                Patch.parse(request.contentType(), request.body(), key.type(), writes.version());
+            yield writes.patch(workload, old -> scale.set(key, old, patch.apply(scale.show(old))));
+          }
+          default -> throw ApiException.methodNotAllowed();
+        };
+    return Answer.ok(scale.show(scaled));
+  }
+
+  /** Deletes a pod; disruption budgets do not protect it. */
+  private Answer evict(ObjectKey pod, JsonNode eviction, boolean isDryRun) {
+    if (!Json.metadata(eviction, "name").equals(pod.name())) {
+      throw ApiException.badRequest("name in URL does not match name in Eviction object");
+    }
+    if (isDryRun || !eviction.at("/deleteOptions/dryRun").isEmpty()) {
+      store.require(pod);
+    } else {
+      writes.delete(pod, eviction.path("deleteOptions").path("preconditions"));
+    }
+    ObjectNode success = Json.object().put("kind", "Status").put("apiVersion", "v1");
+    success.putObject("metadata");
+    return new Answer(201, success.put("status", "Success").put("code", 201));
+  }
+}

@@ -1,0 +1,44 @@
+package io.github.csihealth.testkit.internal.apiserver.http;
+
+import com.google.common.base.Splitter;
+import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The parameters of a query; of those that are repeated the first counts. */
+record Query(Map<String, String> parameters) {
+
+  static Query parse(String query) {
+    Map<String, String> parameters = new HashMap<>();
+    for (String parameter : Splitter.on('&').omitEmptyStrings().split(query)) {
+      String[] nameAndValue = parameter.split("=", 2);
+      String value = nameAndValue.length == 1 ? "" : decode(nameAndValue[1]);
+      parameters.putIfAbsent(decode(nameAndValue[0]), value);
+    }
+    return new Query(parameters);
+  }
+
+  private static String decode(String text) {
+    return URLDecoder.decode(text, StandardCharsets.UTF_8);
+  }
+
+  /** The value; empty if there is none. */
+  String text(String name) {
+    return parameters.getOrDefault(name, "");
+  }
+
+  boolean flag(String name) {
+    return text(name).equals("true") || text(name).equals("1");
+  }
+
+  /** The value; 0 if there is none. */
+  long number(String name) {
+    String value = text(name);
+    if (!value.matches("\\d{0,18}")) {
+      throw ApiException.badRequest(name + " must be a number: \"" + value + "\"");
+    }
+    return value.isEmpty() ? 0 : Long.parseLong(value);
+  }
+}

@@ -1,0 +1,141 @@
+package io.github.csihealth.testkit.internal.apiserver.http;
+
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
+import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
+import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
+import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore.Change;
+import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore.Snapshot;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Tells a client of changes, until its time is up or the server ends all watches. */
+final class Watch implements Reply {
+  private static final Duration NO_TIMEOUT = Duration.ofDays(365);
+
+  /**
+   * Without a WebSocket, fabric8 garbles an event that has other characters, and stops watching.
+   */
+  private static final JsonMapper ASCII =
+      JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+
+  private final ObjectStore store;
+  private final ResourceType type;
+  private final Predicate<JsonNode> selector;
+  private final Query query;
+  private final long epoch;
+  private long position;
+
+  /**
+   * Opens a watch.
+   *
+   * @param selector the objects to tell of
+   */
+  Watch(ObjectStore store, ResourceType type, Predicate<JsonNode> selector, Query query) {
+    this.store = store;
+    this.type = type;
+    this.selector = selector;
+    this.query = query;
+    this.epoch = store.epoch();
+    this.position = query.number("resourceVersion");
+    if (position > store.revision()) {
+      throw ApiException.of(504, "Timeout", "Too large resource version: " + position);
+    }
+  }
+
+  @Override
+  public int code() {
+    return 200;
+  }
+
+  /** Sends events until the watch ends. */
+  void run(OutputStream out) throws IOException, InterruptedException {
+    long seconds = query.number("timeoutSeconds");
+    Duration timeout = seconds == 0 ? NO_TIMEOUT : Duration.ofSeconds(seconds);
+    long deadline = System.nanoTime() + timeout.toNanos();
+    if (position == 0 || query.flag("sendInitialEvents")) {
+      sendStored(out);
+    }
+    try {
+      while (true) {
+        List<Change> changes = store.awaitChanges(position, epoch, deadline);
+        if (changes.isEmpty()) {
+          if (store.epoch() == epoch) {
+            // The time is up. A watch that is cut off, as by a restart, ends without a bookmark.
+            sendBookmark(out, Json.object());
+          }
+          return;
+        }
+        for (Change change : changes) {
+          send(out, change);
+          position = change.revision();
+        }
+        if (store.hasEagerBookmarks()) {
+          sendBookmark(out, Json.object());
+        }
+      }
+    } catch (ApiException e) {
+      send(out, "ERROR", e.toStatus());
+    }
+  }
+
+  private void sendStored(OutputStream out) throws IOException {
+    Snapshot stored = store.list(type);
+    for (ObjectNode object : stored.objects()) {
+      if (selector.test(object)) {
+        send(out, "ADDED", object);
+      }
+    }
+    position = stored.revision();
+    if (query.flag("sendInitialEvents")) {
+      sendBookmark(out, Json.object().put("k8s.io/initial-events-end", "true"));
+    }
+  }
+
+  /**
+   * To the client, an object that begins to match the selector is new, and one that ends is gone.
+   */
+  private void send(OutputStream out, Change change) throws IOException {
+    if (!change.key().isOf(type)) {
+      return;
+    }
+    ObjectNode before = change.before();
+    ObjectNode after = type.convert(change.after());
+    boolean matched = before != null && selector.test(type.convert(before));
+    boolean matches = !change.isDeletion() && selector.test(after);
+    if (matches) {
+      send(out, matched ? "MODIFIED" : "ADDED", after);
+    } else if (matched) {
+      send(out, "DELETED", after);
+    }
+  }
+
+  private void sendBookmark(OutputStream out, ObjectNode annotations) throws IOException {
+    if (!query.flag("allowWatchBookmarks")) {
+      return;
+    }
+    ObjectNode bookmark =
+        Json.object().put("kind", type.kind()).put("apiVersion", type.apiVersion());
+    bookmark
+        .putObject("metadata")
+        .put("resourceVersion", Long.toString(position))
+        .set("annotations", annotations);
+    send(out, "BOOKMARK", bookmark);
+  }
+
+  private static void send(OutputStream out, String eventType, ObjectNode object)
+      throws IOException {
+    String event =
+        ASCII.writeValueAsString(Json.object().put("type", eventType).set("object", object));
+    out.write((event + "\n").getBytes(StandardCharsets.UTF_8));
+    out.flush();
+  }
+}

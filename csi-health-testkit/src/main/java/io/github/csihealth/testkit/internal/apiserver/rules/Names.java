@@ -1,0 +1,32 @@
+package io.github.csihealth.testkit.internal.apiserver.rules;
+
+import java.util.regex.Pattern;
+
+/** The forms of names in Kubernetes. */
+final class Names {
+  private static final Pattern SUBDOMAIN =
+      Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
+  private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?");
+  private static final int MAX_LABEL = 63;
+
+  private Names() {}
+
+  /** Whether a text is a DNS subdomain, as the names of objects must be. */
+  static boolean isSubdomain(String name) {
+    return name.length() <= 253 && SUBDOMAIN.matcher(name).matches();
+  }
+
+  /** Whether a text may be the value of a label. */
+  static boolean isLabelValue(String value) {
+    return value.isEmpty() || (value.length() <= MAX_LABEL && LABEL.matcher(value).matches());
+  }
+
+  /** Whether a text may be the key of a label or annotation, such as {@code example.com/name}. */
+  static boolean isQualified(String key) {
+    int slash = key.indexOf('/');
+    String name = key.substring(slash + 1);
+    return !name.isEmpty()
+        && isLabelValue(name)
+        && (slash < 0 || isSubdomain(key.substring(0, slash)));
+  }
+}

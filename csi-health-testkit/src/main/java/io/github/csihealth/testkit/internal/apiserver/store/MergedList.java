@@ -1,0 +1,163 @@
+package io.github.csihealth.testkit.internal.apiserver.store;
+
+import static io.github.csihealth.testkit.internal.apiserver.store.StrategicMergePatch.PATCH;
+import static io.github.csihealth.testkit.internal.apiserver.store.StrategicMergePatch.invalid;
+import static io.github.csihealth.testkit.internal.apiserver.store.StrategicMergePatch.unknownAction;
+import static io.github.csihealth.testkit.internal.apiserver.store.StrategicMergePatch.unsupported;
+import static java.util.stream.Collectors.toCollection;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.BinaryOperator;
+
+/**
+ * A list of objects that a strategic merge patch merges by a key. Several entries may have the same
+ * key: a patch then changes the first of them, but deletes all.
+ */
+final class MergedList {
+  private static final String DELETE = "delete";
+  private static final String REPLACE = "replace";
+
+  private final String mergeKey;
+  private final BinaryOperator<ObjectNode> mergeEntries;
+
+  /**
+   * @param mergeEntries merges an entry of the patch, the second argument, into a stored one
+   */
+  MergedList(String mergeKey, BinaryOperator<ObjectNode> mergeEntries) {
+    this.mergeKey = mergeKey;
+    this.mergeEntries = mergeEntries;
+  }
+
+  /** Merges a patch into a stored list. The entries that it names come in its order. */
+  ArrayNode merge(JsonNode stored, JsonNode patch) {
+    List<JsonNode> merged = mergeUnsorted(stored, patch);
+    List<String> storedOrder = keys(withoutDeleted(stored, patch));
+    return sort(merged, keys(withoutDirectives(patch)), storedOrder);
+  }
+
+  /**
+   * Merges a patch that has a {@code $setElementOrder}.
+   *
+   * @param stored a missing node if no list is stored
+   * @param patch a missing node if the patch only sets the order
+   */
+  ArrayNode mergeInOrder(JsonNode stored, JsonNode patch, JsonNode setElementOrder) {
+    List<String> order = keys(setElementOrder);
+    requireInOrder(patch, order);
+    if (stored.isEmpty() && patch.isEmpty()) {
+      throw invalid("$setElementOrder is for a list that is empty and not stored");
+    }
+    if (stored.isEmpty()) {
+      JsonNode entries = StrategicMergePatch.asNewValue(patch).orElseThrow();
+      return sort(Streams.stream(entries).toList(), order, List.of());
+    }
+    List<JsonNode> merged = mergeUnsorted(stored, patch);
+    // On a real server, new entries count as stored as far as they fill the places of deleted ones.
+    return sort(merged, order, keys(Iterables.limit(merged, stored.size())));
+  }
+
+  /** The entries of the patch, apart from deletions, must be a subsequence of the order. */
+  private void requireInOrder(JsonNode patch, List<String> order) {
+    if (order.isEmpty()) {
+      if (!withoutDirectives(patch).isEmpty()) {
+        throw unsupported("an empty $setElementOrder for a list with entries");
+      }
+      return;
+    }
+    List<String> rest = order;
+    for (JsonNode entry : Iterables.filter(patch, each -> !hasAction(each, DELETE))) {
+      if (rest.isEmpty() || (!entry.has(PATCH) && !rest.contains(key(entry)))) {
+        throw invalid("the list %s does not match its $setElementOrder %s".formatted(patch, order));
+      }
+      if (!entry.has(PATCH)) {
+        rest = rest.subList(rest.indexOf(key(entry)) + 1, rest.size());
+      }
+    }
+  }
+
+  /** Returns the stored entries that stay, followed by the new ones. */
+  private List<JsonNode> mergeUnsorted(JsonNode stored, JsonNode patch) {
+    for (JsonNode entry : patch) {
+      if (entry.has(PATCH) && !hasAction(entry, DELETE) && !hasAction(entry, REPLACE)) {
+        throw unknownAction(entry.path(PATCH).asText());
+      }
+    }
+    List<JsonNode> merged = new ArrayList<>(withoutDeleted(stored, patch));
+    if (Iterables.any(patch, entry -> hasAction(entry, REPLACE))) {
+      return withoutDirectives(patch);
+    }
+    for (JsonNode entry : withoutDirectives(patch)) {
+      int index = keys(merged).indexOf(key(entry));
+      if (index < 0) {
+        merged.add(entry);
+      } else {
+        merged.set(index, mergeEntries.apply((ObjectNode) merged.get(index), (ObjectNode) entry));
+      }
+    }
+    return merged;
+  }
+
+  private List<JsonNode> withoutDeleted(JsonNode stored, JsonNode patch) {
+    List<String> deleted = keys(Iterables.filter(patch, entry -> hasAction(entry, DELETE)));
+    return Streams.stream(stored).filter(entry -> !deleted.contains(key(entry))).toList();
+  }
+
+  private static List<JsonNode> withoutDirectives(JsonNode patch) {
+    return Streams.stream(patch).filter(entry -> !entry.has(PATCH)).toList();
+  }
+
+  private static boolean hasAction(JsonNode entry, String action) {
+    return entry.path(PATCH).asText().equals(action);
+  }
+
+  /**
+   * Puts the entries that the patch names in its order, and the others in their stored order. One
+   * of the others goes before the next named entry only if it was stored before it.
+   */
+  private ArrayNode sort(List<JsonNode> entries, List<String> order, List<String> storedOrder) {
+    Deque<JsonNode> named = select(entries, order);
+    Deque<JsonNode> others = select(entries, storedOrder);
+    others.removeIf(entry -> order.contains(key(entry)));
+    ArrayNode sorted = Json.object().arrayNode();
+    for (JsonNode entry : named) {
+      int storedAt = storedOrder.indexOf(key(entry));
+      while (!others.isEmpty() && storedOrder.indexOf(key(others.getFirst())) < storedAt) {
+        sorted.add(others.removeFirst());
+      }
+      sorted.add(entry);
+    }
+    return sorted.addAll(others);
+  }
+
+  /** Returns the entries that have one of the keys, in the order of the keys. */
+  private Deque<JsonNode> select(List<JsonNode> entries, List<String> keys) {
+    return entries.stream()
+        .filter(entry -> keys.contains(key(entry)))
+        .sorted(Comparator.comparingInt(entry -> keys.indexOf(key(entry))))
+        .collect(toCollection(ArrayDeque::new));
+  }
+
+  private List<String> keys(Iterable<JsonNode> entries) {
+    return Streams.stream(entries).map(this::key).toList();
+  }
+
+  private String key(JsonNode entry) {
+    if (!entry.has(mergeKey)) {
+      throw invalid("the entry " + entry + " lacks the merge key " + mergeKey);
+    }
+    if (!entry.path(mergeKey).isTextual()) {
+      throw unsupported("a merge key that is not a string, as in " + entry + ",");
+    }
+    return entry.path(mergeKey).textValue();
+  }
+}

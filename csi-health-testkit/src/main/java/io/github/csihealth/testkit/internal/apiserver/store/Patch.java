@@ -1,0 +1,50 @@
+package io.github.csihealth.testkit.internal.apiserver.store;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeType;
+import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
+import io.github.csihealth.testkit.internal.apiserver.base.MalformedException;
+import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
+import java.util.function.UnaryOperator;
+
+/** The patches that clients send, apart from server-side apply. */
+public final class Patch {
+  private Patch() {}
+
+  /** Returns what makes a patched copy of an object. */
+  public static UnaryOperator<JsonNode> parse(
+      String contentType, String body, ResourceType type, KubernetesVersion version) {
+    return switch (contentType) {
+      case "application/merge-patch+json" -> {
+        JsonNode patch = parse(body, JsonNodeType.OBJECT);
+        yield old -> MergePatch.apply(old, patch);
+      }
+      case "application/strategic-merge-patch+json" -> {
+        JsonNode patch = parse(body, JsonNodeType.OBJECT);
+        yield old -> new StrategicMergePatch(type, version).apply(old, patch);
+      }
+      case "application/json-patch+json" -> {
+        JsonNode patch = parse(body, JsonNodeType.ARRAY);
+        yield old -> JsonPatch.apply(old, patch);
+      }
+      default ->
+          throw ApiException.of(
+              415,
+              "UnsupportedMediaType",
+              "patches must be application/merge-patch+json, application/json-patch+json,"
+                  + " application/strategic-merge-patch+json or application/apply-patch+yaml, not \""
+                  + contentType
+                  + "\"");
+    };
+  }
+
+  public static JsonNode parse(String body, JsonNodeType type) {
+    JsonNode patch = Json.parse(body);
+    if (patch.getNodeType() != type) {
+      throw new MalformedException("the patch must be of type " + type + ": " + patch);
+    }
+    return patch;
+  }
+}

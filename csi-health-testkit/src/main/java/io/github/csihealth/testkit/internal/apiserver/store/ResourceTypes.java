@@ -1,0 +1,103 @@
+package io.github.csihealth.testkit.internal.apiserver.store;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.ImmutableSet;
+import io.github.csihealth.testkit.internal.apiserver.base.BuiltInTypes;
+import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
+import io.github.csihealth.testkit.internal.apiserver.base.Scale;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The resources that a server serves: those of Kubernetes, and those that the stored
+ * CustomResourceDefinitions define.
+ */
+public final class ResourceTypes {
+  private final ObjectStore store;
+
+  public ResourceTypes(ObjectStore store) {
+    this.store = store;
+  }
+
+  /** All, in all versions; the preferred version of a resource comes first. */
+  public List<ResourceType> all() {
+    return Stream.concat(BuiltInTypes.ALL.stream(), custom()).toList();
+  }
+
+  private Stream<ResourceType> custom() {
+    return store.list(BuiltInTypes.DEFINITION).objects().stream()
+        .flatMap(definition -> defined(definition.path("spec")).stream());
+  }
+
+  private static List<ResourceType> defined(JsonNode definition) {
+    JsonNode names = definition.path("names");
+    String kind = names.path("kind").asText();
+    List<ResourceType> types = new ArrayList<>();
+    for (JsonNode version : definition.path("versions")) {
+      if (version.path("served").asBoolean()) {
+        types.add(
+            new ResourceType(
+                definition.path("group").asText(),
+                version.path("name").asText(),
+                names.path("plural").asText(),
+                names.path("singular").asText(kind.toLowerCase(Locale.ROOT)),
+                kind,
+                definition.path("scope").asText().equals("Namespaced"),
+                texts(names.path("shortNames")),
+                ImmutableSet.copyOf(version.path("subresources").fieldNames()),
+                Scale.of(version.path("subresources").path(Scale.NAME)),
+                texts(names.path("categories"))));
+      }
+    }
+    return types;
+  }
+
+  private static ImmutableSet<String> texts(JsonNode list) {
+    ImmutableSet.Builder<String> texts = ImmutableSet.builder();
+    list.forEach(text -> texts.add(text.asText()));
+    return texts.build();
+  }
+
+  public Optional<ResourceType> find(String group, String version, String plural) {
+    return find(
+        type ->
+            type.plural().equals(plural)
+                && type.group().equals(group)
+                && type.version().equals(version));
+  }
+
+  /** Definitions are only read for what Kubernetes does not have, since that takes longer. */
+  private Optional<ResourceType> find(Predicate<ResourceType> wanted) {
+    return BuiltInTypes.ALL.stream()
+        .filter(wanted)
+        .findFirst()
+        .or(() -> custom().filter(wanted).findFirst());
+  }
+
+  /** The resource that a test names by its plural, with or without the group, or its kind. */
+  public ResourceType named(String name) {
+    return find(type ->
+            type.plural().equals(name) || type.kind().equals(name) || type.fullName().equals(name))
+        .orElseThrow(() -> unknown("resource \"" + name + "\""));
+  }
+
+  /** The resource that an object belongs to, which may do without its apiVersion. */
+  ResourceType of(JsonNode object) {
+    String kind = object.path("kind").asText();
+    String apiVersion = object.path("apiVersion").asText();
+    return find(type ->
+            type.kind().equals(kind)
+                && (apiVersion.isEmpty() || type.apiVersion().equals(apiVersion)))
+        .orElseThrow(() -> unknown("kind \"" + kind + "\" of apiVersion \"" + apiVersion + "\""));
+  }
+
+  private IllegalArgumentException unknown(String what) {
+    return new IllegalArgumentException(
+        "unknown %s; create its CustomResourceDefinition first, or use one of %s"
+            .formatted(what, all().stream().map(ResourceType::fullName).distinct().toList()));
+  }
+}

@@ -1,0 +1,120 @@
+package io.github.csihealth.testkit.internal.apiserver.store;
+
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
+import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
+import io.github.csihealth.testkit.internal.apiserver.base.WriteTarget;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Stores health where Kubernetes itself does. Only a kubelet v1.38 stores healthy. */
+public final class StoredHealth {
+  private final Writes writes;
+  private final InstantSource clock;
+  private final KubernetesVersion version;
+  private final DriverRegistrar registrar;
+
+  public StoredHealth(ObjectStore store, Writes writes, InstantSource clock) {
+    this.registrar = new DriverRegistrar(store, writes);
+    this.writes = writes;
+    this.clock = clock;
+    this.version = writes.version();
+  }
+
+  public void ofClaim(ObjectKey claim, Instant since, List<VolumeHealthCondition> conditions) {
+    var health = new VolumeHealthStatus(conditions, since);
+    write(
+        claim,
+        status -> {
+          status.remove("healthStatus");
+          if (!health.conditions().isEmpty()) {
+            status.set("healthStatus", withDuplicates(health.toJson(), conditions));
+          }
+        });
+  }
+
+  public void ofPod(
+      ObjectKey pod, String volume, Instant since, List<VolumeHealthCondition> conditions) {
+    var health = new VolumeHealthStatus(conditions, since, version != V1_37);
+    ObjectNode entry =
+        health.state() == HealthState.NOT_REPORTED
+            ? Json.object()
+            : withDuplicates(health.toJson(volume, version), conditions);
+    write(pod, status -> replaceEntry(status, pod.type().healthField(version), volume, entry));
+  }
+
+  public void ofNode(ObjectKey csiNode, String driver, List<StorageHealthCondition> given) {
+    var conditions = given.stream().map(this::withTime).toList();
+    var health = new StorageHealthStatus(conditions, version != V1_37, clock.instant());
+    ObjectNode entry =
+        health.state() == HealthState.NOT_REPORTED
+            ? Json.object()
+            : withDuplicates(health.toJson(driver), conditions);
+    requireFeatureGate();
+    registrar.register(csiNode, driver);
+    write(csiNode, status -> replaceEntry(status, "storageHealth", driver, entry));
+  }
+
+  private StorageHealthCondition withTime(StorageHealthCondition condition) {
+    return version == V1_37 || condition.lastTransitionTime() != null
+        ? condition
+        : condition.since(clock.instant());
+  }
+
+  /** A status omits duplicate conditions, but validation has to see them. */
+  private static ObjectNode withDuplicates(
+      String status, List<? extends HealthCondition<?>> conditions) {
+    var json = (ObjectNode) Json.parse(status);
+    if (!conditions.isEmpty()) {
+      json.findParent("healthConditions")
+          .set("healthConditions", Json.tree(conditions.stream().sorted().toList()));
+    }
+    return json;
+  }
+
+  private static void replaceEntry(ObjectNode status, String field, String name, ObjectNode entry) {
+    JsonNode old = status.path(field);
+    ArrayNode entries = status.putArray(field);
+    for (JsonNode other : old) {
+      if (!other.path("name").asText().equals(name)) {
+        entries.add(other);
+      } else if (other.has("hostPhase")) {
+        entry.set("hostPhase", other.path("hostPhase"));
+      }
+    }
+    if (!entry.isEmpty()) {
+      entries.add(entry);
+    }
+  }
+
+  private void requireFeatureGate() {
+    if (!writes.isHealthEnabled()) {
+      throw new IllegalStateException(
+          "the API server stores no health while its feature gate is disabled: set the health first");
+    }
+  }
+
+  private void write(ObjectKey key, Consumer<ObjectNode> change) {
+    requireFeatureGate();
+    writes.patch(
+        new WriteTarget(key, WriteTarget.STATUS, "test"),
+        old -> {
+          ObjectNode changed = old.deepCopy();
+          change.accept(changed.withObject("/status"));
+          return changed;
+        });
+  }
+}

@@ -1,0 +1,5 @@
+/** The objects of the in-memory API server, and the writes and patches that change them. */
+@NullMarked
+package io.github.csihealth.testkit.internal.apiserver.store;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,137 @@
+package io.github.csihealth.testkit.apiserver.real;
+
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.CsiNode;
+import io.github.csihealth.model.Health;
+import io.github.csihealth.model.HealthPatch;
+import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.model.Pod;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.apiserver.Rest;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+
+/** A real API server of either version applies a {@link HealthPatch} as documented. */
+@EnabledIfEnvironmentVariable(
+    named = KubeApiServer.ASSETS,
+    matches = ".+",
+    disabledReason = "it must name a folder with kube-apiserver and etcd")
+class HealthPatchRealTest {
+  private static final Instant SINCE = Instant.parse("2026-01-01T00:00:00Z");
+  private static final VolumeHealthStatus SLOW =
+      new VolumeHealthStatus(List.of(new VolumeHealthCondition(DEGRADED, "Slow", "2 s")), SINCE);
+  private static final VolumeHealthStatus HEALTHY =
+      VolumeHealthStatus.reportedHealthy(SINCE.plusSeconds(60));
+
+  private static KubeApiServer kube;
+  private static Rest real;
+  private static KubernetesVersion version;
+
+  @BeforeAll
+  static void start() throws Exception {
+    version = KubeApiServer.version();
+    kube = new KubeApiServer();
+    real = kube.start(true);
+    create("/api/v1/namespaces", "shop", "{}");
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    kube.close();
+  }
+
+  @Test
+  void ofAClaim() {
+    String spec =
+        "{'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}";
+    Claim claim = Claim.parse(create(Rest.CLAIMS, "data", spec));
+    real.patch(Rest.CLAIMS + "/data/status", Rest.MERGE, "{\"status\": {\"phase\": \"Bound\"}}");
+    for (var health : List.of(SLOW, HEALTHY, SLOW, VolumeHealthStatus.ABSENT)) {
+      String stored = send(HealthPatch.ofClaim(claim, health, version), 200);
+      assertThat(Claim.parse(stored).health())
+          .isEqualTo(isCleared(health) ? VolumeHealthStatus.ABSENT : health);
+      assertThat(Rest.json(stored).at("/status/phase").asText()).isEqualTo("Bound");
+    }
+    real.delete(Rest.CLAIMS + "/data");
+    create(Rest.CLAIMS, "data", spec);
+    assertThat(send(HealthPatch.ofClaim(claim, SLOW, version), 422)).contains("metadata.uid");
+  }
+
+  @Test
+  void ofAPod() {
+    String created =
+        create(
+            "/api/v1/namespaces/shop/pods",
+            "web",
+            """
+            {'containers': [{'name': 'app', 'image': 'registry.example.com/app'}],
+             'volumes': [{'name': 'data', 'emptyDir': {}}, {'name': 'logs', 'emptyDir': {}}]}
+            """);
+    String pod = send(HealthPatch.ofPod(created, "logs", SLOW, version), 200);
+    for (var health : List.of(SLOW, HEALTHY, SLOW, VolumeHealthStatus.ABSENT)) {
+      pod = send(HealthPatch.ofPod(pod, "data", health, version), 200);
+      assertThat(Pod.parse(pod).volumeHealth())
+          .isEqualTo(
+              isCleared(health) ? Map.of("logs", SLOW) : Map.of("logs", SLOW, "data", health));
+    }
+    send(HealthPatch.ofPod(created, "data", SLOW, version), 409);
+    pod = send(HealthPatch.ofPod(pod, "logs", VolumeHealthStatus.ABSENT, version), 200);
+    assertThat(Pod.parse(pod).volumeHealth()).isEmpty();
+  }
+
+  @Test
+  void ofACsiNode() {
+    var busy =
+        new StorageHealthStatus(
+            List.of(new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "").since(SINCE)));
+    String created = create("/apis/storage.k8s.io/v1/csinodes", "node-a", "{'drivers': []}");
+    String node = send(HealthPatch.ofCsiNode(created, "nfs", busy, version), 200);
+    for (var health :
+        List.of(
+            busy, StorageHealthStatus.reportedHealthy(SINCE), busy, StorageHealthStatus.ABSENT)) {
+      node = send(HealthPatch.ofCsiNode(node, "disk", health, version), 200);
+      assertThat(CsiNode.parse(node).storageHealth())
+          .isEqualTo(isCleared(health) ? Map.of("nfs", busy) : Map.of("nfs", busy, "disk", health));
+    }
+    send(HealthPatch.ofCsiNode(created, "disk", busy, version), 409);
+    node = send(HealthPatch.ofCsiNode(node, "nfs", StorageHealthStatus.ABSENT, version), 200);
+    assertThat(CsiNode.parse(node).storageHealth()).isEmpty();
+  }
+
+  private static boolean isCleared(Health<?> health) {
+    return version == V1_37
+        ? health.conditions().isEmpty()
+        : health.state() == HealthState.NOT_REPORTED;
+  }
+
+  private static String create(String path, String name, String spec) {
+    Rest.Answer answer =
+        real.post(
+            path,
+            "{'metadata': {'name': '%s'}, 'spec': %s}".formatted(name, spec).replace('\'', '"'));
+    assertThat(answer.code()).as(answer.text()).isEqualTo(201);
+    return answer.text();
+  }
+
+  private static String send(HealthPatch patch, int expectedCode) {
+    Rest.Answer answer =
+        real.patch(patch.path() + "?fieldValidation=Strict", patch.contentType(), patch.body());
+    assertThat(answer.code()).as(answer.text()).isEqualTo(expectedCode);
+    return answer.text();
+  }
+}
