@@ -1,7 +1,7 @@
 package io.github.csihealth.testkit.apiserver;
 
+import io.github.csihealth.testkit.internal.apiserver.http.MatcherValidation;
 import io.github.csihealth.testkit.internal.apiserver.http.Request;
-import io.github.csihealth.testkit.internal.apiserver.http.RequestNames;
 import java.util.function.Predicate;
 
 /**
@@ -52,13 +52,13 @@ public record ApiRequest(
    */
   public static Predicate<ApiRequest> matching(String verb, String resource, String subresource) {
     if (!verb.equals(ANY)) {
-      RequestNames.requireVerb(verb);
+      MatcherValidation.requireVerb(verb);
     }
     if (!resource.equals(ANY)) {
-      RequestNames.requireResource(resource);
+      MatcherValidation.requireResource(resource);
     }
     if (!subresource.equals(ANY)) {
-      RequestNames.requireSubresource(subresource);
+      MatcherValidation.requireSubresource(subresource);
     }
     return request ->
         (verb.equals(ANY) || verb.equalsIgnoreCase(request.verb))

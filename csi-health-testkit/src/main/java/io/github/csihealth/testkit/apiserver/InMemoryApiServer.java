@@ -18,15 +18,15 @@ import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import io.github.csihealth.testkit.internal.apiserver.base.WriteTarget;
-import io.github.csihealth.testkit.internal.apiserver.http.Api;
 import io.github.csihealth.testkit.internal.apiserver.http.FaultPlan;
 import io.github.csihealth.testkit.internal.apiserver.http.HttpEndpoint;
 import io.github.csihealth.testkit.internal.apiserver.http.Reply;
 import io.github.csihealth.testkit.internal.apiserver.http.Request;
+import io.github.csihealth.testkit.internal.apiserver.http.RequestRouter;
+import io.github.csihealth.testkit.internal.apiserver.store.HealthSetter;
 import io.github.csihealth.testkit.internal.apiserver.store.MergePatch;
 import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
 import io.github.csihealth.testkit.internal.apiserver.store.ResourceTypes;
-import io.github.csihealth.testkit.internal.apiserver.store.StoredHealth;
 import io.github.csihealth.testkit.internal.apiserver.store.Writes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -109,18 +109,18 @@ public final class InMemoryApiServer implements AutoCloseable {
   private final Queue<ApiRequest> requests = new ConcurrentLinkedQueue<>();
   private final Queue<String> rejections = new ConcurrentLinkedQueue<>();
   private final Writes writes;
-  private final StoredHealth health;
-  private final Api api;
+  private final HealthSetter health;
+  private final RequestRouter router;
   private final HttpEndpoint endpoint;
   final InstantSource clock;
 
   private InMemoryApiServer(InstantSource clock, KubernetesVersion version) throws IOException {
     writes = new Writes(store, types, clock, version);
-    health = new StoredHealth(store, writes, clock);
+    health = new HealthSetter(store, writes, clock);
     this.clock = clock;
     NettyVersions.warnIfMixed();
-    api = new Api(store, types, writes, LOGGER);
-    endpoint = new HttpEndpoint(store, api, faults, this::record);
+    router = new RequestRouter(store, types, writes, LOGGER);
+    endpoint = new HttpEndpoint(store, router, faults, this::record);
   }
 
   private void record(Request received, int code, String rejection) {
@@ -133,7 +133,7 @@ public final class InMemoryApiServer implements AutoCloseable {
 
   /** A request of a simulated part of the cluster. It meets no fault, and is not recorded. */
   Reply.Answer sendDirectly(String method, String path, String contentType, String body) {
-    return (Reply.Answer) api.reply(Request.parse(method, path, "", contentType, body));
+    return (Reply.Answer) router.reply(Request.parse(method, path, "", contentType, body));
   }
 
   /** Runs an action between two requests. */
@@ -360,7 +360,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    */
   public Claim setHealth(
       String namespace, String claim, Instant since, VolumeHealthCondition... conditions) {
-    run(() -> health.ofClaim(key(CLAIMS, namespace, claim), since, List.of(conditions)));
+    run(() -> health.setOnClaim(key(CLAIMS, namespace, claim), since, List.of(conditions)));
     return claim(namespace, claim);
   }
 
@@ -381,7 +381,7 @@ public final class InMemoryApiServer implements AutoCloseable {
       String volume,
       Instant since,
       VolumeHealthCondition... conditions) {
-    run(() -> health.ofPod(key(PODS, namespace, pod), volume, since, List.of(conditions)));
+    run(() -> health.setOnPod(key(PODS, namespace, pod), volume, since, List.of(conditions)));
     return pod(namespace, pod);
   }
 
@@ -401,7 +401,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    */
   public CsiNode setStorageHealth(
       String node, String driver, StorageHealthCondition... conditions) {
-    run(() -> health.ofNode(key(CSI_NODES, "", node), driver, List.of(conditions)));
+    run(() -> health.setOnNode(key(CSI_NODES, "", node), driver, List.of(conditions)));
     return csiNode(node);
   }
 
@@ -508,7 +508,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    * allows bookmarks gets one after each change. It is disabled by default.
    */
   public void setUnusualReads(boolean enabled) {
-    api.setUnusualReads(enabled);
+    router.setUnusualReads(enabled);
   }
 
   /**

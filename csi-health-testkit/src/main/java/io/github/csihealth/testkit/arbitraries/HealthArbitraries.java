@@ -72,14 +72,16 @@ import net.jqwik.api.Tuple;
  */
 public final class HealthArbitraries {
 
-  private static final Conditions<VolumeHealthCondition> VOLUME =
-      Conditions.volume(Limits.KUBERNETES);
-  private static final Conditions<StorageHealthCondition> STORAGE =
-      Conditions.storage(Limits.KUBERNETES);
+  private static final ConditionArbitraries<VolumeHealthCondition> VOLUME =
+      ConditionArbitraries.volume(TextLimit.KUBERNETES);
+  private static final ConditionArbitraries<StorageHealthCondition> STORAGE =
+      ConditionArbitraries.storage(TextLimit.KUBERNETES);
 
   // Shared, because jqwik caches generators by arbitrary and flatMap needs one for each value.
-  private static final Arbitrary<Step<VolumeHealthCondition>> VOLUME_STEPS = Step.any(VOLUME);
-  private static final Arbitrary<Step<StorageHealthCondition>> STORAGE_STEPS = Step.any(STORAGE);
+  private static final Arbitrary<ConditionEdit<VolumeHealthCondition>> VOLUME_STEPS =
+      ConditionEdit.any(VOLUME);
+  private static final Arbitrary<ConditionEdit<StorageHealthCondition>> STORAGE_STEPS =
+      ConditionEdit.any(STORAGE);
 
   /**
    * The input of one reconciliation: stored volume health, and the conditions that the driver
@@ -179,7 +181,7 @@ public final class HealthArbitraries {
 
   /** Generates volume statuses that the given Kubernetes version accepts. */
   public static Arbitrary<VolumeHealthStatus> volumeStatuses(KubernetesVersion version) {
-    return Statuses.volume(Statuses.accepted(VOLUME, version), version);
+    return StatusArbitraries.volume(StatusArbitraries.accepted(VOLUME, version), version);
   }
 
   /**
@@ -187,7 +189,7 @@ public final class HealthArbitraries {
    * or 17 conditions.
    */
   public static Arbitrary<VolumeHealthStatus> invalidVolumeStatuses() {
-    return Statuses.volume(Statuses.rejected(VOLUME), KubernetesVersion.V1_38);
+    return StatusArbitraries.volume(StatusArbitraries.rejected(VOLUME), KubernetesVersion.V1_38);
   }
 
   /**
@@ -279,7 +281,7 @@ public final class HealthArbitraries {
 
   /** Generates storage statuses that the given Kubernetes version accepts. */
   public static Arbitrary<StorageHealthStatus> storageStatuses(KubernetesVersion version) {
-    return Statuses.storage(Statuses.accepted(STORAGE, version), version);
+    return StatusArbitraries.storage(StatusArbitraries.accepted(STORAGE, version), version);
   }
 
   /**
@@ -287,7 +289,7 @@ public final class HealthArbitraries {
    * condition or 17 conditions.
    */
   public static Arbitrary<StorageHealthStatus> invalidStorageStatuses() {
-    return Statuses.storage(Statuses.rejected(STORAGE), KubernetesVersion.V1_38);
+    return StatusArbitraries.storage(StatusArbitraries.rejected(STORAGE), KubernetesVersion.V1_38);
   }
 
   /**
@@ -381,12 +383,12 @@ public final class HealthArbitraries {
    */
   public static Arbitrary<VolumeHealth> volumeHealth(
       Arbitrary<List<VolumeHealthCondition>> conditions) {
-    return Responses.volumes(conditions);
+    return ResponseArbitraries.volumes(conditions);
   }
 
   /** Generates ControllerGetVolumeHealth responses within the limits of both CSI and Kubernetes. */
   public static Arbitrary<ControllerGetVolumeHealthResponse> controllerGetResponses() {
-    return controllerGetResponses(Responses.validVolumes());
+    return controllerGetResponses(ResponseArbitraries.validVolumes());
   }
 
   /**
@@ -404,14 +406,14 @@ public final class HealthArbitraries {
    * invalid conditions.
    */
   public static Arbitrary<ControllerGetVolumeHealthResponse> invalidControllerGetResponses() {
-    return Responses.orEmpty(
-        controllerGetResponses(Responses.invalidVolumes()),
+    return ResponseArbitraries.orEmpty(
+        controllerGetResponses(ResponseArbitraries.invalidVolumes()),
         ControllerGetVolumeHealthResponse.getDefaultInstance());
   }
 
   /** Generates NodeGetVolumeHealth responses within the limits of both CSI and Kubernetes. */
   public static Arbitrary<NodeGetVolumeHealthResponse> nodeGetResponses() {
-    return nodeGetResponses(Responses.validVolumes());
+    return nodeGetResponses(ResponseArbitraries.validVolumes());
   }
 
   /**
@@ -429,8 +431,8 @@ public final class HealthArbitraries {
    * conditions.
    */
   public static Arbitrary<NodeGetVolumeHealthResponse> invalidNodeGetResponses() {
-    return Responses.orEmpty(
-        nodeGetResponses(Responses.invalidVolumes()),
+    return ResponseArbitraries.orEmpty(
+        nodeGetResponses(ResponseArbitraries.invalidVolumes()),
         NodeGetVolumeHealthResponse.getDefaultInstance());
   }
 
@@ -438,7 +440,7 @@ public final class HealthArbitraries {
    * Generates ControllerListVolumeHealth responses within the limits of both CSI and Kubernetes.
    */
   public static Arbitrary<ControllerListVolumeHealthResponse> controllerListResponses() {
-    return controllerListResponses(Responses.validVolumes());
+    return controllerListResponses(ResponseArbitraries.validVolumes());
   }
 
   /**
@@ -447,7 +449,7 @@ public final class HealthArbitraries {
    */
   public static Arbitrary<ControllerListVolumeHealthResponse> controllerListResponses(
       Arbitrary<VolumeHealth> volumes) {
-    return Responses.pages(volumes);
+    return ResponseArbitraries.pages(volumes);
   }
 
   /**
@@ -455,12 +457,12 @@ public final class HealthArbitraries {
    * conditions.
    */
   public static Arbitrary<ControllerListVolumeHealthResponse> invalidControllerListResponses() {
-    return Responses.invalidPages();
+    return ResponseArbitraries.invalidPages();
   }
 
   /** Generates NodeGetStorageHealth responses within the limits of both CSI and Kubernetes. */
   public static Arbitrary<NodeGetStorageHealthResponse> nodeStorageResponses() {
-    return nodeStorageResponses(Conditions.storage(Limits.CSI).lists());
+    return nodeStorageResponses(ConditionArbitraries.storage(TextLimit.CSI).lists());
   }
 
   /**
@@ -470,14 +472,14 @@ public final class HealthArbitraries {
    */
   public static Arbitrary<NodeGetStorageHealthResponse> nodeStorageResponses(
       Arbitrary<List<StorageHealthCondition>> conditions) {
-    return conditions.map(Responses::storage);
+    return conditions.map(ResponseArbitraries::storage);
   }
 
   /**
    * Generates NodeGetStorageHealth responses whose conditions violate a rule of CSI or Kubernetes.
    */
   public static Arbitrary<NodeGetStorageHealthResponse> invalidNodeStorageResponses() {
-    return nodeStorageResponses(Responses.invalidLists(Conditions::storage));
+    return nodeStorageResponses(ResponseArbitraries.invalidLists(ConditionArbitraries::storage));
   }
 
   private static List<StorageHealthCondition> withoutTimes(StorageHealthStatus stored) {

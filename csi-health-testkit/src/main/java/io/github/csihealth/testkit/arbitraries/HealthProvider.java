@@ -104,8 +104,10 @@ public final class HealthProvider implements ArbitraryProvider {
               invalidNodeStorageResponses()),
           entry(
               VolumeHealth.class,
-              mostly(Responses.validVolumes(), Responses.volumes(invalidVolumeConditionLists())),
-              Responses.invalidVolumes()));
+              mostly(
+                  ResponseArbitraries.validVolumes(),
+                  ResponseArbitraries.volumes(invalidVolumeConditionLists())),
+              ResponseArbitraries.invalidVolumes()));
 
   private static <T> Map.Entry<Class<?>, Choice> entry(
       Class<T> type, Arbitrary<T> valid, Arbitrary<T> invalid) {

@@ -8,9 +8,9 @@ import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
-import io.github.csihealth.testkit.cluster.Clusters.Binding;
-import io.github.csihealth.testkit.cluster.Clusters.Health;
-import io.github.csihealth.testkit.cluster.Clusters.Oddity;
+import io.github.csihealth.testkit.cluster.ClusterGenerator.Binding;
+import io.github.csihealth.testkit.cluster.ClusterGenerator.Health;
+import io.github.csihealth.testkit.cluster.ClusterGenerator.Oddity;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 record ClusterObjects(String driver, Instant now) {
 
   TestCluster cluster(
-      List<Clusters.Volume> volumes,
+      List<ClusterGenerator.Volume> volumes,
       List<Health<StorageHealthCondition, NodeGetStorageHealthResponse>> nodes) {
     return new TestCluster(
         driver,
@@ -37,7 +37,7 @@ record ClusterObjects(String driver, Instant now) {
             .toList());
   }
 
-  private TestCluster.Volume volume(int number, Clusters.Volume random, String node) {
+  private TestCluster.Volume volume(int number, ClusterGenerator.Volume random, String node) {
     Binding binding = random.binding();
     var health = random.health();
     String handle = "pool-1/vol-" + number;
@@ -56,7 +56,7 @@ record ClusterObjects(String driver, Instant now) {
         health.reported().toBuilder().setVolumeId(handle).build());
   }
 
-  private VolumeHealthStatus stored(Clusters.Volume random) {
+  private VolumeHealthStatus stored(ClusterGenerator.Volume random) {
     var health = random.health();
     var conditions = new ArrayList<>(health.stored());
     if (random.oddities().contains(Oddity.UNKNOWN_STATUS)) {
@@ -67,7 +67,7 @@ record ClusterObjects(String driver, Instant now) {
         : new VolumeHealthStatus(conditions, now.minus(health.age()));
   }
 
-  private Stream<String> others(int number, Clusters.Volume random, String node) {
+  private Stream<String> others(int number, ClusterGenerator.Volume random, String node) {
     var others = Stream.<String>builder();
     if (random.oddities().contains(Oddity.SHARED)) {
       others.add(pod("backup-" + number, number, node, stored(random)));

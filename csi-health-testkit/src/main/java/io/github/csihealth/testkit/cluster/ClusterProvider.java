@@ -15,7 +15,7 @@ import net.jqwik.api.providers.TypeUsage;
  */
 public final class ClusterProvider implements ArbitraryProvider {
 
-  private static final Arbitrary<TestCluster> CLUSTERS = Clusters.clusters();
+  private static final Arbitrary<TestCluster> CLUSTERS = ClusterGenerator.clusters();
 
   private static final Arbitrary<TestCluster.Volume> VOLUMES =
       CLUSTERS.flatMap(cluster -> Arbitraries.of(cluster.volumes()));
@@ -28,7 +28,7 @@ public final class ClusterProvider implements ArbitraryProvider {
           TestCluster.class, CLUSTERS,
           TestCluster.Volume.class, VOLUMES,
           TestCluster.Node.class, NODES,
-          ClusterHistory.class, Histories.histories());
+          ClusterHistory.class, HistoryGenerator.histories());
 
   @Override
   public boolean canProvideFor(TypeUsage type) {

@@ -172,7 +172,7 @@ public final class LiveCluster {
   @Override
   public String toString() {
     return claims().stream()
-        .map(claim -> "\n    " + Lines.of(claim))
+        .map(claim -> "\n    " + Summaries.of(claim))
         .collect(
             joining(
                 "", clock + (server.isVolumeHealthEnabled() ? "" : ", feature gate disabled"), ""));

@@ -118,7 +118,8 @@ public record TestCluster(
               ? " (not bound)"
               : volume().isBoundTo(claim()) ? "" : " (bound to a volume of an older PVC)";
       return "%s%s; %s reports %s"
-          .formatted(Lines.of(claim()), binding, volume().driver(), Lines.shortened(report()));
+          .formatted(
+              Summaries.of(claim()), binding, volume().driver(), Summaries.shortened(report()));
     }
   }
 
@@ -157,7 +158,7 @@ public record TestCluster(
     private static String shown(List<StorageHealthCondition> conditions) {
       return conditions.isEmpty()
           ? "healthy"
-          : Lines.shortened(
+          : Summaries.shortened(
               conditions.stream()
                   .map(condition -> condition.status().value() + "/" + condition.reason())
                   .toList());

@@ -46,13 +46,13 @@ final class Trial {
   record Outcome(RuleResult result, boolean isExcused) {}
 
   private final DriverConformance driver;
-  private final Caller caller;
-  private final Volumes volumes = new Volumes(this);
+  private final DriverClient caller;
+  private final TrialVolumes volumes = new TrialVolumes(this);
   private final Deque<Undo> undos = new ArrayDeque<>();
 
   private Trial(DriverConformance driver) {
     this.driver = driver;
-    this.caller = new Caller(driver);
+    this.caller = new DriverClient(driver);
   }
 
   static Outcome of(Rule rule, DriverConformance driver) {

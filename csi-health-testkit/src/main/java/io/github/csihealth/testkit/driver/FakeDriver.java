@@ -75,7 +75,7 @@ public final class FakeDriver implements AutoCloseable {
   /** Room for the name of the socket in the longest path that a socket can have. */
   private static final int MAX_DIRECTORY_BYTES = 80;
 
-  private final GoodDriver good = new GoodDriver();
+  private final DefaultResponses good = new DefaultResponses();
   private final Scripts scripts = new Scripts(this::cut);
   private final UnixEndpoint endpoint;
   private final @Nullable Path ownDirectory;

@@ -49,7 +49,7 @@ public final class FakeKubelet {
   private final InstantSource clock;
   private final VolumePaths paths;
   private final NodeCalls calls;
-  private final Pods pods;
+  private final PodStatuses pods;
   private final CsiNodeStatus csiNode;
   private Optional<String> driverName = Optional.empty();
 
@@ -68,7 +68,7 @@ public final class FakeKubelet {
     this.paths = paths;
     var api = new ApiCalls(server);
     this.calls = new NodeCalls(driver, timeout);
-    this.pods = new Pods(node, api, clock, paths);
+    this.pods = new PodStatuses(node, api, clock, paths);
     this.csiNode = new CsiNodeStatus(node, api, clock);
   }
 

@@ -196,7 +196,7 @@ class FaultTest extends ServerFixture {
   }
 
   @Test
-  void failedRequestsCount() {
+  void failedRequestsAreCounted() {
     server.failNext(1, request -> true, Fault.status(503, "ServiceUnavailable"));
 
     rest.patch(STATUS, MERGE, LOST);

@@ -166,7 +166,7 @@ class InMemoryApiServerTest {
   }
 
   @Test
-  void eventsAreTaken() {
+  void eventsCanBeCreated() {
     Rest.Answer answer =
         rest.post(
             "/api/v1/namespaces/shop/events",
@@ -211,7 +211,7 @@ class InMemoryApiServerTest {
   }
 
   @Test
-  void clientsFindTheirWay() {
+  void versionReadinessAndDiscoveryAreServed() {
     assertThat(rest.get("/version").json().path("minor").asText()).isEqualTo("37");
     assertThat(rest.get("/readyz").text()).isEqualTo("ok");
     assertThat(rest.get("/api").json().at("/versions/0").asText()).isEqualTo("v1");
@@ -258,7 +258,7 @@ class InMemoryApiServerTest {
   }
 
   @Test
-  void kubeconfigPointsHere() {
+  void kubeconfigHasTheServersUrl() {
     assertThat(server.url()).startsWith("http://127.0.0.1:");
     assertThat(server.kubeconfig())
         .contains("server: " + server.url())

@@ -54,7 +54,7 @@ class ClusterHistoryTest {
 
   @Property(tries = 200)
   @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
-  void muchHappens(@ForAll ClusterHistory history) {
+  void historiesCoverEachKindOfEvent(@ForAll ClusterHistory history) {
     Set<String> seen = new HashSet<>();
     var starts = new AtomicInteger();
     history.play(

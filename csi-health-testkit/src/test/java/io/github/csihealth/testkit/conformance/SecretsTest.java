@@ -23,7 +23,7 @@ class SecretsTest {
   @AutoClose private final VolumeDriver driver = new VolumeDriver();
 
   @Test
-  void theHealthCallsGetThem() {
+  void secretsAreSentWithHealthCalls() {
     var secrets = Map.of("userID", "health", "userKey", "AQBx==");
     DriverConformance.of(driver.fake.channel()).faults(driver).secrets(secrets).run();
 

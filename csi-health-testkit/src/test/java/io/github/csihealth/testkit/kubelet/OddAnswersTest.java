@@ -31,7 +31,7 @@ class OddAnswersTest {
 
   @ParameterizedTest
   @MethodSource("volumeCases")
-  void ofAVolume(
+  void oddVolumeHealthIsStoredAsByARealKubelet(
       Case<NodeGetVolumeHealthResponse, VolumeHealthCondition> odd,
       FakeDriver driver,
       InMemoryApiServer server,
@@ -53,7 +53,7 @@ class OddAnswersTest {
 
   @ParameterizedTest
   @MethodSource("storageCases")
-  void ofTheStorage(
+  void oddStorageHealthIsStoredAsByARealKubelet(
       Case<NodeGetStorageHealthResponse, StorageHealthCondition> odd,
       FakeDriver driver,
       InMemoryApiServer server,

@@ -91,7 +91,7 @@ class FakeKubeletRealTest {
   }
 
   @BeforeEach
-  void nothingIsWrong() {
+  void resetDriverAndKubelet() {
     driver
         .recover(CsiMethods.NODE_GET_VOLUME_HEALTH)
         .recover(CsiMethods.NODE_GET_STORAGE_HEALTH)
@@ -111,7 +111,8 @@ class FakeKubeletRealTest {
 
   @ParameterizedTest
   @MethodSource("volumeCases")
-  void ofAVolume(Case<NodeGetVolumeHealthResponse, VolumeHealthCondition> odd) {
+  void oddVolumeHealthIsStoredAsByARealKubelet(
+      Case<NodeGetVolumeHealthResponse, VolumeHealthCondition> odd) {
     OddAnswers.play(
         odd,
         driver,
@@ -126,7 +127,8 @@ class FakeKubeletRealTest {
 
   @ParameterizedTest
   @MethodSource("storageCases")
-  void ofTheStorage(Case<NodeGetStorageHealthResponse, StorageHealthCondition> odd) {
+  void oddStorageHealthIsStoredAsByARealKubelet(
+      Case<NodeGetStorageHealthResponse, StorageHealthCondition> odd) {
     OddAnswers.play(
         odd,
         driver,

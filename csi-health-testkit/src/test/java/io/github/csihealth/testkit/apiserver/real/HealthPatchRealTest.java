@@ -56,7 +56,7 @@ class HealthPatchRealTest {
   }
 
   @Test
-  void ofAClaim() {
+  void claimPatchesSetAndClearHealth() {
     String spec =
         "{'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}";
     Claim claim = Claim.parse(create(Rest.CLAIMS, "data", spec));
@@ -73,7 +73,7 @@ class HealthPatchRealTest {
   }
 
   @Test
-  void ofAPod() {
+  void podPatchesSetAndClearHealth() {
     String created =
         create(
             "/api/v1/namespaces/shop/pods",
@@ -95,7 +95,7 @@ class HealthPatchRealTest {
   }
 
   @Test
-  void ofACsiNode() {
+  void csiNodePatchesSetAndClearHealth() {
     var busy =
         new StorageHealthStatus(
             List.of(new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "").since(SINCE)));

@@ -75,7 +75,7 @@ class ServerSideApplyTest extends ServerFixture {
   }
 
   @Test
-  void ownershipIsWrittenDown() {
+  void ownershipIsRecordedInManagedFields() {
     JsonNode entry =
         apply("one", TEN, condition("Degraded", "A")).json().at("/metadata/managedFields/0");
 

@@ -52,7 +52,7 @@ public final class ApiException extends RuntimeException {
   }
 
   /** The object would not be valid. */
-  public static ApiException invalid(ObjectKey key, List<Cause> causes) {
+  public static ApiException invalid(ObjectKey key, List<StatusCause> causes) {
     String kind = key.type().kind();
     String group = key.type().group();
     Object why = causes.size() == 1 ? causes.get(0) : causes;

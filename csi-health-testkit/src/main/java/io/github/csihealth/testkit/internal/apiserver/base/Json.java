@@ -22,7 +22,7 @@ public final class Json {
   /**
    * Parses one document.
    *
-   * @throws MalformedException if the text is empty or is not JSON
+   * @throws MalformedContentException if the text is empty or is not JSON
    */
   public static JsonNode parse(String text) {
     try {
@@ -31,9 +31,9 @@ public final class Json {
         return node;
       }
     } catch (JsonProcessingException e) {
-      throw new MalformedException("not JSON: " + e.getOriginalMessage());
+      throw new MalformedContentException("not JSON: " + e.getOriginalMessage());
     }
-    throw new MalformedException("expected JSON, got an empty text");
+    throw new MalformedContentException("expected JSON, got an empty text");
   }
 
   public static JsonNode tree(Object value) {

@@ -41,7 +41,7 @@ public record ResourceType(
 
   /** What tells objects of different resources apart. Events are the same in both groups. */
   String storedAs() {
-    return EventForm.isNew(this) ? plural : fullName();
+    return EventConversion.isNew(this) ? plural : fullName();
   }
 
   /** Whether there is a status subresource. */
@@ -90,7 +90,7 @@ public record ResourceType(
     if (stored.path("apiVersion").asText().equals(apiVersion())) {
       return stored;
     }
-    return (storedAs().equals("events") ? EventForm.of(this, stored) : stored.deepCopy())
+    return (storedAs().equals("events") ? EventConversion.of(this, stored) : stored.deepCopy())
         .put("apiVersion", apiVersion());
   }
 }

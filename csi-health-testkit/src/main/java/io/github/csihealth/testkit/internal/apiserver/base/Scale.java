@@ -63,7 +63,7 @@ public record Scale(JsonPointer wanted, JsonPointer actual) {
       throw ApiException.invalid(
           key,
           List.of(
-              Cause.invalid(
+              StatusCause.invalid(
                   "spec.replicas", replicas.asText(), "must be greater than or equal to 0")));
     }
     ObjectNode changed = workload.deepCopy();

@@ -34,7 +34,7 @@ public final class HttpEndpoint {
   private final HttpServer server;
   private final ExecutorService threads;
   private final ObjectStore store;
-  private final Api api;
+  private final RequestRouter router;
   private final FaultPlan faults;
   private final RequestLog log;
   private final CountDownLatch closing = new CountDownLatch(1);
@@ -52,10 +52,10 @@ public final class HttpEndpoint {
   }
 
   /** Starts to listen on a free port. */
-  public HttpEndpoint(ObjectStore store, Api api, FaultPlan faults, RequestLog log)
+  public HttpEndpoint(ObjectStore store, RequestRouter router, FaultPlan faults, RequestLog log)
       throws IOException {
     this.store = store;
-    this.api = api;
+    this.router = router;
     this.faults = faults;
     this.log = log;
     server = HttpServer.create(new InetSocketAddress(InetAddresses.forString("127.0.0.1"), 0), 0);
@@ -119,14 +119,14 @@ public final class HttpEndpoint {
 
   private Optional<Reply> reply(Request request, Optional<FaultSpec> fault) {
     if (fault.isEmpty()) {
-      return Optional.of(api.reply(request));
+      return Optional.of(router.reply(request));
     }
     return switch (fault.get().kind()) {
       case STATUS -> Optional.of(Answer.refusal(fault.get().toException()));
       case CUT, HANG -> Optional.empty();
-      case DELAY -> Optional.of(api.reply(request));
+      case DELAY -> Optional.of(router.reply(request));
       case ANSWER_LOST -> {
-        api.reply(request);
+        router.reply(request);
         yield Optional.empty();
       }
     };

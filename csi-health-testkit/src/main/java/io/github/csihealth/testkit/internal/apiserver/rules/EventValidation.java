@@ -1,10 +1,10 @@
 package io.github.csihealth.testkit.internal.apiserver.rules;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.github.csihealth.testkit.internal.apiserver.base.Cause;
-import io.github.csihealth.testkit.internal.apiserver.base.EventForm;
+import io.github.csihealth.testkit.internal.apiserver.base.EventConversion;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
+import io.github.csihealth.testkit.internal.apiserver.base.StatusCause;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ final class EventValidation {
 
   private final JsonNode event;
   private final String controllerField;
-  private final List<Cause> causes = new ArrayList<>();
+  private final List<StatusCause> causes = new ArrayList<>();
 
   private EventValidation(JsonNode event, String controllerField) {
     this.event = event;
@@ -44,17 +44,17 @@ final class EventValidation {
   }
 
   /** Returns what is wrong with an event; {@code old} is empty if it is a new one. */
-  static List<Cause> causes(ResourceType type, JsonNode event, JsonNode old) {
-    boolean isNewGroup = EventForm.isNew(type);
+  static List<StatusCause> causes(ResourceType type, JsonNode event, JsonNode old) {
+    boolean isNewGroup = EventConversion.isNew(type);
     EventValidation validation =
         new EventValidation(
-            isNewGroup ? EventForm.toCore(event) : event,
+            isNewGroup ? EventConversion.toCore(event) : event,
             isNewGroup ? "reportingController" : "reportingComponent");
     validation.common();
     if (isNewGroup && old.isEmpty()) {
       validation.created();
     } else if (isNewGroup) {
-      validation.updated(EventForm.toCore(old));
+      validation.updated(EventConversion.toCore(old));
     }
     return validation.causes;
   }
@@ -72,14 +72,14 @@ final class EventValidation {
     if (event.has("eventTime")) {
       String controller = text("reportingComponent");
       if (controller.isEmpty()) {
-        causes.add(Cause.required(controllerField));
+        causes.add(StatusCause.required(controllerField));
       }
-      if (!Names.isQualified(controller)) {
+      if (!NameValidation.isQualified(controller)) {
         invalid(controllerField, controller, "must be a qualified name");
       }
       for (String field : List.of("reportingInstance", "action", "reason")) {
         if (text(field).isEmpty()) {
-          causes.add(Cause.required(field));
+          causes.add(StatusCause.required(field));
         }
         maxBytes(field, MAX_BYTES);
       }
@@ -92,7 +92,7 @@ final class EventValidation {
       series();
     }
     if (!event.has("eventTime")) {
-      causes.add(Cause.required("eventTime"));
+      causes.add(StatusCause.required("eventTime"));
     }
     if (!Set.of("Normal", "Warning").contains(text("type"))) {
       invalid("type", text("type"), "must be Normal or Warning");
@@ -132,7 +132,7 @@ final class EventValidation {
       invalid("series.count", series.path("count").asText(), "should be at least 2");
     }
     if (!series.has("lastObservedTime")) {
-      causes.add(Cause.required("series.lastObservedTime"));
+      causes.add(StatusCause.required("series.lastObservedTime"));
     }
   }
 
@@ -143,7 +143,7 @@ final class EventValidation {
   }
 
   private void invalid(String field, String value, String rule) {
-    causes.add(Cause.invalid(field, value, rule));
+    causes.add(StatusCause.invalid(field, value, rule));
   }
 
   private String text(String field) {

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.KubernetesVersion;
-import io.github.csihealth.testkit.internal.apiserver.base.Cause;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
+import io.github.csihealth.testkit.internal.apiserver.base.StatusCause;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -43,7 +43,7 @@ public final class HealthValidation {
 
   private static final Pattern REASON = Pattern.compile("[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?");
 
-  private final List<Cause> causes = new ArrayList<>();
+  private final List<StatusCause> causes = new ArrayList<>();
   private final KubernetesVersion version;
 
   private HealthValidation(KubernetesVersion version) {
@@ -51,7 +51,7 @@ public final class HealthValidation {
   }
 
   /** Returns what is wrong with the health in an object that is to replace {@code old}. */
-  public static List<Cause> causes(
+  public static List<StatusCause> causes(
       ResourceType type, ObjectNode object, ObjectNode old, KubernetesVersion version) {
     HealthValidation validation = new HealthValidation(version);
     JsonNode health = object.path("status").path(type.healthField(version));
@@ -73,10 +73,10 @@ public final class HealthValidation {
       JsonNode entry = entries.get(i);
       String at = path + "[" + i + "]";
       if (name(entry).isEmpty()) {
-        causes.add(Cause.required(at + ".name"));
+        causes.add(StatusCause.required(at + ".name"));
       } else if (find(volumes, HealthValidation::name, name(entry)).isMissingNode()
           && !isMountStateOnly(entry)) {
-        causes.add(Cause.notFound(at + ".name", name(entry)));
+        causes.add(StatusCause.notFound(at + ".name", name(entry)));
       }
       JsonNode old = find(oldEntries, HealthValidation::name, name(entry));
       if (version == V1_37) {
@@ -134,12 +134,12 @@ public final class HealthValidation {
 
   private void driverName(JsonNode driver, String path) {
     if (name(driver).isEmpty()) {
-      causes.add(Cause.required(path + ".name"));
+      causes.add(StatusCause.required(path + ".name"));
       return;
     }
     maxBytes(driver, "name", MAX_DRIVER_NAME_BYTES, path);
-    if (!Names.isSubdomain(name(driver).toLowerCase(Locale.ROOT))) {
-      causes.add(Cause.invalid(path + ".name", name(driver), "must be a DNS subdomain"));
+    if (!NameValidation.isSubdomain(name(driver).toLowerCase(Locale.ROOT))) {
+      causes.add(StatusCause.invalid(path + ".name", name(driver), "must be a DNS subdomain"));
     }
   }
 
@@ -161,7 +161,7 @@ public final class HealthValidation {
 
   private void requiredStatus(JsonNode condition, List<String> supported, String path) {
     if (text(condition, "status").isEmpty()) {
-      causes.add(Cause.required(path + ".status"));
+      causes.add(StatusCause.required(path + ".status"));
     } else {
       oneOf(condition, "status", supported, path);
     }
@@ -170,9 +170,9 @@ public final class HealthValidation {
   private void reason(JsonNode condition, String path) {
     String reason = text(condition, "reason");
     if (reason.isEmpty()) {
-      causes.add(Cause.required(path + ".reason"));
+      causes.add(StatusCause.required(path + ".reason"));
     } else if (!REASON.matcher(reason).matches()) {
-      causes.add(Cause.invalid(path + ".reason", reason, "must match " + REASON));
+      causes.add(StatusCause.invalid(path + ".reason", reason, "must match " + REASON));
     }
     maxBytes(condition, "reason", MAX_REASON_BYTES, path);
   }
@@ -180,7 +180,7 @@ public final class HealthValidation {
   private boolean hasTooMany(JsonNode conditions, String path) {
     boolean tooMany = conditions.size() > MAX_CONDITIONS;
     if (tooMany) {
-      causes.add(Cause.tooMany(path, conditions.size(), MAX_CONDITIONS));
+      causes.add(StatusCause.tooMany(path, conditions.size(), MAX_CONDITIONS));
     }
     return tooMany;
   }
@@ -189,20 +189,20 @@ public final class HealthValidation {
     Set<String> seen = new HashSet<>();
     for (int i = 0; i < entries.size(); i++) {
       if (!seen.add(key.apply(entries.get(i)))) {
-        causes.add(Cause.duplicate(path + "[" + i + "]", key.apply(entries.get(i))));
+        causes.add(StatusCause.duplicate(path + "[" + i + "]", key.apply(entries.get(i))));
       }
     }
   }
 
   private void oneOf(JsonNode node, String field, List<String> supported, String path) {
     if (!supported.contains(text(node, field))) {
-      causes.add(Cause.notSupported(path + "." + field, text(node, field), supported));
+      causes.add(StatusCause.notSupported(path + "." + field, text(node, field), supported));
     }
   }
 
   private void maxBytes(JsonNode node, String field, int max, String path) {
     if (text(node, field).getBytes(StandardCharsets.UTF_8).length > max) {
-      causes.add(Cause.tooLong(path + "." + field, max));
+      causes.add(StatusCause.tooLong(path + "." + field, max));
     }
   }
 

@@ -2,8 +2,8 @@ package io.github.csihealth.testkit.internal.apiserver.rules;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.github.csihealth.testkit.internal.apiserver.base.Cause;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
+import io.github.csihealth.testkit.internal.apiserver.base.StatusCause;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,7 +11,7 @@ import java.util.List;
 final class ImmutableFields {
   private final JsonNode spec;
   private final JsonNode old;
-  private final List<Cause> causes = new ArrayList<>();
+  private final List<StatusCause> causes = new ArrayList<>();
 
   private ImmutableFields(JsonNode spec, JsonNode old) {
     this.spec = spec;
@@ -19,7 +19,7 @@ final class ImmutableFields {
   }
 
   /** Returns what a write must not change, but does. */
-  static List<Cause> causes(ResourceType type, JsonNode object, JsonNode old) {
+  static List<StatusCause> causes(ResourceType type, JsonNode object, JsonNode old) {
     ImmutableFields fields =
         new ImmutableFields(
             withoutDefaults(object.path("spec")), withoutDefaults(old.path("spec")));
@@ -94,7 +94,7 @@ final class ImmutableFields {
 
   private void requireSame(String field, String path) {
     if (!spec.path(field).equals(old.path(field))) {
-      causes.add(Cause.invalid(path, spec.path(field).asText(), "field is immutable"));
+      causes.add(StatusCause.invalid(path, spec.path(field).asText(), "field is immutable"));
     }
   }
 
@@ -102,7 +102,7 @@ final class ImmutableFields {
     return node instanceof ObjectNode object ? object.deepCopy().without(fields) : node;
   }
 
-  private static Cause forbidden(String field, String rule) {
-    return new Cause("FieldValueForbidden", field, "Forbidden: " + rule);
+  private static StatusCause forbidden(String field, String rule) {
+    return new StatusCause("FieldValueForbidden", field, "Forbidden: " + rule);
   }
 }

@@ -1,9 +1,9 @@
 package io.github.csihealth.testkit.internal.apiserver.rules;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.github.csihealth.testkit.internal.apiserver.base.Cause;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
+import io.github.csihealth.testkit.internal.apiserver.base.StatusCause;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ public final class ObjectValidation {
 
   private final JsonNode object;
   private final JsonNode old;
-  private final List<Cause> causes = new ArrayList<>();
+  private final List<StatusCause> causes = new ArrayList<>();
 
   private ObjectValidation(JsonNode object, JsonNode old) {
     this.object = object;
@@ -26,14 +26,14 @@ public final class ObjectValidation {
   }
 
   /** Returns what is wrong with an object, whoever stores it. */
-  public static List<Cause> always(JsonNode object) {
+  public static List<StatusCause> always(JsonNode object) {
     ObjectValidation validation = new ObjectValidation(object, Json.object());
     validation.nameAndSize();
     return validation.causes;
   }
 
   /** Returns what is wrong with an object that a client creates. */
-  public static List<Cause> created(ResourceType type, JsonNode object) {
+  public static List<StatusCause> created(ResourceType type, JsonNode object) {
     ObjectValidation validation = new ObjectValidation(object, Json.object());
     validation.metadata(type);
     switch (type.fullName()) {
@@ -45,7 +45,7 @@ public final class ObjectValidation {
   }
 
   /** Returns what is wrong with an object that a client puts in the place of {@code old}. */
-  public static List<Cause> updated(ResourceType type, JsonNode object, JsonNode old) {
+  public static List<StatusCause> updated(ResourceType type, JsonNode object, JsonNode old) {
     ObjectValidation validation = new ObjectValidation(object, old);
     validation.metadata(type);
     validation.content(type);
@@ -56,9 +56,9 @@ public final class ObjectValidation {
   private void nameAndSize() {
     String name = Json.metadata(object, "name");
     if (name.isEmpty()) {
-      causes.add(Cause.required("metadata.name"));
-    } else if (!Names.isSubdomain(name)) {
-      causes.add(Cause.invalid("metadata.name", name, "must be a DNS subdomain"));
+      causes.add(StatusCause.required("metadata.name"));
+    } else if (!NameValidation.isSubdomain(name)) {
+      causes.add(StatusCause.invalid("metadata.name", name, "must be a DNS subdomain"));
     }
     int annotationBytes =
         object.path("metadata").path("annotations").properties().stream()
@@ -66,7 +66,7 @@ public final class ObjectValidation {
             .mapToInt(text -> text.getBytes(StandardCharsets.UTF_8).length)
             .sum();
     if (annotationBytes > MAX_ANNOTATION_BYTES) {
-      causes.add(Cause.tooLong("metadata.annotations", MAX_ANNOTATION_BYTES));
+      causes.add(StatusCause.tooLong("metadata.annotations", MAX_ANNOTATION_BYTES));
     }
   }
 
@@ -76,21 +76,22 @@ public final class ObjectValidation {
     // One hyphen at the end is fine, since more follows. Only Events of the core group may differ.
     if (!prefix.isEmpty()
         && !type.fullName().equals("events")
-        && !Names.isSubdomain(prefix.replaceFirst("(?<=.)-$", "a"))) {
-      causes.add(Cause.invalid("metadata.generateName", prefix, "must begin a DNS subdomain"));
+        && !NameValidation.isSubdomain(prefix.replaceFirst("(?<=.)-$", "a"))) {
+      causes.add(
+          StatusCause.invalid("metadata.generateName", prefix, "must begin a DNS subdomain"));
     }
     for (String field : List.of("labels", "annotations")) {
       changed(field)
           .fieldNames()
           .forEachRemaining(
               key -> {
-                if (!Names.isQualified(key)) {
+                if (!NameValidation.isQualified(key)) {
                   invalid("metadata." + field, key, "must be a qualified name");
                 }
               });
     }
     for (JsonNode value : changed("labels")) {
-      if (!Names.isLabelValue(value.asText())) {
+      if (!NameValidation.isLabelValue(value.asText())) {
         invalid("metadata.labels", value.asText(), "must be at most 63 letters, digits, -, _ or .");
       }
     }
@@ -116,7 +117,7 @@ public final class ObjectValidation {
 
   private void requireSome(JsonNode value, String field) {
     if (value.isContainerNode() ? value.isEmpty() : value.asText().isEmpty()) {
-      causes.add(Cause.required(field));
+      causes.add(StatusCause.required(field));
     }
   }
 
@@ -140,6 +141,6 @@ public final class ObjectValidation {
   }
 
   private void invalid(String field, String value, String rule) {
-    causes.add(Cause.invalid(field, value, rule));
+    causes.add(StatusCause.invalid(field, value, rule));
   }
 }

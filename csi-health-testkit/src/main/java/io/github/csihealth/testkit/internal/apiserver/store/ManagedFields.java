@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
-import io.github.csihealth.testkit.internal.apiserver.base.MalformedException;
+import io.github.csihealth.testkit.internal.apiserver.base.MalformedContentException;
 import io.github.csihealth.testkit.internal.apiserver.base.WriteTarget;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +64,8 @@ final class ManagedFields {
     ObjectNode fields = fields(withoutNulls(object));
     ObjectNode applied = fields(withoutNulls(configuration));
     if (!object(applied).equals(withoutNulls(configuration))) {
-      throw new MalformedException("two entries of a list have the same key: " + configuration);
+      throw new MalformedContentException(
+          "two entries of a list have the same key: " + configuration);
     }
     ObjectNode owned = owned(applied);
     ObjectNode entry = entry("Apply", owned);

@@ -8,15 +8,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
 import io.github.csihealth.testkit.internal.apiserver.base.BuiltInTypes;
-import io.github.csihealth.testkit.internal.apiserver.base.Cause;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
-import io.github.csihealth.testkit.internal.apiserver.base.MalformedException;
+import io.github.csihealth.testkit.internal.apiserver.base.MalformedContentException;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
+import io.github.csihealth.testkit.internal.apiserver.base.StatusCause;
 import io.github.csihealth.testkit.internal.apiserver.base.WriteTarget;
 import io.github.csihealth.testkit.internal.apiserver.rules.DroppedFields;
 import io.github.csihealth.testkit.internal.apiserver.rules.HealthValidation;
-import io.github.csihealth.testkit.internal.apiserver.rules.ObjectForm;
+import io.github.csihealth.testkit.internal.apiserver.rules.ObjectNormalization;
 import io.github.csihealth.testkit.internal.apiserver.rules.ObjectValidation;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -75,7 +75,7 @@ public final class Writes {
 
   /** Creates an object that a client sent, with a new uid and status. */
   public ObjectNode create(ResourceType type, String namespace, JsonNode given) {
-    ObjectNode created = ObjectForm.ofClient(type, given, version);
+    ObjectNode created = ObjectNormalization.ofClient(type, given, version);
     ObjectNode metadata = created.withObject("/metadata");
     metadata.remove(List.of("uid", "resourceVersion", "creationTimestamp", DELETION_TIME));
     if (type.hasStatus()) {
@@ -101,7 +101,7 @@ public final class Writes {
    */
   public ObjectNode createAsGiven(JsonNode given) {
     ResourceType type = types.of(given);
-    ObjectNode created = ObjectForm.of(type, given, version);
+    ObjectNode created = ObjectNormalization.of(type, given, version);
     ObjectNode metadata = created.withObject("/metadata");
     if (!type.namespaced()) {
       metadata.remove("namespace");
@@ -112,7 +112,7 @@ public final class Writes {
   }
 
   private ObjectNode insert(
-      ResourceType type, ObjectNode created, Function<ObjectNode, List<Cause>> validation) {
+      ResourceType type, ObjectNode created, Function<ObjectNode, List<StatusCause>> validation) {
     ObjectNode metadata = created.withObject("/metadata");
     if (!metadata.has("uid")) {
       metadata.put("uid", UUID.randomUUID().toString());
@@ -132,7 +132,7 @@ public final class Writes {
     }
     String name = Json.metadata(created, "name");
     ObjectKey key = new ObjectKey(type, Json.metadata(created, "namespace"), name);
-    List<Cause> causes = validation.apply(created);
+    List<StatusCause> causes = validation.apply(created);
     if (!causes.isEmpty()) {
       throw ApiException.invalid(key, causes);
     }
@@ -159,7 +159,7 @@ public final class Writes {
 
   /** Carries out a PUT. */
   public ObjectNode replace(WriteTarget target, JsonNode given) {
-    ObjectNode replacement = ObjectForm.ofClient(target.type(), given, version);
+    ObjectNode replacement = ObjectNormalization.ofClient(target.type(), given, version);
     return change(
         target,
         old -> {
@@ -186,10 +186,10 @@ public final class Writes {
 
   private ObjectNode patched(ObjectKey key, JsonNode patched) {
     try {
-      return ObjectForm.ofClient(key.type(), patched, version);
-    } catch (MalformedException e) {
+      return ObjectNormalization.ofClient(key.type(), patched, version);
+    } catch (MalformedContentException e) {
       String why = String.valueOf(e.getMessage());
-      throw ApiException.invalid(key, List.of(new Cause("FieldValueInvalid", "patch", why)));
+      throw ApiException.invalid(key, List.of(new StatusCause("FieldValueInvalid", "patch", why)));
     }
   }
 
@@ -199,10 +199,10 @@ public final class Writes {
   /** Carries out a server-side apply, which creates an object that is missing. */
   public Applied apply(WriteTarget target, JsonNode given) {
     ObjectKey key = target.key();
-    ObjectNode configuration = ObjectForm.of(key.type(), given, version);
+    ObjectNode configuration = ObjectNormalization.of(key.type(), given, version);
     UnaryOperator<ObjectNode> apply =
         old ->
-            ObjectForm.of(
+            ObjectNormalization.of(
                 key.type(), new ManagedFields(target, version).apply(old, configuration), version);
     return store.exclusively(
         () -> {
@@ -271,7 +271,8 @@ public final class Writes {
       throw ApiException.invalid(
           key,
           List.of(
-              Cause.invalid("metadata.resourceVersion", "", "must be specified for an update")));
+              StatusCause.invalid(
+                  "metadata.resourceVersion", "", "must be specified for an update")));
     }
     require(key, old, changed.path("metadata"), "resourceVersion");
   }
@@ -326,13 +327,13 @@ public final class Writes {
   }
 
   private void requireValid(WriteTarget target, ObjectNode changed, ObjectNode old) {
-    List<Cause> causes = new ArrayList<>();
+    List<StatusCause> causes = new ArrayList<>();
     String uid = Json.metadata(changed, "uid");
     if (!uid.equals(Json.metadata(old, "uid"))) {
       causes.add(
           version == V1_37
-              ? Cause.invalid("metadata.uid", uid, "field is immutable")
-              : Cause.immutable("metadata.uid"));
+              ? StatusCause.invalid("metadata.uid", uid, "field is immutable")
+              : StatusCause.immutable("metadata.uid"));
     }
     causes.addAll(ObjectValidation.updated(target.type(), changed, old));
     if (target.isStatus()) {

@@ -21,12 +21,13 @@ class HttpEndpointTest {
     var store = new ObjectStore();
     var types = new ResourceTypes(store);
     var writes = new Writes(store, types, InstantSource.system(), V1_37);
-    var api = new Api(store, types, writes, System.getLogger(HttpEndpointTest.class.getName()));
+    var router =
+        new RequestRouter(store, types, writes, System.getLogger(HttpEndpointTest.class.getName()));
     var isHidden = new AtomicBoolean();
     var endpoint =
         new HttpEndpoint(
             store,
-            api,
+            router,
             new FaultPlan(),
             (request, code, rejection) -> isHidden.set(Thread.holdsLock(store)));
     new Rest(HttpClient.newHttpClient(), "http://127.0.0.1:" + endpoint.port(), "").get(CLAIMS);

@@ -19,17 +19,17 @@ import net.jqwik.api.state.ActionChain;
 import net.jqwik.api.state.Transformer;
 
 /** Decides what happens in a {@link ClusterHistory}. */
-final class Histories {
+final class HistoryGenerator {
 
   private static final int MAX_STEPS = 20;
 
   private static final VolumeHealthCondition UNREADABLE =
       new VolumeHealthCondition(UNKNOWN, "Unplugged", "");
 
-  private Histories() {}
+  private HistoryGenerator() {}
 
   static Arbitrary<ClusterHistory> histories() {
-    Action.Independent<LiveCluster> step = Histories::steps;
+    Action.Independent<LiveCluster> step = HistoryGenerator::steps;
     return ActionChain.startWith(LiveCluster::new)
         .withAction(step)
         .withMaxTransformations(MAX_STEPS)
@@ -39,8 +39,8 @@ final class Histories {
   private static Arbitrary<Transformer<LiveCluster>> steps() {
     return Arbitraries.frequencyOf(
         Tuple.of(8, reports()),
-        Tuple.of(6, Arbitraries.of(10, 1).map(Histories::timePasses)),
-        Tuple.of(1, Arbitraries.of(-60, -5, 5, 60).map(Histories::clockJumps)),
+        Tuple.of(6, Arbitraries.of(10, 1).map(HistoryGenerator::timePasses)),
+        Tuple.of(1, Arbitraries.of(-60, -5, 5, 60).map(HistoryGenerator::clockJumps)),
         Tuple.of(2, newClaims()),
         Tuple.of(
             5,

@@ -24,11 +24,11 @@ import net.jqwik.api.Tuple;
 /**
  * Generates CSI messages. Unlike {@link HealthMapping}, it neither sorts nor repairs conditions.
  */
-final class Responses {
+final class ResponseArbitraries {
 
   private static final int UNRECOGNIZED = 99;
 
-  private Responses() {}
+  private ResponseArbitraries() {}
 
   static Arbitrary<VolumeHealth> volumes(Arbitrary<List<VolumeHealthCondition>> lists) {
     return Combinators.combine(
@@ -37,28 +37,28 @@ final class Responses {
             (id, list) ->
                 VolumeHealth.newBuilder()
                     .setVolumeId(id)
-                    .addAllHealthStatuses(list.stream().map(Responses::entry).toList())
+                    .addAllHealthStatuses(list.stream().map(ResponseArbitraries::entry).toList())
                     .build())
         .withoutEdgeCases();
   }
 
   static Arbitrary<VolumeHealth> validVolumes() {
-    return volumes(Conditions.volume(Limits.CSI).lists());
+    return volumes(ConditionArbitraries.volume(TextLimit.CSI).lists());
   }
 
   static Arbitrary<VolumeHealth> invalidVolumes() {
     return Arbitraries.frequencyOf(
         Tuple.of(1, validVolumes().map(health -> health.toBuilder().clearVolumeId().build())),
-        Tuple.of(7, volumes(invalidLists(Conditions::volume))));
+        Tuple.of(7, volumes(invalidLists(ConditionArbitraries::volume))));
   }
 
   /** Texts exceed the limits of CSI, or those of Kubernetes too. */
   static <C extends HealthCondition<C>> Arbitrary<List<C>> invalidLists(
-      Function<Limits, Conditions<C>> conditions) {
+      Function<TextLimit, ConditionArbitraries<C>> conditions) {
     return Arbitraries.oneOf(
         List.of(
-            conditions.apply(Limits.CSI).invalidLists(),
-            conditions.apply(Limits.KUBERNETES).invalidLists()));
+            conditions.apply(TextLimit.CSI).invalidLists(),
+            conditions.apply(TextLimit.KUBERNETES).invalidLists()));
   }
 
   static <R> Arbitrary<R> orEmpty(Arbitrary<R> responses, R empty) {
@@ -67,7 +67,7 @@ final class Responses {
 
   static Arbitrary<ControllerListVolumeHealthResponse> pages(Arbitrary<VolumeHealth> volumes) {
     return Combinators.combine(volumes.list().ofMaxSize(4), Arbitraries.of("", "page-2"))
-        .as(Responses::page)
+        .as(ResponseArbitraries::page)
         .withoutEdgeCases();
   }
 
@@ -84,12 +84,14 @@ final class Responses {
     return Combinators.combine(pages(validVolumes()), invalidVolumes())
         .as(
             (page, invalid) ->
-                page(Conditions.prepend(invalid, page.getEntriesList()), page.getNextToken()));
+                page(
+                    ConditionArbitraries.prepend(invalid, page.getEntriesList()),
+                    page.getNextToken()));
   }
 
   static NodeGetStorageHealthResponse storage(List<StorageHealthCondition> conditions) {
     return NodeGetStorageHealthResponse.newBuilder()
-        .addAllBackendHealth(conditions.stream().flatMap(Responses::backends).toList())
+        .addAllBackendHealth(conditions.stream().flatMap(ResponseArbitraries::backends).toList())
         .build();
   }
 

@@ -8,7 +8,7 @@ import io.github.csihealth.testkit.apiserver.ServerFixture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class GateTest extends ServerFixture {
+class FeatureGateTest extends ServerFixture {
   private static final String POD = "/api/v1/namespaces/default/pods/p";
   private static final String NODE = "/apis/storage.k8s.io/v1/csinodes/n";
 
@@ -22,7 +22,7 @@ class GateTest extends ServerFixture {
   }
 
   @Test
-  void gateIsOnAtFirst() {
+  void gateIsEnabledByDefault() {
     assertThat(server.isVolumeHealthEnabled()).isTrue();
   }
 

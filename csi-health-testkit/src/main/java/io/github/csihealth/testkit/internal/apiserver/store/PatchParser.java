@@ -5,13 +5,13 @@ import com.fasterxml.jackson.databind.node.JsonNodeType;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
-import io.github.csihealth.testkit.internal.apiserver.base.MalformedException;
+import io.github.csihealth.testkit.internal.apiserver.base.MalformedContentException;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import java.util.function.UnaryOperator;
 
 /** The patches that clients send, apart from server-side apply. */
-public final class Patch {
-  private Patch() {}
+public final class PatchParser {
+  private PatchParser() {}
 
   /** Returns what makes a patched copy of an object. */
   public static UnaryOperator<JsonNode> parse(
@@ -43,7 +43,7 @@ public final class Patch {
   public static JsonNode parse(String body, JsonNodeType type) {
     JsonNode patch = Json.parse(body);
     if (patch.getNodeType() != type) {
-      throw new MalformedException("the patch must be of type " + type + ": " + patch);
+      throw new MalformedContentException("the patch must be of type " + type + ": " + patch);
     }
     return patch;
   }

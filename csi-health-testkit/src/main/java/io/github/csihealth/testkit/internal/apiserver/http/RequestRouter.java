@@ -7,14 +7,14 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Throwables;
 import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
-import io.github.csihealth.testkit.internal.apiserver.base.MalformedException;
+import io.github.csihealth.testkit.internal.apiserver.base.MalformedContentException;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import io.github.csihealth.testkit.internal.apiserver.base.Scale;
 import io.github.csihealth.testkit.internal.apiserver.base.WriteTarget;
 import io.github.csihealth.testkit.internal.apiserver.http.Reply.Answer;
 import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
-import io.github.csihealth.testkit.internal.apiserver.store.Patch;
+import io.github.csihealth.testkit.internal.apiserver.store.PatchParser;
 import io.github.csihealth.testkit.internal.apiserver.store.ResourceTypes;
 import io.github.csihealth.testkit.internal.apiserver.store.Writes;
 import java.lang.System.Logger;
@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 
 /** Routes a request to the read or write that it asks for, and turns errors into responses. */
-public final class Api {
+public final class RequestRouter {
   private static final String EVICTION = "eviction";
   private static final String NO_PROTOBUF =
       "this server takes JSON, not protobuf. With client-go, set ContentType = \"application/json\" in the rest.Config";
@@ -32,14 +32,14 @@ public final class Api {
   private final ResourceTypes types;
   private final Writes writes;
   private final AtomicBoolean hasSeenProtobuf = new AtomicBoolean();
-  private final Lists lists;
+  private final ListPager lists;
   private final Logger logger;
 
-  public Api(ObjectStore store, ResourceTypes types, Writes writes, Logger logger) {
+  public RequestRouter(ObjectStore store, ResourceTypes types, Writes writes, Logger logger) {
     this.store = store;
     this.types = types;
     this.writes = writes;
-    this.lists = new Lists(store);
+    this.lists = new ListPager(store);
     this.logger = logger;
   }
 
@@ -56,7 +56,7 @@ public final class Api {
           : routeResource(request);
     } catch (ApiException e) {
       return Answer.refusal(e);
-    } catch (MalformedException e) {
+    } catch (MalformedContentException e) {
       return Answer.refusal(ApiException.badRequest(String.valueOf(e.getMessage())));
     } catch (RuntimeException e) {
       // A bug here must show in the test that met it.
@@ -167,12 +167,13 @@ public final class Api {
   private Answer patch(WriteTarget target, String contentType, String body) {
     if (!contentType.equals("application/apply-patch+yaml")) {
       return Answer.ok(
-          writes.patch(target, Patch.parse(contentType, body, target.type(), writes.version())));
+          writes.patch(
+              target, PatchParser.parse(contentType, body, target.type(), writes.version())));
     }
     if (target.manager().isEmpty()) {
       throw ApiException.of(422, "Invalid", "fieldManager is required for apply");
     }
-    Writes.Applied applied = writes.apply(target, Patch.parse(body, JsonNodeType.OBJECT));
+    Writes.Applied applied = writes.apply(target, PatchParser.parse(body, JsonNodeType.OBJECT));
     return new Answer(applied.isCreated() ? 201 : 200, applied.object());
   }
 
@@ -188,7 +189,8 @@ public final class Api {
           }
           case "patch" -> {
             UnaryOperator<JsonNode> patch =
-                Patch.parse(request.contentType(), request.body(), key.type(), writes.version());
+                PatchParser.parse(
+                    request.contentType(), request.body(), key.type(), writes.version());
             yield writes.patch(workload, old -> scale.set(key, old, patch.apply(scale.show(old))));
           }
           default -> throw ApiException.methodNotAllowed();

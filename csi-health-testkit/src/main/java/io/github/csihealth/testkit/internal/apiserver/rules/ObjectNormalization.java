@@ -4,16 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
-import io.github.csihealth.testkit.internal.apiserver.base.MalformedException;
+import io.github.csihealth.testkit.internal.apiserver.base.MalformedContentException;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /**
  * The form in which objects are stored: with their kind, without nulls, and with health as in
- * {@link HealthForm}. All other content is stored as it was sent.
+ * {@link HealthNormalization}. All other content is stored as it was sent.
  */
-public final class ObjectForm {
+public final class ObjectNormalization {
   private static final List<String> IDENTITY =
       List.of("name", "namespace", "uid", "resourceVersion");
 
@@ -22,12 +22,12 @@ public final class ObjectForm {
   private static final Pattern MICRO_TIME =
       Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}(Z|[+-]\\d\\d:\\d\\d)");
 
-  private ObjectForm() {}
+  private ObjectNormalization() {}
 
   /**
    * Returns a copy in this form.
    *
-   * @throws MalformedException if it is not an object of the type
+   * @throws MalformedContentException if it is not an object of the type
    */
   public static ObjectNode of(ResourceType type, JsonNode given, KubernetesVersion version) {
     ObjectNode object = Json.object().put("kind", type.kind()).put("apiVersion", type.apiVersion());
@@ -38,7 +38,7 @@ public final class ObjectForm {
             member -> {
               JsonNode kindOrVersion = object.get(member.getKey());
               if (kindOrVersion != null && !kindOrVersion.equals(member.getValue())) {
-                throw new MalformedException(
+                throw new MalformedContentException(
                     "%s must be %s: %s"
                         .formatted(member.getKey(), kindOrVersion, member.getValue()));
               }
@@ -52,15 +52,15 @@ public final class ObjectForm {
       object.withObject("/status");
     }
     metadata(object);
-    HealthForm.normalize(type, object, version);
+    HealthNormalization.normalize(type, object, version);
     return object;
   }
 
   /**
    * Returns a copy in this form of what a client sent.
    *
-   * @throws MalformedException if it is not an object of the type, or has a time in another form
-   *     than a real server reads
+   * @throws MalformedContentException if it is not an object of the type, or has a time in another
+   *     form than a real server reads
    */
   public static ObjectNode ofClient(ResourceType type, JsonNode given, KubernetesVersion version) {
     ObjectNode object = of(type, given, version);
@@ -69,7 +69,7 @@ public final class ObjectForm {
       if (isEventOrLease(type)
           && time.isTextual()
           && !MICRO_TIME.matcher(time.asText()).matches()) {
-        throw new MalformedException(
+        throw new MalformedContentException(
             path
                 + " must be a time with microseconds, such as 2026-01-01T00:00:00.000000Z: "
                 + time);
@@ -84,7 +84,7 @@ public final class ObjectForm {
 
   private static void requireObject(JsonNode node, String what) {
     if (!node.isObject() && !node.isMissingNode()) {
-      throw new MalformedException("expected " + what + ", got " + node);
+      throw new MalformedContentException("expected " + what + ", got " + node);
     }
   }
 
@@ -95,7 +95,7 @@ public final class ObjectForm {
         .removeIf(member -> member.getValue().isEmpty() && member.getValue().isContainerNode());
     for (String field : IDENTITY) {
       if (metadata.has(field) && !metadata.path(field).isTextual()) {
-        throw new MalformedException("metadata." + field + " must be a string");
+        throw new MalformedContentException("metadata." + field + " must be a string");
       }
     }
   }

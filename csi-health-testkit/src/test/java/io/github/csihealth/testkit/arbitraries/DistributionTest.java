@@ -18,17 +18,17 @@ import net.jqwik.api.statistics.StatisticsReport;
 
 /** Boundary cases stay frequent. The seeds are fixed so that chance cannot fail a build. */
 @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
-class CoverageTest {
+class DistributionTest {
 
   @Property(tries = 500, seed = "1")
-  void volumes(@ForAll HealthArbitraries.VolumeUpdate update) {
+  void volumeUpdatesCoverEachKindOfChange(@ForAll HealthArbitraries.VolumeUpdate update) {
     coverStatus(update.stored());
     coverSteps(
         update.stored().conditions(), update.reported(), update.stored().diff(update.report()));
   }
 
   @Property(tries = 500, seed = "1")
-  void storage(@ForAll HealthArbitraries.StorageUpdate update) {
+  void storageUpdatesCoverEachKindOfChange(@ForAll HealthArbitraries.StorageUpdate update) {
     var stored = update.stored().conditions().stream().map(c -> c.since(null)).toList();
     coverStatus(update.stored());
     coverSteps(stored, update.reported(), update.stored().diff(update.report()));
@@ -39,7 +39,8 @@ class CoverageTest {
   }
 
   @Property(tries = 300, seed = "1")
-  void invalidResponses(@ForAll @Invalid NodeGetVolumeHealthResponse response) {
+  void invalidResponsesCoverEachKindOfDefect(
+      @ForAll @Invalid NodeGetVolumeHealthResponse response) {
     VolumeHealth health = response.getVolumeHealth();
     often(5, "no volume_health", !response.hasVolumeHealth());
     often(5, "no ID", response.hasVolumeHealth() && health.getVolumeId().isEmpty());

@@ -3,13 +3,13 @@ package io.github.csihealth.testkit.internal.apiserver.rules;
 import java.util.regex.Pattern;
 
 /** The forms of names in Kubernetes. */
-final class Names {
+final class NameValidation {
   private static final Pattern SUBDOMAIN =
       Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
   private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?");
   private static final int MAX_LABEL = 63;
 
-  private Names() {}
+  private NameValidation() {}
 
   /** Whether a text is a DNS subdomain, as the names of objects must be. */
   static boolean isSubdomain(String name) {

@@ -16,8 +16,8 @@ import net.jqwik.api.Tuple;
  * @param position selects the condition to change
  * @param other the condition to add, or the source of a new message
  */
-record Step<C extends HealthCondition<C>>(
-    Conditions<C> conditions, Kind kind, int position, C other, C unknown) {
+record ConditionEdit<C extends HealthCondition<C>>(
+    ConditionArbitraries<C> conditions, Kind kind, int position, C other, C unknown) {
 
   enum Kind {
     EQUAL,
@@ -30,7 +30,8 @@ record Step<C extends HealthCondition<C>>(
     UNKNOWN
   }
 
-  static <C extends HealthCondition<C>> Arbitrary<Step<C>> any(Conditions<C> conditions) {
+  static <C extends HealthCondition<C>> Arbitrary<ConditionEdit<C>> any(
+      ConditionArbitraries<C> conditions) {
     Arbitrary<Kind> kinds =
         Arbitraries.frequency(
             Tuple.of(2, Kind.EQUAL),
@@ -43,12 +44,12 @@ record Step<C extends HealthCondition<C>>(
             Tuple.of(2, Kind.UNKNOWN));
     return Combinators.combine(
             kinds,
-            Arbitraries.integers().between(0, Conditions.MAX_SIZE - 1),
+            Arbitraries.integers().between(0, ConditionArbitraries.MAX_SIZE - 1),
             conditions.valid(),
             conditions.unrecognized())
         .as(
             (kind, position, other, unknown) ->
-                new Step<C>(conditions, kind, position, other, unknown))
+                new ConditionEdit<C>(conditions, kind, position, other, unknown))
         .withoutEdgeCases();
   }
 
@@ -72,7 +73,7 @@ record Step<C extends HealthCondition<C>>(
         next.set(index, free.isEmpty() ? old : free.get(position % free.size()));
       }
       case ADD -> {
-        if (next.size() < Conditions.MAX_SIZE && isNew(other, stored)) {
+        if (next.size() < ConditionArbitraries.MAX_SIZE && isNew(other, stored)) {
           next.add(position % (next.size() + 1), other);
         }
       }

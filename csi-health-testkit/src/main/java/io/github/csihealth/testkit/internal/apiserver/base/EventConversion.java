@@ -6,7 +6,7 @@ import com.google.common.collect.ImmutableBiMap;
 import java.util.Map;
 
 /** Events have other names for some fields in the group {@code events.k8s.io}. */
-public final class EventForm {
+public final class EventConversion {
   private static final ImmutableBiMap<String, String> NEW_NAMES =
       ImmutableBiMap.of(
           "involvedObject", "regarding",
@@ -17,7 +17,7 @@ public final class EventForm {
           "lastTimestamp", "deprecatedLastTimestamp",
           "count", "deprecatedCount");
 
-  private EventForm() {}
+  private EventConversion() {}
 
   public static boolean isNew(ResourceType type) {
     return type.fullName().equals("events.events.k8s.io");

@@ -20,7 +20,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.AfterContainer;
 
 /** Whatever a driver says, and in whatever order: what is not stored has a reason. */
-class NothingIsLostSilentlyTest {
+class DroppedConditionsTest {
 
   private static final FakeDriver DRIVER = FakeDriver.start();
   private static final List<InMemoryApiServer> SERVERS =
@@ -37,7 +37,8 @@ class NothingIsLostSilentlyTest {
   }
 
   @Property(tries = 100) // Each asks over a socket.
-  void whatHasNoReasonIsStored(@ForAll("histories") List<List<VolumeHealthEntry>> history) {
+  void eachConditionIsStoredOrItsLossIsExplained(
+      @ForAll("histories") List<List<VolumeHealthEntry>> history) {
     SERVERS.forEach(server -> play(history, server));
   }
 
@@ -56,7 +57,7 @@ class NothingIsLostSilentlyTest {
                     .getOrDefault("data", VolumeHealthStatus.ABSENT)
                     .conditions())
             .containsExactlyInAnyOrderElementsOf(
-                said.stream().map(NothingIsLostSilentlyTest::condition).toList());
+                said.stream().map(DroppedConditionsTest::condition).toList());
       }
     }
   }

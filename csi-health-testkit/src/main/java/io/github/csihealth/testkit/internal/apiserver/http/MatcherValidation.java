@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * Refuses names that no request can have, since a test that counts such requests, or lets them
  * fail, would pass whatever the tested code does.
  */
-public final class RequestNames {
+public final class MatcherValidation {
   private static final ImmutableSet<String> VERBS =
       ImmutableSet.of(
           "get", "list", "watch", "create", "update", "patch", "delete", "deletecollection");
@@ -38,7 +38,7 @@ public final class RequestNames {
 
   private static final Pattern RESOURCE = Pattern.compile("[a-z0-9-]*(\\.[a-z0-9.-]+)?");
 
-  private RequestNames() {}
+  private MatcherValidation() {}
 
   public static void requireVerb(String verb) {
     if (!VERBS.contains(Ascii.toLowerCase(verb))) {

@@ -15,14 +15,14 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
 
 /** Generates stored health: conditions with transition times. */
-final class Statuses {
+final class StatusArbitraries {
 
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
-  private Statuses() {}
+  private StatusArbitraries() {}
 
   static <C extends HealthCondition<C>> Arbitrary<List<C>> accepted(
-      Conditions<C> conditions, KubernetesVersion version) {
+      ConditionArbitraries<C> conditions, KubernetesVersion version) {
     if (version == KubernetesVersion.V1_37) {
       return conditions.lists();
     }
@@ -34,7 +34,8 @@ final class Statuses {
   }
 
   /** A status cannot hold duplicates. */
-  static <C extends HealthCondition<C>> Arbitrary<List<C>> rejected(Conditions<C> conditions) {
+  static <C extends HealthCondition<C>> Arbitrary<List<C>> rejected(
+      ConditionArbitraries<C> conditions) {
     return Arbitraries.frequencyOf(
         Tuple.of(3, conditions.withInvalidCondition()), Tuple.of(1, conditions.tooMany()));
   }

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Calls a driver, and notices what its answers have to do with secrets. */
-final class Caller {
+final class DriverClient {
 
   /** Shorter secrets may be in an answer by chance. */
   private static final int MIN_SECRET_LENGTH = 8;
@@ -33,7 +33,7 @@ final class Caller {
   /** An answer that asks for secrets, if none are given. */
   private @Nullable Answer<?> wantsSecrets;
 
-  Caller(DriverConformance driver) {
+  DriverClient(DriverConformance driver) {
     this.driver = driver;
     this.secrets = new HashMap<>(driver.secrets);
   }

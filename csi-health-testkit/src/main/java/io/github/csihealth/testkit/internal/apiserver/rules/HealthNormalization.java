@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
-import io.github.csihealth.testkit.internal.apiserver.base.MalformedException;
+import io.github.csihealth.testkit.internal.apiserver.base.MalformedContentException;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * Health as an API server stores it: unknown fields and empty lists are gone, and times are in UTC
  * without fractions of a second.
  */
-final class HealthForm {
+final class HealthNormalization {
   private static final DateTimeFormatter RFC_3339 =
       new DateTimeFormatterBuilder()
           .appendPattern("uuuu-MM-dd'T'HH:mm:ss")
@@ -37,7 +37,7 @@ final class HealthForm {
   private final String path;
   private final ObjectNode stored = Json.object();
 
-  private HealthForm(JsonNode given, String path) {
+  private HealthNormalization(JsonNode given, String path) {
     this.given = given.isNull() ? Json.object() : require(given, ObjectNode.class, path);
     this.path = path;
   }
@@ -45,18 +45,18 @@ final class HealthForm {
   /**
    * Brings the health in an object's status into this form.
    *
-   * @throws MalformedException if a value is of a wrong type
+   * @throws MalformedContentException if a value is of a wrong type
    */
   static void normalize(ResourceType type, ObjectNode object, KubernetesVersion version) {
     if (!object.path("status").has(type.healthField(version))) {
       return;
     }
-    HealthForm status = new HealthForm(object.path("status"), "status");
+    HealthNormalization status = new HealthNormalization(object.path("status"), "status");
     switch (type.healthField(version)) {
-      case "healthStatus" -> status.object("healthStatus", HealthForm::volumeHealth);
-      case "volumeHealth" -> status.list("volumeHealth", HealthForm::podVolume);
-      case "volumeStatuses" -> status.list("volumeStatuses", HealthForm::podVolumeStatus);
-      case "storageHealth" -> status.list("storageHealth", HealthForm::driver);
+      case "healthStatus" -> status.object("healthStatus", HealthNormalization::volumeHealth);
+      case "volumeHealth" -> status.list("volumeHealth", HealthNormalization::podVolume);
+      case "volumeStatuses" -> status.list("volumeStatuses", HealthNormalization::podVolumeStatus);
+      case "storageHealth" -> status.list("storageHealth", HealthNormalization::driver);
       default -> {}
     }
     status.given.remove(type.healthField(version));
@@ -70,7 +70,7 @@ final class HealthForm {
 
   private void podVolumeStatus() {
     text("name");
-    object("healthStatus", HealthForm::volumeHealth);
+    object("healthStatus", HealthNormalization::volumeHealth);
     optionalText("hostPhase");
   }
 
@@ -99,19 +99,20 @@ final class HealthForm {
         });
   }
 
-  private void object(String field, Consumer<HealthForm> fields) {
+  private void object(String field, Consumer<HealthNormalization> fields) {
     if (given.hasNonNull(field)) {
       stored.set(field, stored(given.path(field), path + "." + field, fields));
     }
   }
 
-  private static ObjectNode stored(JsonNode given, String path, Consumer<HealthForm> fields) {
-    HealthForm form = new HealthForm(given, path);
+  private static ObjectNode stored(
+      JsonNode given, String path, Consumer<HealthNormalization> fields) {
+    HealthNormalization form = new HealthNormalization(given, path);
     fields.accept(form);
     return form.stored;
   }
 
-  private void list(String field, Consumer<HealthForm> fieldsOfEntry) {
+  private void list(String field, Consumer<HealthNormalization> fieldsOfEntry) {
     if (!given.hasNonNull(field)) {
       return;
     }
@@ -128,7 +129,7 @@ final class HealthForm {
   private void text(String field) {
     JsonNode value = given.path(field);
     if (given.hasNonNull(field) && !value.isTextual()) {
-      throw new MalformedException(path + "." + field + " must be a string: " + value);
+      throw new MalformedContentException(path + "." + field + " must be a string: " + value);
     }
     stored.put(field, value.isTextual() ? value.textValue() : "");
   }
@@ -151,14 +152,15 @@ final class HealthForm {
       Instant time = RFC_3339.parse(text, Instant::from).truncatedTo(ChronoUnit.SECONDS);
       stored.put(field, time.equals(ZERO_TIME) ? null : time.toString());
     } catch (DateTimeException e) {
-      throw new MalformedException(path + "." + field + " must be an RFC 3339 time: " + text);
+      throw new MalformedContentException(
+          path + "." + field + " must be an RFC 3339 time: " + text);
     }
   }
 
   private static <T extends JsonNode> T require(JsonNode node, Class<T> type, String path) {
     if (!type.isInstance(node)) {
       String expected = type == ObjectNode.class ? "an object" : "a list";
-      throw new MalformedException(path + " must be " + expected + ": " + node);
+      throw new MalformedContentException(path + " must be " + expected + ": " + node);
     }
     return type.cast(node);
   }

@@ -18,7 +18,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
 
 /** Decides what is random about a cluster; {@link ClusterObjects} writes the objects. */
-final class Clusters {
+final class ClusterGenerator {
 
   /** How a claim and its volume are bound to each other. */
   enum Binding {
@@ -60,7 +60,7 @@ final class Clusters {
 
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
-  private Clusters() {}
+  private ClusterGenerator() {}
 
   static Arbitrary<TestCluster> clusters() {
     return Combinators.combine(

@@ -6,11 +6,11 @@ import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthStatus;
 
 /** Tells in a line what a failed test needs to show. */
-final class Lines {
+final class Summaries {
 
   private static final int MAX_LENGTH = 120;
 
-  private Lines() {}
+  private Summaries() {}
 
   /** Such as {@code shop/data-db-0: [Degraded/ReplicaDown] since 2026-01-01T00:00:00Z}. */
   static String of(Claim claim) {

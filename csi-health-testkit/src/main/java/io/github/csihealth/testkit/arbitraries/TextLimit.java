@@ -5,14 +5,14 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Tuple;
 
 /** Generates reasons and messages up to, and just beyond, a size limit in bytes. */
-enum Limits {
+enum TextLimit {
   KUBERNETES(256, 1024),
   CSI(128, 128);
 
   private final int reasonBytes;
   private final int messageBytes;
 
-  Limits(int reasonBytes, int messageBytes) {
+  TextLimit(int reasonBytes, int messageBytes) {
     this.reasonBytes = reasonBytes;
     this.messageBytes = messageBytes;
   }

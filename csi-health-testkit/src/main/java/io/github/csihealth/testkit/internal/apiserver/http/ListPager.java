@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.UUID;
 
 /** Lists objects, in pages if the client wants them. All pages show the state of the first. */
-final class Lists {
+final class ListPager {
   private final ObjectStore store;
   // What is left of a list, by the token for the next page.
   private final Cache<String, ObjectStore.Snapshot> rests =
@@ -20,7 +20,7 @@ final class Lists {
 
   volatile boolean hasShortPages;
 
-  Lists(ObjectStore store) {
+  ListPager(ObjectStore store) {
     this.store = store;
   }
 

@@ -32,7 +32,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /** The volumes of one trial: existing ones, or new ones that are deleted at its end. */
-final class Volumes {
+final class TrialVolumes {
 
   private static final VolumeCapability MOUNTED =
       VolumeCapability.newBuilder()
@@ -51,7 +51,7 @@ final class Volumes {
 
   private int used;
 
-  Volumes(Trial trial) {
+  TrialVolumes(Trial trial) {
     this.trial = trial;
   }
 

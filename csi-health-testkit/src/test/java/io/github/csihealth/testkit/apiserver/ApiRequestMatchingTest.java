@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A test that counts requests which cannot be would pass whatever the tested code does. */
-class RequestNamesTest {
+class ApiRequestMatchingTest {
 
   @ParameterizedTest
   @CsvSource({

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class StoredHealthTest {
+class SetHealthTest {
   private static final Instant SINCE = Instant.parse("2026-01-01T00:00:00Z");
   private static final VolumeHealthCondition SLOW =
       new VolumeHealthCondition(DEGRADED, "Slow", "2 s for a write");

@@ -21,20 +21,20 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Stores health where Kubernetes itself does. Only a kubelet v1.38 stores healthy. */
-public final class StoredHealth {
+public final class HealthSetter {
   private final Writes writes;
   private final InstantSource clock;
   private final KubernetesVersion version;
   private final DriverRegistrar registrar;
 
-  public StoredHealth(ObjectStore store, Writes writes, InstantSource clock) {
+  public HealthSetter(ObjectStore store, Writes writes, InstantSource clock) {
     this.registrar = new DriverRegistrar(store, writes);
     this.writes = writes;
     this.clock = clock;
     this.version = writes.version();
   }
 
-  public void ofClaim(ObjectKey claim, Instant since, List<VolumeHealthCondition> conditions) {
+  public void setOnClaim(ObjectKey claim, Instant since, List<VolumeHealthCondition> conditions) {
     var health = new VolumeHealthStatus(conditions, since);
     write(
         claim,
@@ -46,7 +46,7 @@ public final class StoredHealth {
         });
   }
 
-  public void ofPod(
+  public void setOnPod(
       ObjectKey pod, String volume, Instant since, List<VolumeHealthCondition> conditions) {
     var health = new VolumeHealthStatus(conditions, since, version != V1_37);
     ObjectNode entry =
@@ -56,7 +56,7 @@ public final class StoredHealth {
     write(pod, status -> replaceEntry(status, pod.type().healthField(version), volume, entry));
   }
 
-  public void ofNode(ObjectKey csiNode, String driver, List<StorageHealthCondition> given) {
+  public void setOnNode(ObjectKey csiNode, String driver, List<StorageHealthCondition> given) {
     var conditions = given.stream().map(this::withTime).toList();
     var health = new StorageHealthStatus(conditions, version != V1_37, clock.instant());
     ObjectNode entry =

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** The pods of a node, with the health that the kubelet wants them to have. */
-final class Pods {
+final class PodStatuses {
 
   private static final Set<String> ENDED = Set.of("Succeeded", "Failed");
 
@@ -34,7 +34,7 @@ final class Pods {
   private final VolumePaths paths;
   private final Map<String, State> pods = new HashMap<>();
 
-  Pods(String node, ApiCalls api, InstantSource clock, VolumePaths paths) {
+  PodStatuses(String node, ApiCalls api, InstantSource clock, VolumePaths paths) {
     this.node = node;
     this.api = api;
     this.clock = clock;

@@ -9,44 +9,44 @@ import java.util.List;
  * @param reason a constant of the Kubernetes API, such as {@code FieldValueInvalid}
  * @param field the path, such as {@code status.healthStatus.healthConditions[0].reason}
  */
-public record Cause(String reason, String field, String message) {
+public record StatusCause(String reason, String field, String message) {
 
-  public static Cause required(String field) {
-    return new Cause("FieldValueRequired", field, "Required value");
+  public static StatusCause required(String field) {
+    return new StatusCause("FieldValueRequired", field, "Required value");
   }
 
-  public static Cause invalid(String field, String value, String rule) {
-    return new Cause(
+  public static StatusCause invalid(String field, String value, String rule) {
+    return new StatusCause(
         "FieldValueInvalid", field, "Invalid value: " + Json.quote(value) + ": " + rule);
   }
 
   /** As v1.38 words it, without the value. */
-  public static Cause immutable(String field) {
-    return new Cause("FieldValueInvalid", field, "Invalid value: null: field is immutable");
+  public static StatusCause immutable(String field) {
+    return new StatusCause("FieldValueInvalid", field, "Invalid value: null: field is immutable");
   }
 
-  public static Cause notFound(String field, String value) {
-    return new Cause("FieldValueNotFound", field, "Not found: " + Json.quote(value));
+  public static StatusCause notFound(String field, String value) {
+    return new StatusCause("FieldValueNotFound", field, "Not found: " + Json.quote(value));
   }
 
-  public static Cause duplicate(String field, String key) {
-    return new Cause("FieldValueDuplicate", field, "Duplicate value: " + Json.quote(key));
+  public static StatusCause duplicate(String field, String key) {
+    return new StatusCause("FieldValueDuplicate", field, "Duplicate value: " + Json.quote(key));
   }
 
-  public static Cause notSupported(String field, String value, List<String> supported) {
-    return new Cause(
+  public static StatusCause notSupported(String field, String value, List<String> supported) {
+    return new StatusCause(
         "FieldValueNotSupported",
         field,
         "Unsupported value: " + Json.quote(value) + ": supported values: " + supported);
   }
 
-  public static Cause tooLong(String field, int maxBytes) {
-    return new Cause(
+  public static StatusCause tooLong(String field, int maxBytes) {
+    return new StatusCause(
         "FieldValueTooLong", field, "Too long: may not be more than " + maxBytes + " bytes");
   }
 
-  public static Cause tooMany(String field, int actual, int max) {
-    return new Cause(
+  public static StatusCause tooMany(String field, int actual, int max) {
+    return new StatusCause(
         "FieldValueTooMany",
         field,
         "Too many: " + actual + ": must have at most " + max + " items");

@@ -33,7 +33,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 
 /** What a fake driver answers as long as the test sets no other answers. */
-final class GoodDriver {
+final class DefaultResponses {
 
   private static final String TOKEN = "after:";
 

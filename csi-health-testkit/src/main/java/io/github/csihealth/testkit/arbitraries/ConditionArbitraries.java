@@ -27,21 +27,21 @@ import net.jqwik.api.Tuple;
  * @param withEachStatus copies a condition once for each recognized status
  * @param unknown creates a condition with this unrecognized status
  */
-record Conditions<C extends HealthCondition<C>>(
-    Limits limits,
+record ConditionArbitraries<C extends HealthCondition<C>>(
+    TextLimit limits,
     Arbitrary<C> templates,
     Function<C, List<C>> withEachStatus,
     Function<String, C> unknown) {
 
   static final int MAX_SIZE = 16;
 
-  static Conditions<VolumeHealthCondition> volume(Limits limits) {
+  static ConditionArbitraries<VolumeHealthCondition> volume(TextLimit limits) {
     var statuses =
         List.of(
             VolumeHealthStatusType.DEGRADED,
             VolumeHealthStatusType.INACCESSIBLE,
             VolumeHealthStatusType.DATA_LOSS);
-    return new Conditions<VolumeHealthCondition>(
+    return new ConditionArbitraries<VolumeHealthCondition>(
         limits,
         Arbitraries.of(statuses).map(status -> new VolumeHealthCondition(status, "", "")),
         c ->
@@ -51,11 +51,11 @@ record Conditions<C extends HealthCondition<C>>(
         text -> new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "Unplugged", "", text));
   }
 
-  static Conditions<StorageHealthCondition> storage(Limits limits) {
+  static ConditionArbitraries<StorageHealthCondition> storage(TextLimit limits) {
     var statuses =
         List.of(
             StorageHealthStatusType.STORAGE_DEGRADED, StorageHealthStatusType.STORAGE_UNREACHABLE);
-    return new Conditions<StorageHealthCondition>(
+    return new ConditionArbitraries<StorageHealthCondition>(
         limits,
         Arbitraries.of(statuses.stream().flatMap(status -> withModes(status, limits)).toList()),
         c ->
@@ -72,14 +72,14 @@ record Conditions<C extends HealthCondition<C>>(
 
   /** Half have no modes. CSI has both modes or neither; Kubernetes also allows just one. */
   private static Stream<StorageHealthCondition> withModes(
-      StorageHealthStatusType status, Limits limits) {
+      StorageHealthStatusType status, TextLimit limits) {
     var scoped = new ArrayList<StorageHealthCondition>();
     for (AccessMode access : EnumSet.complementOf(EnumSet.of(AccessMode.UNKNOWN))) {
       for (VolumeMode mode : List.of(VolumeMode.FILESYSTEM, VolumeMode.BLOCK)) {
         scoped.add(new StorageHealthCondition(status, "", "", access, mode, null));
       }
     }
-    if (limits == Limits.KUBERNETES) {
+    if (limits == TextLimit.KUBERNETES) {
       scoped.add(
           new StorageHealthCondition(status, "", "", AccessMode.READ_WRITE_MANY, null, null));
       scoped.add(new StorageHealthCondition(status, "", "", null, VolumeMode.BLOCK, null));
@@ -100,7 +100,7 @@ record Conditions<C extends HealthCondition<C>>(
             unrecognized()));
   }
 
-  /** {@link Responses} sends a numeric status as that enum number. */
+  /** {@link ResponseArbitraries} sends a numeric status as that enum number. */
   Arbitrary<C> unrecognized() {
     return Arbitraries.of("Melted", "0", "4", "-1").map(unknown);
   }
@@ -120,7 +120,9 @@ record Conditions<C extends HealthCondition<C>>(
 
   /** The invalid condition is first, because a status keeps the first of each key. */
   Arbitrary<List<C>> withInvalidCondition() {
-    return Combinators.combine(invalid(), few(0)).as(Conditions::prepend).withoutEdgeCases();
+    return Combinators.combine(invalid(), few(0))
+        .as(ConditionArbitraries::prepend)
+        .withoutEdgeCases();
   }
 
   Arbitrary<List<C>> withDuplicate() {
@@ -142,7 +144,7 @@ record Conditions<C extends HealthCondition<C>>(
   }
 
   private Arbitrary<List<C>> few(int min) {
-    return valid().list().ofMinSize(min).ofMaxSize(3).map(Conditions::distinct);
+    return valid().list().ofMinSize(min).ofMaxSize(3).map(ConditionArbitraries::distinct);
   }
 
   private List<C> resize(int size, List<C> list) {
