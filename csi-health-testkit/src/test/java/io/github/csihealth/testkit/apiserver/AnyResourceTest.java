@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What an operator that acts on health also touches. */
-public class AnyResourceTest extends ServerFixture {
+class AnyResourceTest extends ServerFixture {
   private static final String JOBS = "/apis/batch/v1/namespaces/shop/jobs";
   private static final String WIDGETS = "/apis/example.com/v1/namespaces/shop/widgets";
 
@@ -33,7 +33,7 @@ public class AnyResourceTest extends ServerFixture {
   @Test
   void customResourcesAreServedAsTheirDefinitionSays() {
     assertThat(rest.get(WIDGETS).code()).isEqualTo(404);
-    server.create(definition());
+    server.create(WidgetCrd.JSON);
 
     Rest.Answer created =
         rest.post(
@@ -52,18 +52,6 @@ public class AnyResourceTest extends ServerFixture {
     assertThat(server.get("Widget", "shop", "w").orElseThrow()).contains("\"status\":{\"size\":1}");
     assertThat(rest.get("/apis/example.com").json().at("/preferredVersion/version").asText())
         .isEqualTo("v1");
-  }
-
-  public static String definition() {
-    return """
-        {"kind": "CustomResourceDefinition", "metadata": {"name": "widgets.example.com"},
-         "spec": {"group": "example.com", "scope": "Namespaced",
-           "names": {"plural": "widgets", "kind": "Widget", "shortNames": ["wd"]},
-           "versions": [
-             {"name": "v1", "served": true, "storage": true, "subresources": {"status": {},
-               "scale": {"specReplicasPath": ".spec.size", "statusReplicasPath": ".status.size"}}},
-             {"name": "v1beta1", "served": true, "storage": false}]}}
-        """;
   }
 
   @Test
@@ -91,7 +79,7 @@ public class AnyResourceTest extends ServerFixture {
 
   @Test
   void workloadsAreScaled() {
-    server.create(definition());
+    server.create(WidgetCrd.JSON);
     server.create("{'kind': 'Widget', 'metadata': {'name': 'w'}}".replace('\'', '"'));
     server.create(
         """

@@ -3,9 +3,9 @@ package io.github.csihealth.testkit.apiserver.real;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.csihealth.testkit.apiserver.AnyResourceTest;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.apiserver.WidgetCrd;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class KubectlRealTest {
       server.create("{\"kind\": \"Node\", \"metadata\": {\"name\": \"n-1\"}}");
       server.create(
           "{\"kind\": \"StatefulSet\", \"metadata\": {\"name\": \"db\"}, \"spec\": {\"replicas\": 3}}");
-      server.create(AnyResourceTest.definition());
+      server.create(WidgetCrd.JSON);
 
       assertThat(kubectl("get", "sts", "--output=name")).isEqualTo("statefulset.apps/db\n");
       assertThat(kubectl("get", "all", "--output=name")).isEqualTo("statefulset.apps/db\n");
