@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import io.grpc.Channel;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DriverConformance {
 
-  private static final List<Rule> RULES =
+  private static final List<Rule> HEALTH_RULES =
       Stream.of(
               IdentityRules.RULES,
               ReportRules.of(HealthCall.GET),
@@ -38,8 +38,7 @@ public final class DriverConformance {
               VolumeRules.of(HealthCall.NODE),
               VolumeRules.OF_PATHS,
               ReportRules.of(HealthCall.STORAGE),
-              CallRules.RULES,
-              List.of(ListRules.OLD_TOKEN))
+              CallRules.RULES)
           .flatMap(List::stream)
           .toList();
 
@@ -140,14 +139,19 @@ public final class DriverConformance {
   }
 
   static List<Rule> rules() {
-    return RULES;
+    return rules(List.of());
+  }
+
+  /** The health rules, then the given ones, and last the rule that crashes some drivers. */
+  private static List<Rule> rules(List<Rule> additional) {
+    var rules = new ArrayList<>(HEALTH_RULES);
+    rules.addAll(additional);
+    rules.add(ListRules.OLD_TOKEN);
+    return rules;
   }
 
   Stream<Rule> selectedRules() {
-    return checksVolumeConditions
-        ? Stream.concat(RULES.stream(), LegacyRules.RULES.stream())
-            .sorted(Comparator.comparing(ListRules.OLD_TOKEN::equals))
-        : RULES.stream();
+    return rules(checksVolumeConditions ? LegacyRules.RULES : List.of()).stream();
   }
 
   RuleResult check(Rule rule) {

@@ -59,9 +59,14 @@ record LegacyConditionRules(LegacyCall call) {
       return;
     }
     // CSI has the controller and the node report from different perspectives.
-    throw NODE.isOffered(trial) && new LegacyConditionRules(NODE).seesAFault(trial)
-        ? seenOnlyBy(NODE)
-        : failed("the volume has a fault, but is reported as normal");
+    if (isOfferedAndSeesAFault(NODE, trial)) {
+      throw seenOnlyBy(NODE);
+    }
+    throw failed("the volume has a fault, but is reported as normal");
+  }
+
+  private static boolean isOfferedAndSeesAFault(LegacyCall other, Trial trial) throws Exception {
+    return other.isOffered(trial) && new LegacyConditionRules(other).seesAFault(trial);
   }
 
   private boolean seesAFault(Trial trial) throws Exception {
@@ -117,16 +122,18 @@ record LegacyConditionRules(LegacyCall call) {
   private LegacyCondition abnormal(Trial trial, String volumeId) throws Exception {
     LegacyCondition condition = condition(trial, volumeId);
     if (!condition.abnormal()) {
-      for (LegacyCall other : LegacyCall.values()) {
-        if (other != call
-            && other.isOffered(trial)
-            && new LegacyConditionRules(other).seesAFault(trial)) {
-          throw seenOnlyBy(other);
-        }
-      }
-      throw unseen();
+      throw whyNotReported(trial);
     }
     return condition;
+  }
+
+  private RuleEndedException whyNotReported(Trial trial) throws Exception {
+    for (LegacyCall other : LegacyCall.values()) {
+      if (other != call && isOfferedAndSeesAFault(other, trial)) {
+        return seenOnlyBy(other);
+      }
+    }
+    return unseen();
   }
 
   private LegacyCondition degraded(Trial trial, String volumeId) throws Exception {

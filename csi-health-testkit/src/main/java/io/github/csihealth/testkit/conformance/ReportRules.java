@@ -6,7 +6,6 @@ import static io.github.csihealth.testkit.conformance.RuleEndedException.seenOnl
 import static io.github.csihealth.testkit.conformance.RuleEndedException.unseen;
 
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Maps;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +14,11 @@ import java.util.Map;
 /** What every health call has to report about a fault. */
 final class ReportRules {
 
-  /** What Kubernetes needs instead, by a part of the problem that the model reports. */
-  private static final Map<String, String> NEEDS =
+  /**
+   * What Kubernetes requires, by the prefix of the model's problem text. {@code ReportRulesTest}
+   * checks that each prefix still matches.
+   */
+  private static final Map<String, String> REQUIREMENTS =
       ImmutableMap.of(
           "unknown status", "statuses and modes that csi.proto defines, other than 0",
           "invalid reason",
@@ -100,15 +102,23 @@ final class ReportRules {
   private void reportsWhatKubernetesCanStore(Trial trial) throws Exception {
     for (Report report : adverseReports(trial)) {
       if (!report.problems().isEmpty()) {
-        Map<String, String> needs =
-            Maps.filterKeys(
-                NEEDS,
-                start -> report.problems().stream().anyMatch(problem -> problem.startsWith(start)));
         throw failed(
             "it reports %s, but Kubernetes needs %s"
-                .formatted(report, String.join("; ", (needs.isEmpty() ? NEEDS : needs).values())));
+                .formatted(report, String.join("; ", unmetRequirements(report))));
       }
     }
+  }
+
+  /** Returns the requirements that a report's problems name, or all if they name none. */
+  static List<String> unmetRequirements(Report report) {
+    var unmet = new ArrayList<String>();
+    REQUIREMENTS.forEach(
+        (prefix, requirement) -> {
+          if (report.problems().stream().anyMatch(problem -> problem.startsWith(prefix))) {
+            unmet.add(requirement);
+          }
+        });
+    return unmet.isEmpty() ? List.copyOf(REQUIREMENTS.values()) : unmet;
   }
 
   private void reportsShortTexts(Trial trial) throws Exception {
@@ -152,15 +162,16 @@ final class ReportRules {
   private List<Report> adverseReports(Trial trial, String volumeId) throws RuleEndedException {
     List<Report> reports = trial.reports(call, volumeId);
     if (isHealthy(reports)) {
-      throw call == HealthCall.NODE
-          ? whyNotOnTheNode(trial, volumeId)
-          : inconclusive("the fault is not reported");
+      throw whyNotReported(trial, volumeId);
     }
     return reports;
   }
 
-  private static RuleEndedException whyNotOnTheNode(Trial trial, String volumeId)
+  private RuleEndedException whyNotReported(Trial trial, String volumeId)
       throws RuleEndedException {
+    if (call != HealthCall.NODE) {
+      return inconclusive("the fault is not reported");
+    }
     for (HealthCall other : List.of(HealthCall.GET, HealthCall.LIST)) {
       if (trial.offers(other) && !isHealthy(trial.reports(other, volumeId))) {
         return seenOnlyBy(other);

@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.contract;
 
+import static io.github.csihealth.testkit.apiserver.ApiRequest.ANY;
+
 import com.google.common.base.Stopwatch;
 import io.github.csihealth.testkit.contract.Violation.Symptom;
 import io.github.csihealth.testkit.driver.RecordedCall;
@@ -150,10 +152,7 @@ final class ControllerRunner {
         throw new Violation(rule, "the controller writes PVCs as protobuf", Symptom.STANDSTILL);
       }
       // An informer needs real time, even in a stepped controller.
-      hasWatched =
-          hasWatched
-              || environment.server.requests().stream()
-                  .anyMatch(request -> request.verb().equals("watch"));
+      hasWatched = hasWatched || environment.server.requestCount("watch", ANY, ANY) > 0;
       boolean needsRealTime = hasWatched || !environment.isTimeSimulated();
       if (round >= MAX_SIMULATED_POLLS
           && (!needsRealTime || elapsed.elapsed().compareTo(limit) > 0)) {
