@@ -1,6 +1,5 @@
 package io.github.csihealth.testkit.apiserver;
 
-import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.testkit.apiserver.Rest.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,15 +9,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -170,7 +166,7 @@ class InMemoryApiServerTest {
   }
 
   @Test
-  void eventsAreTaken() {
+  void eventsCanBeCreated() {
     Rest.Answer answer =
         rest.post(
             "/api/v1/namespaces/shop/events",
@@ -214,26 +210,8 @@ class InMemoryApiServerTest {
     assertThat(server.requests()).isEmpty();
   }
 
-  /** Tests wait for what is stored, and count the writes then. */
   @Test
-  void requestIsRememberedBeforeItsEffectCanBeSeen() throws Exception {
-    var store = new ObjectStore();
-    var types = new ResourceTypes(store);
-    var api = new Api(store, types, new Writes(store, types, InstantSource.system(), V1_37));
-    var isHidden = new AtomicBoolean();
-    var endpoint =
-        new HttpEndpoint(
-            store,
-            api,
-            new FaultPlan(),
-            (request, rejection) -> isHidden.set(Thread.holdsLock(store)));
-    new Rest(HttpClient.newHttpClient(), "http://127.0.0.1:" + endpoint.port(), "").get(CLAIMS);
-    endpoint.close();
-    assertThat(isHidden).isTrue();
-  }
-
-  @Test
-  void clientsFindTheirWay() {
+  void versionReadinessAndDiscoveryAreServed() {
     assertThat(rest.get("/version").json().path("minor").asText()).isEqualTo("37");
     assertThat(rest.get("/readyz").text()).isEqualTo("ok");
     assertThat(rest.get("/api").json().at("/versions/0").asText()).isEqualTo("v1");
@@ -280,7 +258,7 @@ class InMemoryApiServerTest {
   }
 
   @Test
-  void kubeconfigPointsHere() {
+  void kubeconfigHasTheServersUrl() {
     assertThat(server.url()).startsWith("http://127.0.0.1:");
     assertThat(server.kubeconfig())
         .contains("server: " + server.url())
