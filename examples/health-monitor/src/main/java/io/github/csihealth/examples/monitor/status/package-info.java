@@ -1,7 +1,4 @@
-/**
- * The {@code status} command, which shows stored health, and the {@code check} command, which
- * checks local mounts.
- */
+/** The {@code status} command, which shows the stored health of a cluster or a dump. */
 @NullMarked
 package io.github.csihealth.examples.monitor.status;
 

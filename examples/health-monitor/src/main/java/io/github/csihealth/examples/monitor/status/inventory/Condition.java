@@ -1,0 +1,202 @@
+package io.github.csihealth.examples.monitor.status.inventory;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.google.common.base.Ascii;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.CsiNode;
+import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.model.Pod;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.AnnouncedHealth;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One condition of a PVC, pod or CSINode.
+ *
+ * @param part the PV of a PVC, the volume of a pod, or the driver of a CSINode
+ * @param place status, annotation, vsphere, csi-addons, event, or agent for a node agent's Lease
+ * @param node the reporting node, for csi-addons; otherwise empty
+ * @param time the {@code lastTransitionTime}, or when an Event was last seen
+ */
+public record Condition(
+    Kind kind,
+    String namespace,
+    String name,
+    String part,
+    HealthCondition<?> value,
+    String place,
+    String node,
+    @Nullable Instant time) {
+
+  static final String STATUS = "status";
+  public static final String EVENT = "event";
+  public static final String AGENT = "agent";
+
+  public static final Comparator<Condition> WORST_FIRST =
+      Comparator.comparing(Condition::severity)
+          .thenComparing(condition -> condition.kind == Kind.NODE);
+
+  public static List<Condition> storedIn(Claim claim) {
+    var all = new ArrayList<Condition>();
+    claim
+        .healthByPlace()
+        .forEach((place, health) -> all.addAll(of(claim, health, nameOf(place), "")));
+    claim.nodeHealth().forEach((node, health) -> all.addAll(of(claim, health, "csi-addons", node)));
+    return all;
+  }
+
+  public static List<Condition> storedIn(Pod pod) {
+    var all = new ArrayList<Condition>();
+    pod.volumeHealth().forEach((volume, health) -> all.addAll(of(pod, volume, health, STATUS)));
+    pod.annotatedHealth()
+        .forEach((volume, health) -> all.addAll(of(pod, volume, health, "annotation")));
+    return all;
+  }
+
+  /**
+   * Returns the conditions in a CSINode, except those of drivers that are no longer registered,
+   * which nothing updates.
+   */
+  public static List<Condition> storedIn(CsiNode node) {
+    var all = new ArrayList<Condition>();
+    Maps.filterKeys(node.storageHealth(), node.drivers()::contains)
+        .forEach(
+            (driver, health) ->
+                health
+                    .conditions()
+                    .forEach(value -> all.add(ofBackend(node.name(), driver, value, STATUS))));
+    return all;
+  }
+
+  public static Condition ofBackend(
+      String node, String driver, StorageHealthCondition value, String place) {
+    return new Condition(Kind.NODE, "", node, driver, value, place, "", value.lastTransitionTime());
+  }
+
+  public static Stream<Condition> announcedBy(AnnouncedHealth event, String part) {
+    AnnouncedHealth.Subject subject = event.subject();
+    return event.conditions().stream()
+        .map(
+            value ->
+                new Condition(
+                    Kind.named(subject.kind()).orElseThrow(),
+                    subject.namespace(),
+                    subject.name(),
+                    part,
+                    value,
+                    EVENT,
+                    "",
+                    event.lastSeen()));
+  }
+
+  public static String nameOf(HealthPlace place) {
+    return Ascii.toLowerCase(place.name()).intern();
+  }
+
+  private static List<Condition> of(
+      Claim claim, VolumeHealthStatus health, String place, String node) {
+    return Lists.transform(
+        health.conditions(),
+        value ->
+            new Condition(
+                Kind.CLAIM,
+                claim.namespace(),
+                claim.name(),
+                claim.volumeName(),
+                value,
+                place,
+                node,
+                health.lastTransitionTime()));
+  }
+
+  private static List<Condition> of(
+      Pod pod, String volume, VolumeHealthStatus health, String place) {
+    return Lists.transform(
+        health.conditions(),
+        value ->
+            new Condition(
+                Kind.POD,
+                pod.namespace(),
+                pod.name(),
+                volume,
+                value,
+                place,
+                "",
+                health.lastTransitionTime()));
+  }
+
+  public String status() {
+    return value instanceof StorageHealthCondition storage
+        ? storage.statusText()
+        : ((VolumeHealthCondition) value).statusText();
+  }
+
+  public VolumeHealthStatusType severity() {
+    return value instanceof StorageHealthCondition storage
+        ? storage.status().severity()
+        : ((VolumeHealthCondition) value).status();
+  }
+
+  public boolean isEvent() {
+    return place.equals(EVENT);
+  }
+
+  /**
+   * Deduplicates the conditions of one object: keeps the first of each fault that is recorded in
+   * several places.
+   */
+  public static List<Condition> distinct(Stream<Condition> conditions) {
+    var first = new LinkedHashMap<List<?>, Condition>();
+    conditions.forEach(condition -> first.putIfAbsent(condition.fault(), condition));
+    return List.copyOf(first.values());
+  }
+
+  private List<?> fault() {
+    Object modes =
+        value instanceof StorageHealthCondition storage
+            ? Arrays.asList(storage.accessMode(), storage.volumeMode())
+            : node;
+    return List.of(part, status(), value.reason(), modes);
+  }
+
+  /** The JSON output, without empty fields. */
+  @JsonValue
+  public Map<String, String> fields() {
+    var fields = new LinkedHashMap<String, String>();
+    fields.put("kind", kind.text);
+    fields.put("namespace", namespace);
+    fields.put("name", name);
+    fields.put(kind == Kind.NODE ? "driver" : "volume", part);
+    fields.put("status", status());
+    fields.put("reason", value.reason());
+    fields.put("message", value.message());
+    fields.put("place", place);
+    fields.put("node", node);
+    if (value instanceof StorageHealthCondition storage) {
+      Optional.ofNullable(storage.accessMode())
+          .ifPresent(mode -> fields.put("accessMode", mode.value()));
+      Optional.ofNullable(storage.volumeMode())
+          .ifPresent(mode -> fields.put("volumeMode", mode.value()));
+    }
+    fields.put(isEvent() ? "lastSeen" : "lastTransitionTime", Objects.toString(time, ""));
+    fields.put("nextStep", NextSteps.of(value.reason()));
+    fields.values().removeIf(String::isEmpty);
+    return fields;
+  }
+}

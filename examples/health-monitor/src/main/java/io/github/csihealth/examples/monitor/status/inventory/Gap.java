@@ -1,0 +1,87 @@
+package io.github.csihealth.examples.monitor.status.inventory;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * A gap in the report: something that could not be determined.
+ *
+ * @param text the message, with the first few subjects and the next step
+ * @param subjects all affected objects
+ */
+public record Gap(Cause cause, String text, List<Subject> subjects) {
+
+  public static final int MAX_NAMES = 3;
+
+  /**
+   * An object that a gap affects.
+   *
+   * @param message details about this object alone; may be empty
+   */
+  public record Subject(Kind kind, String namespace, String name, String message) {
+
+    public Subject(Kind kind, String namespace, String name) {
+      this(kind, namespace, name, "");
+    }
+
+    public static Subject of(ClaimEntry entry) {
+      return new Subject(Kind.CLAIM, entry.claim().namespace(), entry.claim().name());
+    }
+
+    public static Subject of(Condition condition) {
+      return new Subject(condition.kind(), condition.namespace(), condition.name());
+    }
+
+    public Subject with(String message) {
+      return new Subject(kind, namespace, name, message);
+    }
+
+    public String fullName() {
+      return namespace.isEmpty() ? name : namespace + "/" + name;
+    }
+  }
+
+  public static Gap of(Cause cause, String text) {
+    return new Gap(cause, text, List.of());
+  }
+
+  public static Stream<Gap> about(Cause cause, Stream<Subject> subjects) {
+    return about(cause, subjects, cause.text);
+  }
+
+  /** One gap with the names in place of %s; none if there are no subjects. */
+  public static Stream<Gap> about(Cause cause, Stream<Subject> subjects, String text) {
+    List<Subject> all = subjects.distinct().toList();
+    return all.isEmpty()
+        ? Stream.empty()
+        : Stream.of(
+            new Gap(
+                cause, text.replace("%s", firstOf(Lists.transform(all, Subject::fullName))), all));
+  }
+
+  /** Formats names like "a, b, c and 7 more". */
+  public static String firstOf(List<String> names) {
+    return String.join(", ", Iterables.limit(names, MAX_NAMES))
+        + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "");
+  }
+
+  /** The JSON output, without empty fields. */
+  public List<Map<String, String>> details() {
+    return Lists.transform(
+        subjects,
+        subject -> {
+          var fields = new LinkedHashMap<String, String>();
+          fields.put("cause", cause.key());
+          fields.put("kind", subject.kind.text);
+          fields.put("namespace", subject.namespace);
+          fields.put("name", subject.name);
+          fields.put("message", subject.message);
+          fields.values().removeIf(String::isEmpty);
+          return fields;
+        });
+  }
+}

@@ -1,0 +1,59 @@
+package io.github.csihealth.examples.monitor.status.inventory;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.examples.monitor.node.lease.NodeReport;
+import io.github.csihealth.reconcile.Heartbeat;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The part of a Lease that {@code status} keeps.
+ *
+ * @param duration zero if it has no holder
+ * @param report present if it is a node agent's Lease
+ */
+public record LeaseEntry(
+    String namespace,
+    String name,
+    String holder,
+    Instant renewTime,
+    Duration duration,
+    List<Heartbeat> heartbeats,
+    Optional<NodeReport> report) {
+
+  static LeaseEntry of(JsonNode json) {
+    JsonNode spec = json.path("spec");
+    return new LeaseEntry(
+        json.at("/metadata/namespace").asText(),
+        json.at("/metadata/name").asText(),
+        spec.path("holderIdentity").asText(""),
+        renewTimeOf(spec),
+        Duration.ofSeconds(
+            spec.path("holderIdentity").asText("").isEmpty()
+                ? 0
+                : spec.path("leaseDurationSeconds").asInt()),
+        Heartbeat.parseList(json.toString()),
+        NodeReport.in(json));
+  }
+
+  public boolean isHeld(Instant now) {
+    return Duration.between(renewTime, now).abs().compareTo(duration) < 0;
+  }
+
+  /** Whether the Lease has an unexpired node report or heartbeat at this time. */
+  public boolean vouches(Instant now) {
+    return (report.isPresent() && isHeld(now))
+        || heartbeats.stream().anyMatch(heartbeat -> !heartbeat.isExpired(now));
+  }
+
+  private static Instant renewTimeOf(JsonNode spec) {
+    try {
+      return Instant.parse(spec.path("renewTime").asText());
+    } catch (DateTimeException e) {
+      return Instant.EPOCH;
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.github.csihealth.examples.monitor.status.inventory;
+
+import com.google.common.collect.ImmutableMap;
+import io.github.csihealth.csi.mount.MountFault;
+import io.github.csihealth.examples.monitor.node.lease.AgentReason;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** What to do about the reasons that this project defines. Drivers document their own. */
+public final class NextSteps {
+
+  private static final Map<String, String> BY_REASON =
+      ImmutableMap.<String, String>builder()
+          .putAll(
+              Stream.of(MountFault.values())
+                  .collect(ImmutableMap.toImmutableMap(MountFault::reason, NextSteps::of)))
+          .put(
+              AgentReason.RESTART_REQUIRED.reason(),
+              "Delete the pod, or restart its containers, so that they get the new mount.")
+          .put(
+              AgentReason.HOST_MOUNT_MISSING.reason(),
+              "Recreate the pod before a container restarts onto the empty directory.")
+          .put(
+              AgentReason.UNMOUNT_STUCK.reason(),
+              "Read the logs of the kubelet and the driver's node plugin, and restore the backend or unmount the volume by force.")
+          .put(
+              "MountSourceReplaced",
+              "Restart the container if it needs the new content. A subPath never receives updates.")
+          .put(
+              "VolumeNotFound",
+              "Check whether the volume was deleted on the backend, and restore it.")
+          .put(
+              "VolumeHealthNotFound",
+              "Check whether the volume was deleted on the backend, and restore it.")
+          .put(
+              "VolumeConditionAbnormal",
+              "Read the driver's message and log; it does not say how severe this is.")
+          .put(
+              "AllStoragePathsDown",
+              "Cordon the node, and check its storage network and the backend.")
+          .buildOrThrow();
+
+  private NextSteps() {}
+
+  /** Returns the next step for a reason; empty if this project does not define the reason. */
+  public static String of(String reason) {
+    return BY_REASON.getOrDefault(reason, "");
+  }
+
+  private static String of(MountFault fault) {
+    return switch (fault) {
+      case MISSING ->
+          "Save what the pod has written meanwhile, then recreate it so that the driver mounts the volume again.";
+      case STALE, ACCESS_LOST ->
+          "Check the export and the node's access on the server, then recreate the pod.";
+      case DISCONNECTED -> "Check the driver's node plugin and the server, then recreate the pod.";
+      case UNRESPONSIVE, HUNG -> "Check the server or array, and the node's storage network.";
+      case SOURCE_DELETED -> "Restore the deleted directory or share, then recreate the pod.";
+      case SHUT_DOWN, UNREADABLE, ERRORS, READ_ONLY ->
+          "Read the node's kernel log. Stop the pod and repair the disk or file system before it is mounted again.";
+      case FULL -> "Delete data, or expand the PVC.";
+      case WRITE_FAILED -> "Check the thin pool, inodes, quotas and write protection.";
+      case DEVICE_MISSING, DEVICE_UNREADABLE ->
+          "Check that the disk is attached and online, then recreate the pod.";
+      case PATH_DOWN, RAID_DEGRADED, MEMBER_FAILED ->
+          "Run health-monitor check on the node, and restore the path or disk that it names.";
+      case PATH_NOT_FOUND, CHECK_FAILED -> "Read the log of the node agent or the driver.";
+    };
+  }
+}

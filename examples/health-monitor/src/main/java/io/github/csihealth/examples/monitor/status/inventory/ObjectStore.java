@@ -1,0 +1,93 @@
+package io.github.csihealth.examples.monitor.status.inventory;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Comparators;
+import com.google.common.primitives.Longs;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The newest version of each object of one kind, sorted by name. Dumps can hold an object several
+ * times, and a name with several UIDs. Thread-safe.
+ */
+public final class ObjectStore<T> {
+
+  private record Key(String namespace, String name, String uid) {}
+
+  /** The value is null for a deleted object. */
+  private record Version<T>(long number, @Nullable T value) {}
+
+  private final ConcurrentNavigableMap<Key, Version<T>> objects =
+      new ConcurrentSkipListMap<>(
+          Comparator.comparing(Key::namespace).thenComparing(Key::name).thenComparing(Key::uid));
+  private final Function<JsonNode, Optional<T>> read;
+  private final Comparator<Version<T>> order;
+
+  /**
+   * Creates an empty store.
+   *
+   * @param read extracts the part of an object that is kept
+   * @param conditions counts an object's conditions. Among copies of one version, the one with the
+   *     most wins, because old clients drop health
+   */
+  ObjectStore(Function<JsonNode, Optional<T>> read, ToIntFunction<T> conditions) {
+    this.read = read;
+    order =
+        Comparator.<Version<T>>comparingLong(Version::number)
+            .thenComparingInt(
+                version ->
+                    version.value == null
+                        ? Integer.MAX_VALUE
+                        : conditions.applyAsInt(version.value));
+  }
+
+  public void put(JsonNode object) {
+    put(object, false);
+  }
+
+  /** Records a deletion, which hides this and older versions in whatever order they are read. */
+  public void putDeleted(JsonNode object) {
+    put(object, true);
+  }
+
+  private void put(JsonNode object, boolean isDeleted) {
+    JsonNode metadata = object.path("metadata");
+    var key =
+        new Key(
+            metadata.path("namespace").asText().intern(),
+            metadata.path("name").asText(),
+            metadata.path("uid").asText());
+    long number =
+        Objects.requireNonNullElse(Longs.tryParse(metadata.path("resourceVersion").asText()), 0L);
+    read.apply(object)
+        .map(value -> new Version<T>(number, isDeleted ? null : value))
+        .ifPresent(
+            version ->
+                objects.merge(key, version, (old, next) -> Comparators.max(next, old, order)));
+  }
+
+  public void remove(String namespace, String name, String uid) {
+    objects.remove(new Key(namespace, name, uid));
+  }
+
+  public Stream<T> all() {
+    return values(objects);
+  }
+
+  public Stream<T> named(String namespace, String name) {
+    return values(
+        objects.subMap(new Key(namespace, name, ""), new Key(namespace, name + '\0', "")));
+  }
+
+  private Stream<T> values(Map<Key, Version<T>> some) {
+    return some.values().stream().map(Version::value).filter(Objects::nonNull);
+  }
+}

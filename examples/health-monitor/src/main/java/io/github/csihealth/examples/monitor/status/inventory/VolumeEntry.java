@@ -1,0 +1,35 @@
+package io.github.csihealth.examples.monitor.status.inventory;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.model.PersistentVolume;
+import java.util.Optional;
+
+/** The part of a PersistentVolume that {@code status} keeps. */
+public record VolumeEntry(PersistentVolume volume, Optional<Kept> kept) {
+
+  /**
+   * An old volume that a replacement has kept.
+   *
+   * @param namespace the namespace of the PVC that it belonged to
+   * @param since when the replacement began; may be empty
+   */
+  public record Kept(
+      String volume, String capacity, String phase, String namespace, String pvc, String since) {}
+
+  static VolumeEntry of(JsonNode json) {
+    var volume = PersistentVolume.fromTree(json);
+    JsonNode metadata = json.path("metadata");
+    if (!metadata.path("labels").path("csihealth.github.io/replaced").asText().equals("true")) {
+      return new VolumeEntry(volume, Optional.empty());
+    }
+    var kept =
+        new Kept(
+            volume.name(),
+            json.at("/spec/capacity/storage").asText(),
+            json.at("/status/phase").asText(),
+            json.at("/spec/claimRef/namespace").asText(),
+            json.at("/spec/claimRef/name").asText(),
+            metadata.path("annotations").path("csihealth.github.io/replaced-since").asText());
+    return new VolumeEntry(volume, Optional.of(kept));
+  }
+}

@@ -1,0 +1,232 @@
+package io.github.csihealth.examples.monitor.status.output;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Splitter;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multimap;
+import io.github.csihealth.examples.monitor.base.Errors;
+import io.github.csihealth.examples.monitor.base.Table;
+import io.github.csihealth.examples.monitor.status.inventory.Cause;
+import io.github.csihealth.examples.monitor.status.inventory.Condition;
+import io.github.csihealth.examples.monitor.status.inventory.Gap;
+import io.github.csihealth.examples.monitor.status.inventory.Kind;
+import io.github.csihealth.examples.monitor.status.inventory.NextSteps;
+import io.github.csihealth.examples.monitor.status.inventory.VolumeEntry;
+import io.github.csihealth.examples.monitor.status.report.AffectedPod;
+import io.github.csihealth.examples.monitor.status.report.DriverCoverage;
+import io.github.csihealth.examples.monitor.status.report.StatusReport;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** A report as tables for a terminal. */
+final class StatusTable {
+
+  /** Longer messages would wrap more than once in a terminal. */
+  private static final int MAX_MESSAGE_LENGTH = 80;
+
+  private StatusTable() {}
+
+  private static final String CONDITION_COLUMNS =
+      "KIND NAMESPACE NAME VOLUME/DRIVER STATUS REASON FROM AGE ";
+
+  static void print(StatusReport report, boolean isWide, Instant now, PrintWriter out) {
+    List<Condition> conditions = report.items().stream().sorted(Condition.WORST_FIRST).toList();
+    if (isWide) {
+      Multimap<List<?>, AffectedPod> pods = podsBySubject(report.affectedPods());
+      section(
+          CONDITION_COLUMNS + "NODE PVC MESSAGE",
+          conditions,
+          each -> wideRow(each, pods, now),
+          out);
+    } else {
+      section(CONDITION_COLUMNS + "MESSAGE", conditions, each -> row(each, now), out);
+    }
+    if (!report.affectedPods().isEmpty()) {
+      section(
+          "NAMESPACE POD WORKLOAD NODE VOLUME PVC STATUS REASON",
+          report.affectedPods(),
+          StatusTable::row,
+          out);
+    }
+    if (!report.drivers().isEmpty()) {
+      section(
+          "DRIVER PVCS SIDECAR FRESH NODE-AGENT STORED-IN",
+          report.drivers(),
+          StatusTable::row,
+          out);
+    }
+    if (!report.keptVolumes().isEmpty()) {
+      section(
+          "KEPT-VOLUME CAPACITY PHASE NAMESPACE PVC REPLACED",
+          report.keptVolumes(),
+          StatusTable::row,
+          out);
+      out.println(
+          "next step for kept volumes: They cost money. Once one is Released and its data is no longer needed, set its persistentVolumeReclaimPolicy to Delete.");
+    }
+    conditions.stream()
+        .map(condition -> condition.value().reason())
+        .distinct()
+        .filter(reason -> !NextSteps.of(reason).isEmpty())
+        .forEach(reason -> out.println("next step for " + reason + ": " + NextSteps.of(reason)));
+    for (Gap gap : report.gaps()) {
+      out.println("gap: " + Errors.oneLine(gap.text()) + " [" + gap.cause().key() + "]");
+    }
+    var verdict = new StringJoiner(" ");
+    if (conditions.isEmpty() && report.affectedPods().isEmpty()) {
+      verdict.add(withoutFaults(report));
+    }
+    if (!report.acceptedGaps().isEmpty()) {
+      verdict.add("Not counted: " + acceptedCauses(report) + ".");
+    }
+    if (verdict.length() > 0) {
+      out.println(verdict);
+    }
+    out.println(
+        report.counts().entrySet().stream()
+            .map(count -> count.getValue() + " " + count.getKey())
+            .collect(
+                Collectors.joining(
+                    ", ",
+                    report.items().size() + " conditions in ",
+                    report.gaps().isEmpty() ? "" : "; incomplete, see the gaps above")));
+  }
+
+  private static String withoutFaults(StatusReport report) {
+    if (!report.gaps().isEmpty()) {
+      return "No unhealthy volume was found, but not all could be verified.";
+    }
+    boolean hasVerified =
+        report.drivers().stream().anyMatch(driver -> driver.fresh() + driver.nodeAgent() > 0);
+    if (report.acceptedGaps().isEmpty()) {
+      return hasVerified ? "All volumes are healthy." : "No unhealthy volume was found.";
+    }
+    return hasVerified ? "All verified volumes are healthy." : "No volume could be verified.";
+  }
+
+  /** Formats the accepted causes like "not-mounted (3), not-csi (1)". */
+  private static String acceptedCauses(StatusReport report) {
+    var counts = new EnumMap<Cause, Integer>(Cause.class);
+    report
+        .acceptedGaps()
+        .forEach(
+            gap -> counts.merge(gap.cause(), Math.max(1, gap.subjects().size()), Integer::sum));
+    return counts.entrySet().stream()
+        .map(count -> count.getKey().key() + " (" + count.getValue() + ")")
+        .collect(Collectors.joining(", "));
+  }
+
+  private static <T> void section(
+      String header, List<T> items, Function<T, List<String>> row, PrintWriter out) {
+    List<List<String>> rows =
+        Lists.transform(
+            items,
+            item ->
+                row.apply(item).stream()
+                    .map(Errors::oneLine)
+                    .map(cell -> cell.isEmpty() ? "<none>" : cell)
+                    .toList());
+    Table.of(Iterables.concat(List.of(Splitter.on(' ').splitToList(header)), rows))
+        .forEach(out::println);
+    out.println();
+  }
+
+  private static List<String> row(Condition condition, Instant now) {
+    String message = Errors.oneLine(condition.value().message());
+    return row(condition, now, Ascii.truncate(message, MAX_MESSAGE_LENGTH, "..."));
+  }
+
+  private static List<String> wideRow(
+      Condition condition, Multimap<List<?>, AffectedPod> podsBySubject, Instant now) {
+    Collection<AffectedPod> pods = podsBySubject.get(subjectOf(condition));
+    List<String> nodes = pods.stream().map(AffectedPod::node).distinct().toList();
+    String claim = pods.stream().map(pod -> pod.volume().claimName()).findFirst().orElse("");
+    return row(
+        condition,
+        now,
+        condition.kind() == Kind.NODE ? condition.name() : Gap.firstOf(nodes).replace(", ", ","),
+        condition.kind() == Kind.CLAIM ? condition.name() : claim,
+        condition.value().message());
+  }
+
+  /** The pods by their own volume, and by its PVC. */
+  private static Multimap<List<?>, AffectedPod> podsBySubject(List<AffectedPod> pods) {
+    Multimap<List<?>, AffectedPod> index = ArrayListMultimap.create();
+    for (AffectedPod pod : pods) {
+      index.put(List.<Object>of(Kind.POD, pod.namespace(), pod.name(), pod.volume().name()), pod);
+      index.put(List.<Object>of(Kind.CLAIM, pod.namespace(), pod.volume().claimName(), ""), pod);
+    }
+    return index;
+  }
+
+  private static List<?> subjectOf(Condition condition) {
+    String volume = condition.kind() == Kind.POD ? condition.part() : "";
+    return List.<Object>of(condition.kind(), condition.namespace(), condition.name(), volume);
+  }
+
+  private static List<String> row(Condition condition, Instant now, String... lastCells) {
+    Instant time = condition.time();
+    String age = time == null ? "" : age(Duration.between(time, now));
+    return ImmutableList.<String>builder()
+        .add(
+            condition.kind().text,
+            condition.namespace(),
+            condition.name(),
+            condition.part(),
+            condition.status(),
+            condition.value().reason(),
+            condition.node().isEmpty() ? condition.place() : condition.node(),
+            condition.isEvent() && time != null ? ">" + age : age)
+        .add(lastCells)
+        .build();
+  }
+
+  private static List<String> row(VolumeEntry.Kept kept) {
+    return List.of(
+        kept.volume(), kept.capacity(), kept.phase(), kept.namespace(), kept.pvc(), kept.since());
+  }
+
+  /**
+   * Returns the row of an affected pod. A fault of the pod's own mount is already in the first
+   * table.
+   */
+  private static List<String> row(AffectedPod pod) {
+    return pod.fields().entrySet().stream()
+        .map(
+            cell ->
+                pod.worst().kind() == Kind.POD && Set.of("status", "reason").contains(cell.getKey())
+                    ? "<above>"
+                    : cell.getValue())
+        .toList();
+  }
+
+  private static List<String> row(DriverCoverage driver) {
+    String namespaces = String.join(",", driver.sidecarNamespaces());
+    return List.of(
+        driver.driver(),
+        String.valueOf(driver.pvcs()),
+        driver.sidecar().text() + (namespaces.isEmpty() ? "" : "(" + namespaces + ")"),
+        String.valueOf(driver.fresh()),
+        String.valueOf(driver.nodeAgent()),
+        String.join(",", driver.storedIn()));
+  }
+
+  /** Formats an age in the largest unit that fits at least twice, such as 90m or 3d. */
+  private static String age(Duration age) {
+    if (age.toHours() > 1) {
+      return age.toDays() > 1 ? age.toDays() + "d" : age.toHours() + "h";
+    }
+    return age.toMinutes() > 1 ? age.toMinutes() + "m" : Math.max(0, age.toSeconds()) + "s";
+  }
+}

@@ -1,0 +1,150 @@
+package io.github.csihealth.examples.monitor.status.source;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
+import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.examples.monitor.status.inventory.Cause;
+import io.github.csihealth.examples.monitor.status.inventory.Gap;
+import io.github.csihealth.examples.monitor.status.inventory.Inventory;
+import io.github.csihealth.examples.monitor.status.inventory.Kind;
+import io.github.csihealth.examples.monitor.status.inventory.LeaseEntry;
+import io.github.csihealth.examples.monitor.status.inventory.ObjectStore;
+import io.github.csihealth.examples.monitor.status.inventory.Snapshot;
+import io.github.csihealth.examples.monitor.status.source.dump.DumpProblems;
+import io.github.csihealth.examples.monitor.status.source.dump.DumpProblems.Level;
+import io.github.csihealth.examples.monitor.status.source.dump.Dumps;
+import io.github.csihealth.examples.monitor.status.source.dump.ObjectSink;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Takes a snapshot from files. */
+public final class DumpSource implements ObjectSink {
+
+  public static final String COMMAND = "kubectl get leases,pvc,pv,pods,csinodes,events -A -o json";
+
+  private static final int MAX_NAMED_KINDS = 20;
+  private static final int OBJECTS_PER_HEAP_CHECK = 10_000;
+
+  private final Inventory objects = new Inventory();
+  private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
+  private final Set<String> otherKinds = new TreeSet<>();
+  private int allObjects;
+  private int otherObjects;
+
+  private DumpSource() {}
+
+  /**
+   * Reads files, folders and archives, and passes on a line for each group that it skips.
+   *
+   * @throws ExitException if no object could be read, or the input exceeds a limit
+   */
+  public static Snapshot read(List<Path> paths, Consumer<String> skipped) throws ExitException {
+    var source = new DumpSource();
+    DumpProblems problems = Dumps.read(paths, source);
+    problems.lines(Level.SKIPPED).forEach(skipped);
+    if (source.otherObjects > 0) {
+      skipped.accept(
+          source.otherObjects
+              + " objects that hold no volume health: "
+              + String.join(", ", Iterables.limit(source.otherKinds, MAX_NAMED_KINDS))
+              + (source.otherKinds.size() > MAX_NAMED_KINDS ? " and other kinds" : ""));
+    }
+    return source.snapshot(problems);
+  }
+
+  @Override
+  public void put(JsonNode object) {
+    storeOf(object).ifPresent(store -> store.put(object));
+  }
+
+  @Override
+  public void putDeleted(JsonNode object) {
+    storeOf(object).ifPresent(store -> store.putDeleted(object));
+  }
+
+  @Override
+  public void listed(String kind) {
+    Kind.named(kind).ifPresent(kinds::add);
+  }
+
+  private Optional<ObjectStore<?>> storeOf(JsonNode object) {
+    if (++allObjects % OBJECTS_PER_HEAP_CHECK == 0) {
+      requireFreeHeap();
+    }
+    Optional<Kind> kind = Kind.of(object);
+    kind.ifPresentOrElse(
+        kinds::add,
+        () -> {
+          otherObjects++;
+          String name = object.path("kind").asText();
+          otherKinds.add(name.isEmpty() ? "<no kind>" : name);
+        });
+    return kind.map(objects::of);
+  }
+
+  /**
+   * Fails early if the heap is nearly full. The JVM would collect garbage for minutes before giving
+   * up, and then exit without advice.
+   */
+  private static void requireFreeHeap() {
+    if (isHeapNearlyFull()) {
+      System.gc();
+      if (isHeapNearlyFull()) {
+        throw new OutOfMemoryError();
+      }
+    }
+  }
+
+  private static boolean isHeapNearlyFull() {
+    Runtime jvm = Runtime.getRuntime();
+    return jvm.totalMemory() - jvm.freeMemory() > 0.85 * jvm.maxMemory();
+  }
+
+  private Snapshot snapshot(DumpProblems problems) throws ExitException {
+    List<String> errors =
+        problems.lines(Level.UNREADABLE).stream().map(line -> "cannot read " + line).toList();
+    if (kinds.isEmpty() && !errors.isEmpty()) {
+      throw new ExitException(
+          Code.USAGE, String.join("; ", errors) + "; collect a dump with: " + COMMAND);
+    }
+    var gaps = new ArrayList<>(problems.lines(Level.GAP));
+    Set<Kind> missing = Sets.complementOf(kinds, Kind.class);
+    if (!missing.isEmpty()) {
+      gaps.add(
+          "The dump has no %s. If it omits them, collect it with: %s"
+              .formatted(
+                  missing.stream().map(Kind::resource).collect(Collectors.joining(", ")), COMMAND));
+    }
+    List<Gap> all = gaps.stream().map(text -> Gap.of(Cause.INCOMPLETE_INPUT, text)).toList();
+    return new Snapshot(objects, kinds, time(), false, all, errors);
+  }
+
+  /**
+   * Estimates when the dump was taken, from the Leases that kubelets and API servers renew every
+   * few seconds.
+   */
+  private Instant time() {
+    return objects
+        .leases
+        .all()
+        .filter(
+            lease ->
+                lease.namespace().equals("kube-node-lease")
+                    || (lease.namespace().equals("kube-system")
+                        && lease.name().startsWith("apiserver-")))
+        .map(LeaseEntry::renewTime)
+        .max(Comparator.naturalOrder())
+        .orElseGet(Instant::now);
+  }
+}

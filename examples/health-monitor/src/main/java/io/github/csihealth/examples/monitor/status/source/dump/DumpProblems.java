@@ -1,0 +1,59 @@
+package io.github.csihealth.examples.monitor.status.source.dump;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The parts of a dump that were not read: one line for each cause, with its first few locations.
+ */
+public final class DumpProblems {
+
+  private static final int MAX_NAMED = 10;
+
+  /** How much an omission matters. */
+  public enum Level {
+    /** The omitted part holds no health, such as a log. */
+    SKIPPED,
+    /** The dump was collected incompletely. */
+    GAP,
+    /** The omitted part may hold health. */
+    UNREADABLE
+  }
+
+  private record Cause(Level level, String text) {}
+
+  private static final class Places {
+    final List<String> named = new ArrayList<>();
+    long others;
+  }
+
+  private final Map<Cause, Places> places = new LinkedHashMap<>();
+
+  DumpProblems() {}
+
+  void add(Level level, String place, String cause) {
+    Places known = places.computeIfAbsent(new Cause(level, cause), unused -> new Places());
+    if (known.named.size() == MAX_NAMED) {
+      known.others++;
+    } else if (!known.named.contains(place)) {
+      known.named.add(place);
+    }
+  }
+
+  public List<String> lines(Level level) {
+    var lines = new ArrayList<String>();
+    places.forEach(
+        (cause, at) -> {
+          if (cause.level == level) {
+            lines.add(
+                String.join(", ", at.named)
+                    + (at.others == 0 ? "" : " and " + at.others + " more")
+                    + ": "
+                    + cause.text);
+          }
+        });
+    return lines;
+  }
+}
