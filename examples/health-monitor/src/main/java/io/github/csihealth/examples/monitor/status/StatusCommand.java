@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -208,20 +207,22 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private Optional<VolumeHealthStatusType> threshold() throws ExitException {
-    Optional<VolumeHealthStatusType> status =
-        Stream.concat(
-                Stream.of(VolumeHealthStatusType.values())
-                    .filter(type -> type.value().equalsIgnoreCase(failOn)),
-                Stream.of(StorageHealthStatusType.values())
-                    .filter(type -> type.value().equalsIgnoreCase(failOn))
-                    .map(StorageHealthStatusType::severity))
-            .findFirst();
-    if (failOn != null && status.isEmpty()) {
-      throw new ExitException(
-          Code.USAGE,
-          "--fail-on takes DataLoss, Inaccessible, Degraded or Unknown, not \"" + failOn + "\"");
+    if (failOn == null) {
+      return Optional.empty();
     }
-    return status;
+    for (VolumeHealthStatusType status : VolumeHealthStatusType.values()) {
+      if (status.value().equalsIgnoreCase(failOn)) {
+        return Optional.of(status);
+      }
+    }
+    for (StorageHealthStatusType status : StorageHealthStatusType.values()) {
+      if (status.value().equalsIgnoreCase(failOn)) {
+        return Optional.of(status.severity());
+      }
+    }
+    throw new ExitException(
+        Code.USAGE,
+        "--fail-on takes DataLoss, Inaccessible, Degraded or Unknown, not \"" + failOn + "\"");
   }
 
   private int exitCode(
@@ -242,7 +243,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   private void print(StatusReport report, Snapshot snapshot) throws IOException {
     Optional<Instant> time =
-        Optional.of(Instant.now().truncatedTo(ChronoUnit.SECONDS)).filter(now -> watch);
+        watch ? Optional.of(Instant.now().truncatedTo(ChronoUnit.SECONDS)) : Optional.empty();
     output.print(report, time, new PrintWriter(new BufferedWriter(spec.commandLine().getOut())));
     snapshot.errors().forEach(error -> log("error: the report is incomplete: " + error));
     if (!output.isTable() && !report.gaps().isEmpty() && snapshot.errors().isEmpty()) {

@@ -54,26 +54,10 @@ public enum Cause {
   /** An error that makes the command fail, and so cannot be accepted. */
   ERROR("");
 
-  /**
-   * A cause as it applies to one volume.
-   *
-   * @param node empty unless it is about a node agent
-   * @param detail the agent's message
-   */
-  public record Unverified(Cause cause, String node, String detail) {}
-
   public final String text;
 
   Cause(String text) {
     this.text = text;
-  }
-
-  public Unverified alone() {
-    return on("", "");
-  }
-
-  public Unverified on(String node, String detail) {
-    return new Unverified(this, node, detail);
   }
 
   /**

@@ -3,13 +3,13 @@ package io.github.csihealth.examples.monitor.status.inventory;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Maps;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +43,7 @@ public record Condition(
     String node,
     @Nullable Instant time) {
 
-  static final String STATUS = "status";
+  private static final String STATUS = "status";
   public static final String EVENT = "event";
   public static final String AGENT = "agent";
 
@@ -75,12 +74,14 @@ public record Condition(
    */
   public static List<Condition> storedIn(CsiNode node) {
     var all = new ArrayList<Condition>();
-    Maps.filterKeys(node.storageHealth(), node.drivers()::contains)
-        .forEach(
-            (driver, health) ->
-                health
-                    .conditions()
-                    .forEach(value -> all.add(ofBackend(node.name(), driver, value, STATUS))));
+    for (Map.Entry<String, StorageHealthStatus> backend : node.storageHealth().entrySet()) {
+      String driver = backend.getKey();
+      if (node.drivers().contains(driver)) {
+        for (StorageHealthCondition value : backend.getValue().conditions()) {
+          all.add(ofBackend(node.name(), driver, value, STATUS));
+        }
+      }
+    }
     return all;
   }
 
@@ -89,20 +90,19 @@ public record Condition(
     return new Condition(Kind.NODE, "", node, driver, value, place, "", value.lastTransitionTime());
   }
 
-  public static Stream<Condition> announcedBy(AnnouncedHealth event, String part) {
-    AnnouncedHealth.Subject subject = event.subject();
-    return event.conditions().stream()
-        .map(
-            value ->
-                new Condition(
-                    Kind.named(subject.kind()).orElseThrow(),
-                    subject.namespace(),
-                    subject.name(),
-                    part,
-                    value,
-                    EVENT,
-                    "",
-                    event.lastSeen()));
+  /** Returns a fault of a pod's volume that is in the Lease of a node agent. */
+  public static Condition reportedByAgent(Pod pod, String volume, VolumeHealthCondition value) {
+    return new Condition(Kind.POD, pod.namespace(), pod.name(), volume, value, AGENT, "", null);
+  }
+
+  /** Returns the conditions in an Event about a PVC or a pod. */
+  public static List<Condition> announcedBy(AnnouncedHealth event, String part) {
+    Kind kind = Kind.named(event.subject().kind()).orElseThrow();
+    String namespace = event.subject().namespace();
+    String name = event.subject().name();
+    return Lists.transform(
+        event.conditions(),
+        value -> new Condition(kind, namespace, name, part, value, EVENT, "", event.lastSeen()));
   }
 
   public static String nameOf(HealthPlace place) {
@@ -161,7 +161,7 @@ public record Condition(
    * Deduplicates the conditions of one object: keeps the first of each fault that is recorded in
    * several places.
    */
-  public static List<Condition> distinct(Stream<Condition> conditions) {
+  public static List<Condition> distinct(Iterable<Condition> conditions) {
     var first = new LinkedHashMap<List<?>, Condition>();
     conditions.forEach(condition -> first.putIfAbsent(condition.fault(), condition));
     return List.copyOf(first.values());

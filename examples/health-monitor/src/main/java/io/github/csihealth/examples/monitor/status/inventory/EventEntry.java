@@ -1,15 +1,14 @@
 package io.github.csihealth.examples.monitor.status.inventory;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.primitives.Longs;
 import io.github.csihealth.reconcile.AnnouncedHealth;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
 /** An Event that {@code status} keeps. */
 public sealed interface EventEntry {
 
+  /** An Event that announces a fault or a recovery. */
   record OfHealth(AnnouncedHealth health) implements EventEntry {}
 
   /**
@@ -21,25 +20,37 @@ public sealed interface EventEntry {
   record MountFailure(
       String namespace, String pod, String uid, String message, boolean isSummary, long version)
       implements EventEntry {
+
     private static final Set<String> REASONS =
         Set.of("FailedMount", "FailedAttachVolume", "FailedMapVolume");
+
+    /** Reads a mount failure; empty for any other Event. */
+    private static Optional<EventEntry> fromEvent(JsonNode event) {
+      JsonNode object = event.path(event.has("regarding") ? "regarding" : "involvedObject");
+      if (!REASONS.contains(event.path("reason").asText())
+          || !object.path("kind").asText().equals("Pod")) {
+        return Optional.empty();
+      }
+      String message = event.path(event.hasNonNull("note") ? "note" : "message").asText("");
+      return Optional.of(
+          new MountFailure(
+              event.at("/metadata/namespace").asText(),
+              object.path("name").asText(),
+              object.path("uid").asText(""),
+              message,
+              message.startsWith("Unable to attach or mount volumes"),
+              JsonFields.resourceVersionOf(event)));
+    }
   }
 
+  /** Whether the UID in an Event can be that of an object. An empty UID matches any other. */
+  static boolean matchesUid(String inEvent, String ofObject) {
+    return inEvent.isEmpty() || ofObject.isEmpty() || inEvent.equals(ofObject);
+  }
+
+  /** Reads an Event; empty if it is about neither health nor a failed mount. */
   static Optional<EventEntry> of(JsonNode json) {
-    JsonNode object = json.path(json.has("regarding") ? "regarding" : "involvedObject");
-    if (!MountFailure.REASONS.contains(json.path("reason").asText())
-        || !object.path("kind").asText().equals("Pod")) {
-      return AnnouncedHealth.fromEvent(json).map(OfHealth::new);
-    }
-    String message = json.path(json.hasNonNull("note") ? "note" : "message").asText("");
-    return Optional.of(
-        new MountFailure(
-            json.at("/metadata/namespace").asText(),
-            object.path("name").asText(),
-            object.path("uid").asText(""),
-            message,
-            message.startsWith("Unable to attach or mount volumes"),
-            Objects.requireNonNullElse(
-                Longs.tryParse(json.at("/metadata/resourceVersion").asText()), 0L)));
+    return MountFailure.fromEvent(json)
+        .or(() -> AnnouncedHealth.fromEvent(json).map(OfHealth::new));
   }
 }

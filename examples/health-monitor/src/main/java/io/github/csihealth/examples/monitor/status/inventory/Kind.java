@@ -43,12 +43,13 @@ public enum Kind {
       return Stream.of(values()).filter(kind -> kind.hasShapeOf(object)).findFirst();
     }
     String apiVersion = object.path("apiVersion").asText("");
-    return named(text)
-        .filter(
-            kind ->
-                !apiVersion.contains("/")
-                    || apiVersion.startsWith(kind.group + "/")
-                    || (kind == EVENT && apiVersion.startsWith("events.k8s.io/")));
+    return named(text).filter(kind -> kind.isServedAt(apiVersion));
+  }
+
+  private boolean isServedAt(String apiVersion) {
+    return !apiVersion.contains("/")
+        || apiVersion.startsWith(group + "/")
+        || (this == EVENT && apiVersion.startsWith("events.k8s.io/"));
   }
 
   /**
@@ -91,11 +92,12 @@ public enum Kind {
 
   /** Returns the API path of the collection. An empty namespace means all namespaces. */
   public String path(String namespace) {
-    return (group.isEmpty() ? "/api/v1/" : "/apis/" + group + "/v1/")
-        + (isNamespaced && !namespace.isEmpty()
-            ? "namespaces/" + UrlEscapers.urlPathSegmentEscaper().escape(namespace) + "/"
-            : "")
-        + plural();
+    String api = group.isEmpty() ? "/api/v1/" : "/apis/" + group + "/v1/";
+    if (!isNamespaced || namespace.isEmpty()) {
+      return api + plural();
+    }
+    String segment = UrlEscapers.urlPathSegmentEscaper().escape(namespace);
+    return api + "namespaces/" + segment + "/" + plural();
   }
 
   private String plural() {

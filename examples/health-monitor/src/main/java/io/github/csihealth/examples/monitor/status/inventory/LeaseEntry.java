@@ -3,7 +3,6 @@ package io.github.csihealth.examples.monitor.status.inventory;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.examples.monitor.node.lease.NodeReport;
 import io.github.csihealth.reconcile.Heartbeat;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -12,7 +11,8 @@ import java.util.Optional;
 /**
  * The part of a Lease that {@code status} keeps.
  *
- * @param duration zero if it has no holder
+ * @param holder empty if it has been released
+ * @param renewTime the epoch if it has no valid one
  * @param report present if it is a node agent's Lease
  */
 public record LeaseEntry(
@@ -30,30 +30,19 @@ public record LeaseEntry(
         json.at("/metadata/namespace").asText(),
         json.at("/metadata/name").asText(),
         spec.path("holderIdentity").asText(""),
-        renewTimeOf(spec),
-        Duration.ofSeconds(
-            spec.path("holderIdentity").asText("").isEmpty()
-                ? 0
-                : spec.path("leaseDurationSeconds").asInt()),
+        JsonFields.parseTime(spec.path("renewTime").asText()).orElse(Instant.EPOCH),
+        Duration.ofSeconds(spec.path("leaseDurationSeconds").asInt()),
         Heartbeat.parseList(json.toString()),
         NodeReport.in(json));
   }
 
   public boolean isHeld(Instant now) {
-    return Duration.between(renewTime, now).abs().compareTo(duration) < 0;
+    return !holder.isEmpty() && Duration.between(renewTime, now).abs().compareTo(duration) < 0;
   }
 
   /** Whether the Lease has an unexpired node report or heartbeat at this time. */
   public boolean vouches(Instant now) {
     return (report.isPresent() && isHeld(now))
         || heartbeats.stream().anyMatch(heartbeat -> !heartbeat.isExpired(now));
-  }
-
-  private static Instant renewTimeOf(JsonNode spec) {
-    try {
-      return Instant.parse(spec.path("renewTime").asText());
-    } catch (DateTimeException e) {
-      return Instant.EPOCH;
-    }
   }
 }

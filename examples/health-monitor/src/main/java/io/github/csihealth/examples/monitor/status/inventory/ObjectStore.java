@@ -2,7 +2,6 @@ package io.github.csihealth.examples.monitor.status.inventory;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Comparators;
-import com.google.common.primitives.Longs;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
@@ -42,11 +41,12 @@ public final class ObjectStore<T> {
     this.read = read;
     order =
         Comparator.<Version<T>>comparingLong(Version::number)
-            .thenComparingInt(
-                version ->
-                    version.value == null
-                        ? Integer.MAX_VALUE
-                        : conditions.applyAsInt(version.value));
+            .thenComparingInt(version -> tieBreaker(version, conditions));
+  }
+
+  /** Ranks the copies of one version: a deletion highest, then by the number of conditions. */
+  private static <T> int tieBreaker(Version<T> version, ToIntFunction<T> conditions) {
+    return version.value == null ? Integer.MAX_VALUE : conditions.applyAsInt(version.value);
   }
 
   public void put(JsonNode object) {
@@ -65,13 +65,13 @@ public final class ObjectStore<T> {
             metadata.path("namespace").asText().intern(),
             metadata.path("name").asText(),
             metadata.path("uid").asText());
-    long number =
-        Objects.requireNonNullElse(Longs.tryParse(metadata.path("resourceVersion").asText()), 0L);
-    read.apply(object)
-        .map(value -> new Version<T>(number, isDeleted ? null : value))
-        .ifPresent(
-            version ->
-                objects.merge(key, version, (old, next) -> Comparators.max(next, old, order)));
+    Optional<T> value = read.apply(object);
+    if (value.isEmpty()) {
+      return;
+    }
+    long number = JsonFields.resourceVersionOf(object);
+    var version = new Version<T>(number, isDeleted ? null : value.get());
+    objects.merge(key, version, (old, next) -> Comparators.max(next, old, order));
   }
 
   public void remove(String namespace, String name, String uid) {

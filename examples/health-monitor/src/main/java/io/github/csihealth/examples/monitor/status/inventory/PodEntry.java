@@ -6,7 +6,6 @@ import com.google.common.collect.Streams;
 import io.github.csihealth.examples.monitor.kubernetes.UpstreamSidecar;
 import io.github.csihealth.model.LabelSelector;
 import io.github.csihealth.model.Pod;
-import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -17,8 +16,8 @@ import java.util.Set;
  * @param workload such as {@code Deployment/web}; empty for a bare pod
  * @param isFinished whether it has completed and is not terminating, so that nothing maintains its
  *     health
- * @param waitingSince present while it is on a node that has yet to mount its volumes; the far
- *     future if the time is not known
+ * @param isWaiting whether it is on a node that has yet to mount its volumes
+ * @param waitingSince present if it is waiting, and its status says since when
  * @param gracePeriodEnd present while it is terminating, until the kubelet has released it
  * @param isNodeAgent whether it is a node agent that is Ready
  * @param runsUpstreamSidecar whether it is running, and has a container with the upstream sidecar
@@ -28,6 +27,7 @@ public record PodEntry(
     String workload,
     boolean isFinished,
     boolean hasMounts,
+    boolean isWaiting,
     Optional<Instant> waitingSince,
     Optional<Instant> gracePeriodEnd,
     boolean isNodeAgent,
@@ -39,27 +39,28 @@ public record PodEntry(
   static PodEntry of(JsonNode json) {
     Pod pod = Pod.fromTree(json);
     boolean hasMounts = Pod.hasMountedVolumes(json);
-    boolean isWaiting =
-        !hasMounts
-            && !pod.nodeName().isEmpty()
-            && !json.path("metadata").hasNonNull("deletionTimestamp");
-    Optional<Instant> gracePeriodEnd =
-        gracePeriodEndOf(json).filter(end -> !pod.nodeName().isEmpty());
+    boolean isScheduled = !pod.nodeName().isEmpty();
+    boolean isDeleted = json.path("metadata").hasNonNull("deletionTimestamp");
+    boolean isWaiting = isScheduled && !isDeleted && !hasMounts;
+    boolean hasCompleted =
+        Set.of("Succeeded", "Failed").contains(json.at("/status/phase").asText());
+    Optional<Instant> gracePeriodEnd = isScheduled ? gracePeriodEndOf(json) : Optional.empty();
     return new PodEntry(
         pod,
         workloadOf(json, pod).intern(),
-        Set.of("Succeeded", "Failed").contains(json.at("/status/phase").asText())
-            && gracePeriodEnd.isEmpty(),
+        hasCompleted && gracePeriodEnd.isEmpty(),
         hasMounts,
-        isWaiting ? Optional.of(withoutSandboxSince(json)) : Optional.empty(),
+        isWaiting,
+        isWaiting ? withoutSandboxSince(json) : Optional.empty(),
         gracePeriodEnd,
-        IS_NODE_AGENT.matches(pod.labels())
-            && pod.isRunning()
-            && conditionOf(json, "Ready").path("status").asText().equals("True"),
+        IS_NODE_AGENT.matches(pod.labels()) && pod.isRunning() && isReady(json),
         pod.isRunning() && UpstreamSidecar.runsIn(json));
   }
 
-  /** A Deployment names its ReplicaSets after itself and the hash of the pod template. */
+  /**
+   * Returns the controller of a pod. A ReplicaSet stands for its Deployment, which names it after
+   * itself and the hash of the pod template.
+   */
   private static String workloadOf(JsonNode json, Pod pod) {
     for (JsonNode owner : json.at("/metadata/ownerReferences")) {
       if (owner.path("controller").asBoolean()) {
@@ -84,23 +85,20 @@ public record PodEntry(
         || metadata.path("deletionGracePeriodSeconds").asLong(1) == 0) {
       return Optional.empty();
     }
-    try {
-      return Optional.of(Instant.parse(metadata.path("deletionTimestamp").asText()));
-    } catch (DateTimeException e) {
-      return Optional.empty();
-    }
+    return JsonFields.parseTime(metadata.path("deletionTimestamp").asText());
   }
 
-  private static Instant withoutSandboxSince(JsonNode json) {
+  private static Optional<Instant> withoutSandboxSince(JsonNode json) {
     JsonNode sandbox = conditionOf(json, "PodReadyToStartContainers");
-    try {
-      return sandbox.isMissingNode()
-          ? Instant.MAX
-          : Instant.parse(
-              sandbox.path("lastTransitionTime").asText(json.at("/status/startTime").asText()));
-    } catch (DateTimeException e) {
-      return Instant.MAX;
+    if (sandbox.isMissingNode()) {
+      return Optional.empty();
     }
+    String startTime = json.at("/status/startTime").asText();
+    return JsonFields.parseTime(sandbox.path("lastTransitionTime").asText(startTime));
+  }
+
+  private static boolean isReady(JsonNode json) {
+    return conditionOf(json, "Ready").path("status").asText().equals("True");
   }
 
   private static JsonNode conditionOf(JsonNode json, String type) {

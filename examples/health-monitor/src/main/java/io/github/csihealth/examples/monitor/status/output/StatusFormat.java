@@ -76,28 +76,29 @@ public enum StatusFormat {
       if (field.getValue() instanceof Iterable<?> items) {
         out.println(Iterables.isEmpty(items) ? " []" : "");
         for (Object item : items) {
-          printYaml("- ", JSON.valueToTree(item), out);
+          printYamlValue("- ", JSON.valueToTree(item), out);
         }
       } else {
         JsonNode value = JSON.valueToTree(field.getValue());
         out.print(value.isEmpty() ? "" : System.lineSeparator());
-        printYaml(value.isEmpty() ? " " : "  ", value, out);
+        printYamlValue(value.isEmpty() ? " " : "  ", value, out);
       }
     }
   }
 
-  private static void printYaml(String start, JsonNode value, PrintWriter out) throws IOException {
+  private static void printYamlValue(String start, JsonNode value, PrintWriter out)
+      throws IOException {
     String indent = start;
     for (Map.Entry<String, JsonNode> field : value.properties()) {
-      printYaml(indent + field.getKey() + ": " + field.getValue(), out);
+      printEscapedLine(indent + field.getKey() + ": " + field.getValue(), out);
       indent = "  ";
     }
     if (value.properties().isEmpty()) {
-      printYaml(start + value, out);
+      printEscapedLine(start + value, out);
     }
   }
 
-  private static void printYaml(String line, PrintWriter out) throws IOException {
+  private static void printEscapedLine(String line, PrintWriter out) throws IOException {
     escaping(out).write(line);
     out.println();
   }

@@ -23,8 +23,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -35,57 +35,54 @@ final class StatusTable {
   /** Longer messages would wrap more than once in a terminal. */
   private static final int MAX_MESSAGE_LENGTH = 80;
 
-  private StatusTable() {}
-
   private static final String CONDITION_COLUMNS =
       "KIND NAMESPACE NAME VOLUME/DRIVER STATUS REASON FROM AGE ";
+
+  private StatusTable() {}
 
   static void print(StatusReport report, boolean isWide, Instant now, PrintWriter out) {
     List<Condition> conditions = report.items().stream().sorted(Condition.WORST_FIRST).toList();
     if (isWide) {
       Multimap<List<?>, AffectedPod> pods = podsBySubject(report.affectedPods());
-      section(
-          CONDITION_COLUMNS + "NODE PVC MESSAGE",
-          conditions,
-          each -> wideRow(each, pods, now),
-          out);
+      String header = CONDITION_COLUMNS + "NODE PVC MESSAGE";
+      printTable(header, conditions, each -> wideRow(each, pods, now), out);
     } else {
-      section(CONDITION_COLUMNS + "MESSAGE", conditions, each -> row(each, now), out);
+      printTable(CONDITION_COLUMNS + "MESSAGE", conditions, each -> narrowRow(each, now), out);
     }
     if (!report.affectedPods().isEmpty()) {
-      section(
-          "NAMESPACE POD WORKLOAD NODE VOLUME PVC STATUS REASON",
-          report.affectedPods(),
-          StatusTable::row,
-          out);
+      String header = "NAMESPACE POD WORKLOAD NODE VOLUME PVC STATUS REASON";
+      printTable(header, report.affectedPods(), StatusTable::podRow, out);
     }
     if (!report.drivers().isEmpty()) {
-      section(
-          "DRIVER PVCS SIDECAR FRESH NODE-AGENT STORED-IN",
-          report.drivers(),
-          StatusTable::row,
-          out);
+      String header = "DRIVER PVCS SIDECAR FRESH NODE-AGENT STORED-IN";
+      printTable(header, report.drivers(), StatusTable::driverRow, out);
     }
     if (!report.keptVolumes().isEmpty()) {
-      section(
-          "KEPT-VOLUME CAPACITY PHASE NAMESPACE PVC REPLACED",
-          report.keptVolumes(),
-          StatusTable::row,
-          out);
+      String header = "KEPT-VOLUME CAPACITY PHASE NAMESPACE PVC REPLACED";
+      printTable(header, report.keptVolumes(), StatusTable::keptVolumeRow, out);
       out.println(
           "next step for kept volumes: They cost money. Once one is Released and its data is no longer needed, set its persistentVolumeReclaimPolicy to Delete.");
     }
+    printNextSteps(conditions, out);
+    for (Gap gap : report.gaps()) {
+      out.println("gap: " + Errors.oneLine(gap.text()) + " [" + gap.cause().key() + "]");
+    }
+    printVerdict(report, out);
+    printCounts(report, out);
+  }
+
+  private static void printNextSteps(List<Condition> conditions, PrintWriter out) {
     conditions.stream()
         .map(condition -> condition.value().reason())
         .distinct()
         .filter(reason -> !NextSteps.of(reason).isEmpty())
         .forEach(reason -> out.println("next step for " + reason + ": " + NextSteps.of(reason)));
-    for (Gap gap : report.gaps()) {
-      out.println("gap: " + Errors.oneLine(gap.text()) + " [" + gap.cause().key() + "]");
-    }
+  }
+
+  private static void printVerdict(StatusReport report, PrintWriter out) {
     var verdict = new StringJoiner(" ");
-    if (conditions.isEmpty() && report.affectedPods().isEmpty()) {
-      verdict.add(withoutFaults(report));
+    if (report.items().isEmpty() && report.affectedPods().isEmpty()) {
+      verdict.add(verdictWithoutFaults(report));
     }
     if (!report.acceptedGaps().isEmpty()) {
       verdict.add("Not counted: " + acceptedCauses(report) + ".");
@@ -93,17 +90,16 @@ final class StatusTable {
     if (verdict.length() > 0) {
       out.println(verdict);
     }
-    out.println(
-        report.counts().entrySet().stream()
-            .map(count -> count.getValue() + " " + count.getKey())
-            .collect(
-                Collectors.joining(
-                    ", ",
-                    report.items().size() + " conditions in ",
-                    report.gaps().isEmpty() ? "" : "; incomplete, see the gaps above")));
   }
 
-  private static String withoutFaults(StatusReport report) {
+  private static void printCounts(StatusReport report, PrintWriter out) {
+    var objects = new StringJoiner(", ");
+    report.counts().forEach((kind, count) -> objects.add(count + " " + kind));
+    String warning = report.gaps().isEmpty() ? "" : "; incomplete, see the gaps above";
+    out.println(report.items().size() + " conditions in " + objects + warning);
+  }
+
+  private static String verdictWithoutFaults(StatusReport report) {
     if (!report.gaps().isEmpty()) {
       return "No unhealthy volume was found, but not all could be verified.";
     }
@@ -118,33 +114,29 @@ final class StatusTable {
   /** Formats the accepted causes like "not-mounted (3), not-csi (1)". */
   private static String acceptedCauses(StatusReport report) {
     var counts = new EnumMap<Cause, Integer>(Cause.class);
-    report
-        .acceptedGaps()
-        .forEach(
-            gap -> counts.merge(gap.cause(), Math.max(1, gap.subjects().size()), Integer::sum));
+    for (Gap gap : report.acceptedGaps()) {
+      counts.merge(gap.cause(), Math.max(1, gap.subjects().size()), Integer::sum);
+    }
     return counts.entrySet().stream()
         .map(count -> count.getKey().key() + " (" + count.getValue() + ")")
         .collect(Collectors.joining(", "));
   }
 
-  private static <T> void section(
+  private static <T> void printTable(
       String header, List<T> items, Function<T, List<String>> row, PrintWriter out) {
-    List<List<String>> rows =
-        Lists.transform(
-            items,
-            item ->
-                row.apply(item).stream()
-                    .map(Errors::oneLine)
-                    .map(cell -> cell.isEmpty() ? "<none>" : cell)
-                    .toList());
+    List<List<String>> rows = Lists.transform(items, item -> printable(row.apply(item)));
     Table.of(Iterables.concat(List.of(Splitter.on(' ').splitToList(header)), rows))
         .forEach(out::println);
     out.println();
   }
 
-  private static List<String> row(Condition condition, Instant now) {
+  private static List<String> printable(List<String> row) {
+    return row.stream().map(Errors::oneLine).map(cell -> cell.isEmpty() ? "<none>" : cell).toList();
+  }
+
+  private static List<String> narrowRow(Condition condition, Instant now) {
     String message = Errors.oneLine(condition.value().message());
-    return row(condition, now, Ascii.truncate(message, MAX_MESSAGE_LENGTH, "..."));
+    return conditionRow(condition, now, Ascii.truncate(message, MAX_MESSAGE_LENGTH, "..."));
   }
 
   private static List<String> wideRow(
@@ -152,10 +144,10 @@ final class StatusTable {
     Collection<AffectedPod> pods = podsBySubject.get(subjectOf(condition));
     List<String> nodes = pods.stream().map(AffectedPod::node).distinct().toList();
     String claim = pods.stream().map(pod -> pod.volume().claimName()).findFirst().orElse("");
-    return row(
+    return conditionRow(
         condition,
         now,
-        condition.kind() == Kind.NODE ? condition.name() : Gap.firstOf(nodes).replace(", ", ","),
+        condition.kind() == Kind.NODE ? condition.name() : Gap.abbreviate(nodes).replace(", ", ","),
         condition.kind() == Kind.CLAIM ? condition.name() : claim,
         condition.value().message());
   }
@@ -175,9 +167,7 @@ final class StatusTable {
     return List.<Object>of(condition.kind(), condition.namespace(), condition.name(), volume);
   }
 
-  private static List<String> row(Condition condition, Instant now, String... lastCells) {
-    Instant time = condition.time();
-    String age = time == null ? "" : age(Duration.between(time, now));
+  private static List<String> conditionRow(Condition condition, Instant now, String... lastCells) {
     return ImmutableList.<String>builder()
         .add(
             condition.kind().text,
@@ -187,12 +177,12 @@ final class StatusTable {
             condition.status(),
             condition.value().reason(),
             condition.node().isEmpty() ? condition.place() : condition.node(),
-            condition.isEvent() && time != null ? ">" + age : age)
+            ageOf(condition, now))
         .add(lastCells)
         .build();
   }
 
-  private static List<String> row(VolumeEntry.Kept kept) {
+  private static List<String> keptVolumeRow(VolumeEntry.Kept kept) {
     return List.of(
         kept.volume(), kept.capacity(), kept.phase(), kept.namespace(), kept.pvc(), kept.since());
   }
@@ -201,17 +191,16 @@ final class StatusTable {
    * Returns the row of an affected pod. A fault of the pod's own mount is already in the first
    * table.
    */
-  private static List<String> row(AffectedPod pod) {
-    return pod.fields().entrySet().stream()
-        .map(
-            cell ->
-                pod.worst().kind() == Kind.POD && Set.of("status", "reason").contains(cell.getKey())
-                    ? "<above>"
-                    : cell.getValue())
-        .toList();
+  private static List<String> podRow(AffectedPod pod) {
+    var cells = new LinkedHashMap<>(pod.fields());
+    if (pod.worst().kind() == Kind.POD) {
+      cells.put("status", "<above>");
+      cells.put("reason", "<above>");
+    }
+    return List.copyOf(cells.values());
   }
 
-  private static List<String> row(DriverCoverage driver) {
+  private static List<String> driverRow(DriverCoverage driver) {
     String namespaces = String.join(",", driver.sidecarNamespaces());
     return List.of(
         driver.driver(),
@@ -222,11 +211,27 @@ final class StatusTable {
         String.join(",", driver.storedIn()));
   }
 
-  /** Formats an age in the largest unit that fits at least twice, such as 90m or 3d. */
-  private static String age(Duration age) {
-    if (age.toHours() > 1) {
-      return age.toDays() > 1 ? age.toDays() + "d" : age.toHours() + "h";
+  /** Returns the age of a condition; empty if it has no time. An Event gives only a lower bound. */
+  private static String ageOf(Condition condition, Instant now) {
+    Instant time = condition.time();
+    if (time == null) {
+      return "";
     }
-    return age.toMinutes() > 1 ? age.toMinutes() + "m" : Math.max(0, age.toSeconds()) + "s";
+    String age = formatAge(Duration.between(time, now));
+    return condition.isEvent() ? ">" + age : age;
+  }
+
+  /** Formats an age in the largest unit that fits at least twice, such as 90m or 3d. */
+  private static String formatAge(Duration age) {
+    if (age.toDays() > 1) {
+      return age.toDays() + "d";
+    }
+    if (age.toHours() > 1) {
+      return age.toHours() + "h";
+    }
+    if (age.toMinutes() > 1) {
+      return age.toMinutes() + "m";
+    }
+    return Math.max(0, age.toSeconds()) + "s";
   }
 }

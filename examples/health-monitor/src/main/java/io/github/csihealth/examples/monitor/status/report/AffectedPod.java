@@ -2,7 +2,6 @@ package io.github.csihealth.examples.monitor.status.report;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Streams;
 import io.github.csihealth.examples.monitor.status.inventory.ClaimEntry;
 import io.github.csihealth.examples.monitor.status.inventory.Condition;
 import io.github.csihealth.examples.monitor.status.inventory.Inventory;
@@ -14,6 +13,7 @@ import io.github.csihealth.model.PodStorageHealth;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -30,40 +30,49 @@ public record AffectedPod(
     Condition worst) {
 
   /** Returns the affected volumes of the selected pods, worst first. */
-  static List<AffectedPod> in(Selection selection, Inventory objects) {
+  static List<AffectedPod> findAll(
+      Selection selection, ConditionIndex conditions, Inventory objects) {
     var affected = new ArrayList<AffectedPod>();
     for (PodEntry entry : selection.unfinishedPods().toList()) {
-      Pod pod = entry.pod();
-      List<Condition> ofMounts = selection.conditionsOf(pod);
-      for (Pod.Volume volume : pod.volumes()) {
-        List<Claim> claims = objects.claimsOf(pod, volume).map(ClaimEntry::claim).toList();
-        Streams.concat(
-                claims.stream()
-                    .flatMap(claim -> selection.conditionsOf(claim).stream())
-                    .filter(
-                        condition ->
-                            condition.node().isEmpty() || condition.node().equals(pod.nodeName())),
-                selection.ofUnreadClaim(pod.namespace(), volume.claimName()),
-                ofMounts.stream().filter(condition -> condition.part().equals(volume.name())),
-                selection.backends.of(pod.nodeName()).stream()
-                    .filter(backend -> affects(backend, pod, volume, claims, objects)))
-            .min(Condition.WORST_FIRST)
-            .ifPresent(
-                worst ->
-                    affected.add(
-                        new AffectedPod(
-                            pod.namespace(),
-                            pod.name(),
-                            entry.workload(),
-                            pod.nodeName(),
-                            volume,
-                            worst)));
+      for (Pod.Volume volume : entry.pod().volumes()) {
+        List<Condition> found = conditionsAffecting(entry.pod(), volume, conditions, objects);
+        if (!found.isEmpty()) {
+          affected.add(of(entry, volume, Collections.min(found, Condition.WORST_FIRST)));
+        }
       }
     }
     affected.sort(Comparator.comparing(AffectedPod::worst, Condition.WORST_FIRST));
     return affected;
   }
 
+  private static AffectedPod of(PodEntry entry, Pod.Volume volume, Condition worst) {
+    Pod pod = entry.pod();
+    return new AffectedPod(
+        pod.namespace(), pod.name(), entry.workload(), pod.nodeName(), volume, worst);
+  }
+
+  private static List<Condition> conditionsAffecting(
+      Pod pod, Pod.Volume volume, ConditionIndex conditions, Inventory objects) {
+    List<Claim> claims = objects.claimsOf(pod, volume).map(ClaimEntry::claim).toList();
+    var found = new ArrayList<Condition>();
+    for (Claim claim : claims) {
+      for (Condition condition : conditions.ofClaim(claim)) {
+        if (condition.node().isEmpty() || condition.node().equals(pod.nodeName())) {
+          found.add(condition);
+        }
+      }
+    }
+    found.addAll(conditions.ofUnreadClaim(pod.namespace(), volume.claimName()));
+    found.addAll(conditions.ofMount(pod, volume));
+    for (Condition backend : conditions.ofBackends(pod.nodeName())) {
+      if (affects(backend, pod, volume, claims, objects)) {
+        found.add(backend);
+      }
+    }
+    return found;
+  }
+
+  /** Whether the condition of a backend applies to a volume, given its driver and modes. */
   private static boolean affects(
       Condition backend, Pod pod, Pod.Volume volume, List<Claim> claims, Inventory objects) {
     var volumes = claims.stream().map(objects::volumeOf).flatMap(Optional::stream).toList();
@@ -72,31 +81,22 @@ public record AffectedPod(
         new CsiNode(
             backend.name(), Set.of(backend.part()), Map.of(backend.part(), health), List.of());
     return PodStorageHealth.of(pod, claims, volumes, node).findings().stream()
-        .anyMatch(
-            finding ->
-                finding.volume().equals(volume.name())
-                    && finding.condition().equals(backend.value()));
+        .filter(finding -> finding.volume().equals(volume.name()))
+        .anyMatch(finding -> finding.condition().equals(backend.value()));
   }
 
   /** The JSON output, and the columns of the table. */
   @JsonValue
   public ImmutableMap<String, String> fields() {
-    return ImmutableMap.of(
-        "namespace",
-        namespace,
-        "pod",
-        name,
-        "workload",
-        workload,
-        "node",
-        node,
-        "volume",
-        volume.name(),
-        "pvc",
-        volume.claimName(),
-        "status",
-        worst.status(),
-        "reason",
-        worst.value().reason());
+    return ImmutableMap.<String, String>builder()
+        .put("namespace", namespace)
+        .put("pod", name)
+        .put("workload", workload)
+        .put("node", node)
+        .put("volume", volume.name())
+        .put("pvc", volume.claimName())
+        .put("status", worst.status())
+        .put("reason", worst.value().reason())
+        .buildOrThrow();
   }
 }

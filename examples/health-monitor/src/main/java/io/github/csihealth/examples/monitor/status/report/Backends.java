@@ -2,14 +2,16 @@ package io.github.csihealth.examples.monitor.status.report;
 
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
+import io.github.csihealth.examples.monitor.node.lease.NodeReport;
 import io.github.csihealth.examples.monitor.status.inventory.Condition;
 import io.github.csihealth.examples.monitor.status.inventory.Inventory;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.AnnouncedHealth;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
 
 /** The conditions of storage backends: from CSINodes, the agents' Leases, or else their Events. */
 final class Backends {
@@ -20,45 +22,47 @@ final class Backends {
   Backends(Inventory objects, NodeAgents agents, List<AnnouncedHealth> events) {
     objects.nodes.all().forEach(node -> byNode.putAll(node.name(), Condition.storedIn(node)));
     for (String node : agents.nodes()) {
-      agents
-          .reportsOf(node)
-          .flatMap(report -> report.backends().entrySet().stream())
-          .forEach(
-              driver ->
-                  driver
-                      .getValue()
-                      .forEach(
-                          value ->
-                              byNode.put(
-                                  node,
-                                  Condition.ofBackend(
-                                      node, driver.getKey(), value, Condition.AGENT))));
+      agents.reportsOf(node).forEach(report -> addReported(node, report));
     }
     for (AnnouncedHealth event : events) {
-      AnnouncedHealth.Subject node = event.subject();
-      if (node.kind().equals("Node") && agents.reportsOf(node.name()).findAny().isEmpty()) {
-        event.conditions().stream()
-            .map(value -> toStorage(value).since(event.lastSeen()))
-            .forEach(
-                value ->
-                    byNode.put(
-                        node.name(),
-                        Condition.ofBackend(node.name(), node.volume(), value, Condition.EVENT)));
+      AnnouncedHealth.Subject subject = event.subject();
+      if (subject.kind().equals("Node") && agents.reportsOf(subject.name()).isEmpty()) {
+        addAnnounced(event);
       }
     }
     for (String node : List.copyOf(byNode.keySet())) {
-      byNode.replaceValues(node, Condition.distinct(byNode.get(node).stream()));
+      byNode.replaceValues(node, Condition.distinct(byNode.get(node)));
     }
   }
 
-  private static StorageHealthCondition toStorage(VolumeHealthCondition announced) {
-    return new StorageHealthCondition(
-        Stream.of(StorageHealthStatusType.values())
-            .filter(status -> status.severity() == announced.status())
-            .findFirst()
-            .orElse(StorageHealthStatusType.UNKNOWN),
-        announced.reason(),
-        announced.message());
+  private void addReported(String node, NodeReport report) {
+    for (Map.Entry<String, List<StorageHealthCondition>> backend : report.backends().entrySet()) {
+      for (StorageHealthCondition value : backend.getValue()) {
+        byNode.put(node, Condition.ofBackend(node, backend.getKey(), value, Condition.AGENT));
+      }
+    }
+  }
+
+  private void addAnnounced(AnnouncedHealth event) {
+    String node = event.subject().name();
+    String driver = event.subject().volume();
+    for (VolumeHealthCondition announced : event.conditions()) {
+      StorageHealthStatusType status = statusWithSeverity(announced.status());
+      StorageHealthCondition value =
+          new StorageHealthCondition(status, announced.reason(), announced.message())
+              .since(event.lastSeen());
+      byNode.put(node, Condition.ofBackend(node, driver, value, Condition.EVENT));
+    }
+  }
+
+  /** Restores the status of a backend, of which {@link AnnouncedHealth} keeps only the severity. */
+  private static StorageHealthStatusType statusWithSeverity(VolumeHealthStatusType severity) {
+    for (StorageHealthStatusType status : StorageHealthStatusType.values()) {
+      if (status.severity() == severity) {
+        return status;
+      }
+    }
+    return StorageHealthStatusType.UNKNOWN;
   }
 
   List<Condition> of(String node) {

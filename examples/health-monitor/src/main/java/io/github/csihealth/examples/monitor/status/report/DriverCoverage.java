@@ -3,6 +3,7 @@ package io.github.csihealth.examples.monitor.status.report;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.github.csihealth.examples.monitor.status.inventory.Cause;
 import io.github.csihealth.examples.monitor.status.inventory.Gap;
 import java.util.List;
 import java.util.Set;
@@ -30,6 +31,10 @@ public record DriverCoverage(
 
   static final String UNKNOWN = "<unknown>";
   static final String NOT_CSI = "<not-csi>";
+
+  boolean hasGap(Cause cause) {
+    return gaps.stream().anyMatch(gap -> gap.cause() == cause);
+  }
 
   @JsonProperty
   String gap() {

@@ -2,13 +2,13 @@ package io.github.csihealth.examples.monitor.status.report;
 
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Multimaps;
 import io.github.csihealth.examples.monitor.node.lease.AgentReason;
 import io.github.csihealth.examples.monitor.node.lease.NodeReport;
 import io.github.csihealth.examples.monitor.status.inventory.Cause;
-import io.github.csihealth.examples.monitor.status.inventory.Cause.Unverified;
+import io.github.csihealth.examples.monitor.status.inventory.Inventory;
 import io.github.csihealth.examples.monitor.status.inventory.Kind;
 import io.github.csihealth.examples.monitor.status.inventory.LeaseEntry;
+import io.github.csihealth.examples.monitor.status.inventory.PodEntry;
 import io.github.csihealth.examples.monitor.status.inventory.Scope;
 import io.github.csihealth.examples.monitor.status.inventory.Snapshot;
 import io.github.csihealth.model.Pod;
@@ -30,23 +30,31 @@ final class NodeAgents {
 
   NodeAgents(Snapshot snapshot, Scope scope) {
     now = snapshot.time();
-    leasesByNode =
-        Multimaps.index(
-            snapshot
-                .objects()
-                .leases
-                .all()
-                .filter(lease -> lease.report().isPresent() && scope.trusts(lease.namespace()))
-                .iterator(),
-            lease -> lease.name().substring(NodeReport.LEASE_PREFIX.length()));
-    nodesWithReadyPod =
-        snapshot
-            .objects()
-            .pods
-            .all()
-            .filter(entry -> entry.isNodeAgent() && snapshot.kinds().contains(Kind.LEASE))
-            .map(entry -> entry.pod().nodeName())
-            .collect(ImmutableSet.toImmutableSet());
+    leasesByNode = leasesByNode(snapshot.objects(), scope);
+    nodesWithReadyPod = nodesWithReadyPod(snapshot);
+  }
+
+  private static ImmutableListMultimap<String, LeaseEntry> leasesByNode(
+      Inventory objects, Scope scope) {
+    var byNode = ImmutableListMultimap.<String, LeaseEntry>builder();
+    for (LeaseEntry lease : objects.leases.all().toList()) {
+      if (lease.report().isPresent() && scope.trusts(lease.namespace())) {
+        byNode.put(lease.name().substring(NodeReport.LEASE_PREFIX.length()), lease);
+      }
+    }
+    return byNode.build();
+  }
+
+  /**
+   * Returns the nodes with a Ready agent. There are none if Leases were not read, since each agent
+   * would then seem to lack its Lease.
+   */
+  private static Set<String> nodesWithReadyPod(Snapshot snapshot) {
+    if (!snapshot.kinds().contains(Kind.LEASE)) {
+      return Set.of();
+    }
+    Stream<PodEntry> agents = snapshot.objects().pods.all().filter(PodEntry::isNodeAgent);
+    return agents.map(entry -> entry.pod().nodeName()).collect(ImmutableSet.toImmutableSet());
   }
 
   boolean isInstalled() {
@@ -58,14 +66,17 @@ final class NodeAgents {
   }
 
   /** Returns the reports in the unexpired Leases of a node. */
-  Stream<NodeReport> reportsOf(String node) {
+  List<NodeReport> reportsOf(String node) {
     return leasesByNode.get(node).stream()
         .filter(lease -> lease.isHeld(now))
-        .flatMap(lease -> lease.report().stream());
+        .flatMap(lease -> lease.report().stream())
+        .toList();
   }
 
-  Stream<VolumeHealthCondition> conditionsOf(Pod pod, String volume) {
-    return reportsOf(pod.nodeName()).flatMap(report -> report.conditionsOf(pod, volume).stream());
+  List<VolumeHealthCondition> conditionsOf(Pod pod, String volume) {
+    return reportsOf(pod.nodeName()).stream()
+        .flatMap(report -> report.conditionsOf(pod, volume).stream())
+        .toList();
   }
 
   /**
@@ -76,20 +87,21 @@ final class NodeAgents {
     String node = pod.nodeName();
     List<LeaseEntry> leases = leasesByNode.get(node);
     if (leases.isEmpty()) {
-      return Optional.of(
-          (nodesWithReadyPod.contains(node) ? Cause.NO_AGENT_REPORT : Cause.NO_AGENT).on(node, ""));
+      Cause cause = nodesWithReadyPod.contains(node) ? Cause.NO_AGENT_REPORT : Cause.NO_AGENT;
+      return Optional.of(Unverified.onNode(cause, node));
     }
     if (!leases.stream().allMatch(lease -> lease.isHeld(now))) {
-      return Optional.of(Cause.AGENT_STOPPED.on(node, ""));
+      return Optional.of(Unverified.onNode(Cause.AGENT_STOPPED, node));
     }
-    if (reportsOf(node).allMatch(report -> report.hasChecked(pod, volume))) {
+    if (reportsOf(node).stream().allMatch(report -> report.hasChecked(pod, volume))) {
       return Optional.empty();
     }
-    return conditionsOf(pod, volume)
-        .filter(condition -> !condition.isKnown())
-        .findFirst()
-        .map(unknown -> causeOf(unknown).on(node, unknown.message()))
-        .or(() -> Optional.of(Cause.NOT_CHECKED_YET.on(node, "")));
+    for (VolumeHealthCondition condition : conditionsOf(pod, volume)) {
+      if (!condition.isKnown()) {
+        return Optional.of(new Unverified(causeOf(condition), node, condition.message()));
+      }
+    }
+    return Optional.of(Unverified.onNode(Cause.NOT_CHECKED_YET, node));
   }
 
   private static Cause causeOf(VolumeHealthCondition unknown) {

@@ -3,8 +3,10 @@ package io.github.csihealth.examples.monitor.status.report;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.common.base.CaseFormat;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Lists;
 import io.github.csihealth.examples.monitor.kubernetes.UpstreamSidecar;
 import io.github.csihealth.examples.monitor.status.inventory.ClaimEntry;
+import io.github.csihealth.examples.monitor.status.inventory.Inventory;
 import io.github.csihealth.examples.monitor.status.inventory.Kind;
 import io.github.csihealth.examples.monitor.status.inventory.LeaseEntry;
 import io.github.csihealth.examples.monitor.status.inventory.PodEntry;
@@ -12,12 +14,14 @@ import io.github.csihealth.examples.monitor.status.inventory.Scope;
 import io.github.csihealth.examples.monitor.status.inventory.Snapshot;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.Pod;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.runtime.LeaderElection;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What Leases and PVCs show about the health monitors of one driver.
@@ -42,47 +46,72 @@ public record Sidecars(
   }
 
   static Sidecars of(String driver, List<ClaimEntry> claims, Snapshot snapshot, Scope scope) {
-    Set<String> leaderLeases =
-        ImmutableSet.of(LeaderElection.defaultLeaseName(driver), UpstreamSidecar.leaseName(driver));
-    List<LeaseEntry> leases =
-        snapshot
-            .objects()
-            .leases
-            .all()
-            .filter(lease -> scope.trusts(lease.namespace()))
-            .filter(
-                lease ->
-                    leaderLeases.contains(lease.name())
-                        || lease.heartbeats().stream()
-                            .map(Heartbeat::driver)
-                            .anyMatch(driver::equals))
-            .toList();
+    List<LeaseEntry> leases = leasesOf(driver, snapshot.objects(), scope);
     List<Heartbeat> heartbeats =
         leases.stream().flatMap(lease -> lease.heartbeats().stream()).toList();
     boolean isUpstream =
         leases.stream().anyMatch(lease -> isHeldByUpstream(lease, snapshot))
             || (heartbeats.isEmpty() && claims.stream().anyMatch(ClaimEntry::isWrittenByUpstream));
-    State state;
-    if (leases.isEmpty() && isUpstream) {
-      state = State.NO_HEARTBEAT; // Its leader election is disabled by default.
-    } else if (leases.isEmpty()) {
-      state =
-          snapshot.kinds().contains(Kind.LEASE) && !driver.equals(DriverCoverage.UNKNOWN)
-              ? State.NOT_FOUND
-              : State.UNKNOWN;
-    } else if (!heartbeats.stream().allMatch(heartbeat -> heartbeat.isExpired(snapshot.time()))) {
-      state = State.RUNNING;
-    } else {
-      state =
-          leases.stream().anyMatch(lease -> lease.isHeld(snapshot.time()))
-              ? State.NO_HEARTBEAT
-              : State.STOPPED;
+    State state =
+        leases.isEmpty()
+            ? stateWithoutLease(driver, isUpstream, snapshot)
+            : stateOf(leases, heartbeats, snapshot.time());
+    Set<String> namespaces = ImmutableSet.copyOf(Lists.transform(leases, LeaseEntry::namespace));
+    return new Sidecars(state, namespaces, heartbeats, isUpstream);
+  }
+
+  /**
+   * Returns the names of the upstream sidecar's pods whose driver is unknown, because they hold no
+   * Lease whose name identifies it.
+   */
+  static List<String> unattributedPods(Inventory objects) {
+    Stream<PodEntry> pods = objects.pods.all();
+    return pods.filter(PodEntry::runsUpstreamSidecar)
+        .map(PodEntry::pod)
+        .filter(pod -> objects.leases.all().noneMatch(lease -> isUpstreamLeaseOf(pod, lease)))
+        .map(pod -> pod.namespace() + "/" + pod.name())
+        .toList();
+  }
+
+  private static boolean isUpstreamLeaseOf(Pod pod, LeaseEntry lease) {
+    return lease.name().startsWith(UpstreamSidecar.LEASE_PREFIX)
+        && lease.namespace().equals(pod.namespace())
+        && lease.holder().equals(pod.name());
+  }
+
+  /** Returns the trusted leader election and heartbeat Leases of a driver. */
+  private static List<LeaseEntry> leasesOf(String driver, Inventory objects, Scope scope) {
+    Set<String> leaderLeases =
+        ImmutableSet.of(LeaderElection.defaultLeaseName(driver), UpstreamSidecar.leaseName(driver));
+    Stream<LeaseEntry> leases = objects.leases.all();
+    return leases
+        .filter(lease -> scope.trusts(lease.namespace()))
+        .filter(lease -> leaderLeases.contains(lease.name()) || hasHeartbeatOf(driver, lease))
+        .toList();
+  }
+
+  private static boolean hasHeartbeatOf(String driver, LeaseEntry lease) {
+    return lease.heartbeats().stream().map(Heartbeat::driver).anyMatch(driver::equals);
+  }
+
+  private static State stateWithoutLease(String driver, boolean isUpstream, Snapshot snapshot) {
+    if (isUpstream) {
+      return State.NO_HEARTBEAT; // Its leader election is disabled by default.
     }
-    return new Sidecars(
-        state,
-        leases.stream().map(LeaseEntry::namespace).collect(ImmutableSet.toImmutableSet()),
-        heartbeats,
-        isUpstream);
+    if (!snapshot.kinds().contains(Kind.LEASE) || driver.equals(DriverCoverage.UNKNOWN)) {
+      return State.UNKNOWN;
+    }
+    return State.NOT_FOUND;
+  }
+
+  private static State stateOf(List<LeaseEntry> leases, List<Heartbeat> heartbeats, Instant now) {
+    if (heartbeats.stream().anyMatch(heartbeat -> !heartbeat.isExpired(now))) {
+      return State.RUNNING;
+    }
+    if (leases.stream().anyMatch(lease -> lease.isHeld(now))) {
+      return State.NO_HEARTBEAT;
+    }
+    return State.STOPPED;
   }
 
   /**
@@ -90,12 +119,8 @@ public record Sidecars(
    * name of its pod.
    */
   private static boolean isHeldByUpstream(LeaseEntry lease, Snapshot snapshot) {
-    return lease.isHeld(snapshot.time())
-        && snapshot
-            .objects()
-            .pods
-            .named(lease.namespace(), lease.holder())
-            .anyMatch(PodEntry::runsUpstreamSidecar);
+    Stream<PodEntry> holder = snapshot.objects().pods.named(lease.namespace(), lease.holder());
+    return lease.isHeld(snapshot.time()) && holder.anyMatch(PodEntry::runsUpstreamSidecar);
   }
 
   /**

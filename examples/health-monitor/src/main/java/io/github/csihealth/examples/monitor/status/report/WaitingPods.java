@@ -4,14 +4,17 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.Multimaps;
 import io.github.csihealth.examples.monitor.status.inventory.Cause;
+import io.github.csihealth.examples.monitor.status.inventory.EventEntry;
 import io.github.csihealth.examples.monitor.status.inventory.EventEntry.MountFailure;
 import io.github.csihealth.examples.monitor.status.inventory.Gap;
-import io.github.csihealth.examples.monitor.status.inventory.Kind;
+import io.github.csihealth.examples.monitor.status.inventory.Gap.Subject;
+import io.github.csihealth.examples.monitor.status.inventory.Inventory;
 import io.github.csihealth.examples.monitor.status.inventory.PodEntry;
 import io.github.csihealth.examples.monitor.status.inventory.Snapshot;
 import io.github.csihealth.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -29,88 +32,73 @@ final class WaitingPods {
 
   private WaitingPods() {}
 
-  static Stream<Gap> in(Selection selection, Snapshot snapshot) {
-    return Stream.concat(starting(selection, snapshot), terminating(selection, snapshot));
+  static List<Gap> findGaps(Selection selection, Snapshot snapshot) {
+    List<PodEntry> pods =
+        selection.unfinishedPods().filter(entry -> !entry.pod().volumes().isEmpty()).toList();
+    Instant overdue = snapshot.time().minus(PATIENCE);
+    List<Subject> starting = waitingToStart(pods, snapshot.objects(), overdue);
+
+    var gaps = new ArrayList<Gap>();
+    starting.stream().limit(Gap.MAX_NAMES).map(WaitingPods::gapWithMessage).forEach(gaps::add);
+    Gap.about(
+            Cause.WAITING_FOR_VOLUME,
+            starting.stream().skip(Gap.MAX_NAMES),
+            "More pods wait for a volume: %s. -o json has their messages.")
+        .ifPresent(gaps::add);
+    Gap.about(Cause.WAITING_FOR_UNMOUNT, waitingToTerminate(pods, overdue)).ifPresent(gaps::add);
+    return gaps;
+  }
+
+  /** Returns the pods that wait for a volume to be mounted, each with the reason. */
+  private static List<Subject> waitingToStart(
+      List<PodEntry> pods, Inventory objects, Instant overdue) {
+    ImmutableListMultimap<String, MountFailure> failuresByPod =
+        Multimaps.index(
+            objects.events(MountFailure.class).iterator(),
+            failure -> failure.namespace() + "/" + failure.pod());
+    var waiting = new ArrayList<Subject>();
+    for (PodEntry entry : pods) {
+      if (entry.isWaiting()) {
+        Pod pod = entry.pod();
+        failureMessage(pod, failuresByPod.get(pod.namespace() + "/" + pod.name()))
+            .or(() -> overdueMessage(entry, overdue))
+            .ifPresent(message -> waiting.add(Subject.of(pod).withMessage(message)));
+      }
+    }
+    return waiting;
+  }
+
+  /** Returns the message of the latest Event, and prefers one that names the cause. */
+  private static Optional<String> failureMessage(Pod pod, List<MountFailure> failures) {
+    Comparator<MountFailure> relevance =
+        Comparator.comparing((MountFailure failure) -> !failure.isSummary())
+            .thenComparingLong(MountFailure::version);
+    return failures.stream()
+        .filter(failure -> EventEntry.matchesUid(failure.uid(), pod.uid()))
+        .max(relevance)
+        .map(MountFailure::message);
+  }
+
+  private static Optional<String> overdueMessage(PodEntry entry, Instant overdue) {
+    String text = "It has had no sandbox since %s, and no Event says that a volume is the cause.";
+    return entry.waitingSince().filter(overdue::isAfter).map(text::formatted);
+  }
+
+  private static Gap gapWithMessage(Subject pod) {
+    String text =
+        "Pod %s waits for a volume to attach or mount. Run kubectl describe on it. %s"
+            .formatted(pod.fullName(), Ascii.truncate(pod.message(), MAX_MESSAGE, "..."));
+    return new Gap(Cause.WAITING_FOR_VOLUME, text, List.of(pod));
   }
 
   /**
-   * Returns a gap for the pods that are overdue to terminate. The kubelet emits no Event for a
-   * failed unmount.
+   * Returns the pods that are overdue to terminate. The kubelet emits no Event for a failed
+   * unmount.
    */
-  private static Stream<Gap> terminating(Selection selection, Snapshot snapshot) {
-    Instant overdue = snapshot.time().minus(PATIENCE);
-    return Gap.about(
-        Cause.WAITING_FOR_UNMOUNT,
-        selection
-            .unfinishedPods()
-            .filter(entry -> entry.gracePeriodEnd().filter(overdue::isAfter).isPresent())
-            .map(PodEntry::pod)
-            .filter(pod -> !pod.volumes().isEmpty())
-            .map(
-                pod ->
-                    new Gap.Subject(
-                        Kind.POD, pod.namespace(), pod.name(), "on node " + pod.nodeName())));
-  }
-
-  /** A gap for each of the first few pods, and one for the rest. */
-  private static Stream<Gap> starting(Selection selection, Snapshot snapshot) {
-    ImmutableListMultimap<String, MountFailure> failures =
-        Multimaps.index(
-            snapshot.objects().events(MountFailure.class).iterator(),
-            failure -> failure.namespace() + "/" + failure.pod());
-    List<Gap.Subject> pods =
-        selection
-            .unfinishedPods()
-            .filter(entry -> entry.waitingSince().isPresent() && !entry.pod().volumes().isEmpty())
-            .flatMap(
-                entry ->
-                    messageOf(
-                        entry,
-                        failures.get(entry.pod().namespace() + "/" + entry.pod().name()),
-                        snapshot)
-                        .map(
-                            message ->
-                                new Gap.Subject(
-                                    Kind.POD, entry.pod().namespace(), entry.pod().name(), message))
-                        .stream())
-            .toList();
-    return Stream.concat(
-        pods.stream()
-            .limit(Gap.MAX_NAMES)
-            .map(
-                pod ->
-                    new Gap(
-                        Cause.WAITING_FOR_VOLUME,
-                        "Pod %s waits for a volume to attach or mount. Run kubectl describe on it. %s"
-                            .formatted(
-                                pod.fullName(), Ascii.truncate(pod.message(), MAX_MESSAGE, "...")),
-                        List.of(pod))),
-        Gap.about(
-            Cause.WAITING_FOR_VOLUME,
-            pods.stream().skip(Gap.MAX_NAMES),
-            "More pods wait for a volume: %s. -o json has their messages."));
-  }
-
-  private static Optional<String> messageOf(
-      PodEntry entry, List<MountFailure> failures, Snapshot snapshot) {
-    Pod pod = entry.pod();
-    return failures.stream()
-        .filter(
-            failure ->
-                failure.uid().isEmpty() || pod.uid().isEmpty() || failure.uid().equals(pod.uid()))
-        .max(
-            Comparator.comparing((MountFailure failure) -> !failure.isSummary())
-                .thenComparingLong(MountFailure::version))
-        .map(MountFailure::message)
-        .or(
-            () ->
-                entry
-                    .waitingSince()
-                    .filter(since -> since.isBefore(snapshot.time().minus(PATIENCE)))
-                    .map(
-                        since ->
-                            "It has had no sandbox since "
-                                + since
-                                + ", and no Event says that a volume is the cause."));
+  private static Stream<Subject> waitingToTerminate(List<PodEntry> pods, Instant overdue) {
+    return pods.stream()
+        .filter(entry -> entry.gracePeriodEnd().filter(overdue::isAfter).isPresent())
+        .map(PodEntry::pod)
+        .map(pod -> Subject.of(pod).withMessage("on node " + pod.nodeName()));
   }
 }

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Takes a snapshot from files. */
 public final class DumpSource implements ObjectSink {
@@ -83,13 +84,13 @@ public final class DumpSource implements ObjectSink {
       requireFreeHeap();
     }
     Optional<Kind> kind = Kind.of(object);
-    kind.ifPresentOrElse(
-        kinds::add,
-        () -> {
-          otherObjects++;
-          String name = object.path("kind").asText();
-          otherKinds.add(name.isEmpty() ? "<no kind>" : name);
-        });
+    if (kind.isPresent()) {
+      kinds.add(kind.get());
+    } else {
+      otherObjects++;
+      String name = object.path("kind").asText();
+      otherKinds.add(name.isEmpty() ? "<no kind>" : name);
+    }
     return kind.map(objects::of);
   }
 
@@ -135,16 +136,12 @@ public final class DumpSource implements ObjectSink {
    * few seconds.
    */
   private Instant time() {
-    return objects
-        .leases
-        .all()
-        .filter(
-            lease ->
-                lease.namespace().equals("kube-node-lease")
-                    || (lease.namespace().equals("kube-system")
-                        && lease.name().startsWith("apiserver-")))
-        .map(LeaseEntry::renewTime)
-        .max(Comparator.naturalOrder())
-        .orElseGet(Instant::now);
+    Stream<LeaseEntry> leases = objects.leases.all().filter(DumpSource::isOfKubeletOrApiServer);
+    return leases.map(LeaseEntry::renewTime).max(Comparator.naturalOrder()).orElseGet(Instant::now);
+  }
+
+  private static boolean isOfKubeletOrApiServer(LeaseEntry lease) {
+    return lease.namespace().equals("kube-node-lease")
+        || (lease.namespace().equals("kube-system") && lease.name().startsWith("apiserver-"));
   }
 }

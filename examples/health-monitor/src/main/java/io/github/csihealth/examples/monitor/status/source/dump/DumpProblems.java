@@ -27,6 +27,10 @@ public final class DumpProblems {
   private static final class Places {
     final List<String> named = new ArrayList<>();
     long others;
+
+    String describe() {
+      return String.join(", ", named) + (others == 0 ? "" : " and " + others + " more");
+    }
   }
 
   private final Map<Cause, Places> places = new LinkedHashMap<>();
@@ -44,16 +48,12 @@ public final class DumpProblems {
 
   public List<String> lines(Level level) {
     var lines = new ArrayList<String>();
-    places.forEach(
-        (cause, at) -> {
-          if (cause.level == level) {
-            lines.add(
-                String.join(", ", at.named)
-                    + (at.others == 0 ? "" : " and " + at.others + " more")
-                    + ": "
-                    + cause.text);
-          }
-        });
+    for (Map.Entry<Cause, Places> entry : places.entrySet()) {
+      Cause cause = entry.getKey();
+      if (cause.level == level) {
+        lines.add(entry.getValue().describe() + ": " + cause.text);
+      }
+    }
     return lines;
   }
 }

@@ -155,15 +155,7 @@ public final class Dumps {
       } else if (ZipArchiveInputStream.matches(start, start.length)) {
         readArchive(name, new ZipEntries(bytes), bytes, depth);
       } else {
-        var text = new Sections(limits.text.counting(bytes));
-        var scanner =
-            new ObjectScanner(
-                sink,
-                () -> {
-                  text.objectEnded();
-                  limits.objects.add(1);
-                });
-        new DumpFile(name, expectation, text, scanner, problems).read();
+        readText(name, bytes, expectation);
       }
     } catch (UnreadableException e) {
       problems.add(levelOf(expectation), name, String.valueOf(e.getMessage()));
@@ -171,6 +163,17 @@ public final class Dumps {
       problems.add(
           Level.UNREADABLE, name, e instanceof EOFException ? "truncated" : Errors.describe(e));
     }
+  }
+
+  private void readText(String name, InputStream bytes, Expectation expectation)
+      throws IOException {
+    var text = new Sections(limits.text.counting(bytes));
+    Runnable afterObject =
+        () -> {
+          text.objectEnded();
+          limits.objects.add(1);
+        };
+    new DumpFile(name, expectation, text, new ObjectScanner(sink, afterObject), problems).read();
   }
 
   private void readArchive(String name, ArchiveInputStream<?> archive, InputStream bytes, int depth)

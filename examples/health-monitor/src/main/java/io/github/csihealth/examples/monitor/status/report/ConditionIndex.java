@@ -1,0 +1,165 @@
+package io.github.csihealth.examples.monitor.status.report;
+
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Multimaps;
+import io.github.csihealth.examples.monitor.status.inventory.Condition;
+import io.github.csihealth.examples.monitor.status.inventory.EventEntry;
+import io.github.csihealth.examples.monitor.status.inventory.Inventory;
+import io.github.csihealth.examples.monitor.status.inventory.Kind;
+import io.github.csihealth.examples.monitor.status.inventory.Scope;
+import io.github.csihealth.examples.monitor.status.inventory.Snapshot;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.Pod;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.reconcile.AnnouncedHealth;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.List;
+
+/**
+ * Looks up the conditions of an object in all places that record them: the object itself, Events,
+ * and the Leases of node agents.
+ */
+final class ConditionIndex {
+
+  private record ObjectName(String kind, String namespace, String name) {
+
+    static ObjectName of(AnnouncedHealth event) {
+      AnnouncedHealth.Subject subject = event.subject();
+      return new ObjectName(subject.kind(), subject.namespace(), subject.name());
+    }
+  }
+
+  private static final Comparator<Condition> OLDEST_FIRST =
+      Comparator.comparing(Condition::time, Comparator.nullsLast(Comparator.naturalOrder()));
+
+  private final Scope scope;
+  private final NodeAgents agents;
+  private final Backends backends;
+  private final ImmutableListMultimap<ObjectName, AnnouncedHealth> events;
+
+  /** The conditions in Events about objects that were not read, and so may still exist. */
+  private final ImmutableListMultimap<ObjectName, Condition> unread;
+
+  /** Caches the conditions of each pod, which a report needs several times. */
+  private final IdentityHashMap<Pod, List<Condition>> byPod = new IdentityHashMap<>();
+
+  ConditionIndex(Snapshot snapshot, Scope scope, NodeAgents agents) {
+    this.scope = scope;
+    this.agents = agents;
+    List<AnnouncedHealth> latest = latestEvents(snapshot.objects());
+    backends = new Backends(snapshot.objects(), agents, latest);
+    events = Multimaps.index(latest, ObjectName::of);
+    unread = indexUnread(events.values(), snapshot, scope);
+  }
+
+  private static List<AnnouncedHealth> latestEvents(Inventory objects) {
+    return AnnouncedHealth.latest(
+        objects.events(EventEntry.OfHealth.class).map(EventEntry.OfHealth::health).toList());
+  }
+
+  private static ImmutableListMultimap<ObjectName, Condition> indexUnread(
+      Collection<AnnouncedHealth> events, Snapshot snapshot, Scope scope) {
+    var unread = ImmutableListMultimap.<ObjectName, Condition>builder();
+    for (AnnouncedHealth event : events) {
+      ObjectName object = ObjectName.of(event);
+      if (scope.includes(object.namespace) && isUnread(object, snapshot)) {
+        unread.putAll(object, Condition.announcedBy(event, event.subject().volume()));
+      }
+    }
+    return unread.build();
+  }
+
+  /** Whether this is a PVC or a pod that the snapshot lacks, although it may exist. */
+  private static boolean isUnread(ObjectName object, Snapshot snapshot) {
+    Kind kind = Kind.named(object.kind).orElse(null);
+    if (kind != Kind.CLAIM && kind != Kind.POD) {
+      return false;
+    }
+    boolean hasAllOfKind = snapshot.isLive() && snapshot.kinds().contains(kind);
+    return !hasAllOfKind
+        && snapshot.objects().of(kind).named(object.namespace, object.name).findAny().isEmpty();
+  }
+
+  /** Returns all conditions that a report lists, the oldest first. */
+  List<Condition> allOf(Selection selection) {
+    var all = new ArrayList<Condition>();
+    selection.claims().forEach(entry -> all.addAll(ofClaim(entry.claim())));
+    selection.unfinishedPods().forEach(entry -> all.addAll(ofPod(entry.pod())));
+    if (scope.shows(Kind.NODE)) {
+      all.addAll(backends.all());
+    }
+    all.addAll(ofUnreadObjects());
+    all.sort(OLDEST_FIRST);
+    return Collections.unmodifiableList(all);
+  }
+
+  List<Condition> ofClaim(Claim claim) {
+    var all = new ArrayList<>(Condition.storedIn(claim));
+    for (AnnouncedHealth event :
+        eventsOf(Kind.CLAIM, claim.namespace(), claim.name(), claim.uid())) {
+      all.addAll(Condition.announcedBy(event, claim.volumeName()));
+    }
+    return Condition.distinct(all);
+  }
+
+  /** Returns the conditions of one volume of a pod, without those of its PVC and its backend. */
+  List<Condition> ofMount(Pod pod, Pod.Volume volume) {
+    return ofPod(pod).stream().filter(condition -> condition.part().equals(volume.name())).toList();
+  }
+
+  List<Condition> ofBackends(String node) {
+    return backends.of(node);
+  }
+
+  List<Condition> ofUnreadObjects() {
+    return unread.values().asList();
+  }
+
+  List<Condition> ofUnreadClaim(String namespace, String name) {
+    return unread.get(new ObjectName(Kind.CLAIM.text, namespace, name));
+  }
+
+  /** Whether only Events, which can miss a recovery, record a condition of the pod. */
+  boolean hasOnlyEvents(Pod pod) {
+    List<Condition> agentFirst =
+        Condition.distinct(Iterables.concat(reportedByAgent(pod), ofPod(pod)));
+    return agentFirst.stream().anyMatch(Condition::isEvent);
+  }
+
+  private List<Condition> ofPod(Pod pod) {
+    return byPod.computeIfAbsent(pod, this::findConditions);
+  }
+
+  private List<Condition> findConditions(Pod pod) {
+    var all = new ArrayList<>(Condition.storedIn(pod));
+    for (AnnouncedHealth event : eventsOf(Kind.POD, pod.namespace(), pod.name(), pod.uid())) {
+      all.addAll(Condition.announcedBy(event, event.subject().volume()));
+    }
+    all.addAll(reportedByAgent(pod));
+    return Condition.distinct(all);
+  }
+
+  /** Returns the pod's faults from the Lease of the agent on its node. */
+  private List<Condition> reportedByAgent(Pod pod) {
+    var faults = new ArrayList<Condition>();
+    for (Pod.Volume volume : pod.volumes()) {
+      for (VolumeHealthCondition value : agents.conditionsOf(pod, volume.name())) {
+        if (value.isKnown()) {
+          faults.add(Condition.reportedByAgent(pod, volume.name(), value));
+        }
+      }
+    }
+    return faults;
+  }
+
+  private List<AnnouncedHealth> eventsOf(Kind kind, String namespace, String name, String uid) {
+    return events.get(new ObjectName(kind.text, namespace, name)).stream()
+        .filter(event -> EventEntry.matchesUid(event.subject().uid(), uid))
+        .toList();
+  }
+}
