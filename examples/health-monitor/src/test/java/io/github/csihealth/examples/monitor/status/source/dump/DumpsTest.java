@@ -175,19 +175,19 @@ class DumpsTest {
   }
 
   @ParameterizedTest
-  @MethodSource
-  void forms(String text) throws IOException {
+  @MethodSource("forms")
+  void eachFormOfKubectlOutputIsRead(String text) throws IOException {
     assertFound(status(write("dump", text)));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE", "x-UTF-16LE-BOM"})
-  void utf16(String charset) throws IOException {
+  void utf16IsRead(String charset) throws IOException {
     assertFound(status(write("dump", (HEALTHY + LOST).getBytes(Charset.forName(charset)))));
   }
 
   @Test
-  void severalFiles() throws IOException {
+  void severalFilesAreReadTogether() throws IOException {
     Path lost = write("lost", LOST);
     Path healthy = write("healthy", HEALTHY);
     assertFound(status(lost, healthy));
@@ -195,7 +195,7 @@ class DumpsTest {
   }
 
   @Test
-  void gzipWithSeveralMembers() throws IOException {
+  void allMembersOfAGzipFileAreRead() throws IOException {
     assertFound(
         status(
             write(
@@ -241,8 +241,9 @@ class DumpsTest {
   }
 
   @ParameterizedTest
-  @MethodSource
-  void bundles(Map<String, String> files, List<String> named) throws IOException {
+  @MethodSource("bundles")
+  void aBundleIsReadAsAFolderOrArchiveAndNamesWhatItSkips(
+      Map<String, String> files, List<String> named) throws IOException {
     for (var file : files.entrySet()) {
       write("bundle/" + file.getKey(), file.getValue());
     }
@@ -258,7 +259,7 @@ class DumpsTest {
     }
   }
 
-  static Stream<Arguments> damage() {
+  static Stream<Arguments> damagedFiles() {
     return Stream.of(
         argumentSet(
             "truncated JSON",
@@ -311,8 +312,8 @@ class DumpsTest {
   }
 
   @ParameterizedTest
-  @MethodSource
-  void damage(String text, String cause) throws IOException {
+  @MethodSource("damagedFiles")
+  void aDamagedFileIsAnErrorAndTheOthersAreRead(String text, String cause) throws IOException {
     write("bad.json", text);
     write("good.json", LOST);
     Program status = status(folder);
