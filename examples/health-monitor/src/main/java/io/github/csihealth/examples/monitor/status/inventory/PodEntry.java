@@ -1,0 +1,110 @@
+package io.github.csihealth.examples.monitor.status.inventory;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.google.common.collect.Streams;
+import io.github.csihealth.examples.monitor.kubernetes.UpstreamSidecar;
+import io.github.csihealth.model.LabelSelector;
+import io.github.csihealth.model.Pod;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The part of a pod that {@code status} keeps.
+ *
+ * @param workload such as {@code Deployment/web}; empty for a bare pod
+ * @param isFinished whether it has completed and is not terminating, so that nothing maintains its
+ *     health
+ * @param isWaiting whether it is on a node that has yet to mount its volumes
+ * @param waitingSince present if it is waiting, and its status says since when
+ * @param gracePeriodEnd present while it is terminating, until the kubelet has released it
+ * @param isNodeAgent whether it is a node agent that is Ready
+ * @param runsUpstreamSidecar whether it is running, and has a container with the upstream sidecar
+ */
+public record PodEntry(
+    Pod pod,
+    String workload,
+    boolean isFinished,
+    boolean hasMounts,
+    boolean isWaiting,
+    Optional<Instant> waitingSince,
+    Optional<Instant> gracePeriodEnd,
+    boolean isNodeAgent,
+    boolean runsUpstreamSidecar) {
+
+  public static final String NODE_AGENTS = "app.kubernetes.io/name=csi-health-node";
+  private static final LabelSelector IS_NODE_AGENT = LabelSelector.parse(NODE_AGENTS);
+
+  static PodEntry of(JsonNode json) {
+    Pod pod = Pod.fromTree(json);
+    boolean hasMounts = Pod.hasMountedVolumes(json);
+    boolean isScheduled = !pod.nodeName().isEmpty();
+    boolean isDeleted = json.path("metadata").hasNonNull("deletionTimestamp");
+    boolean isWaiting = isScheduled && !isDeleted && !hasMounts;
+    boolean hasCompleted =
+        Set.of("Succeeded", "Failed").contains(json.at("/status/phase").asText());
+    Optional<Instant> gracePeriodEnd = isScheduled ? gracePeriodEndOf(json) : Optional.empty();
+    return new PodEntry(
+        pod,
+        workloadOf(json, pod).intern(),
+        hasCompleted && gracePeriodEnd.isEmpty(),
+        hasMounts,
+        isWaiting,
+        isWaiting ? withoutSandboxSince(json) : Optional.empty(),
+        gracePeriodEnd,
+        IS_NODE_AGENT.matches(pod.labels()) && pod.isRunning() && isReady(json),
+        pod.isRunning() && UpstreamSidecar.runsIn(json));
+  }
+
+  /**
+   * Returns the controller of a pod. A ReplicaSet stands for its Deployment, which names it after
+   * itself and the hash of the pod template.
+   */
+  private static String workloadOf(JsonNode json, Pod pod) {
+    for (JsonNode owner : json.at("/metadata/ownerReferences")) {
+      if (owner.path("controller").asBoolean()) {
+        String kind = owner.path("kind").asText();
+        String name = owner.path("name").asText();
+        String suffix = "-" + pod.labels().getOrDefault("pod-template-hash", "");
+        return kind.equals("ReplicaSet") && name.endsWith(suffix)
+            ? "Deployment/" + name.substring(0, name.length() - suffix.length())
+            : kind + "/" + name;
+      }
+    }
+    return "";
+  }
+
+  /**
+   * Returns when the grace period of a terminating pod ends. The kubelet sets the period to 0 when
+   * it is done; then only finalizers hold the pod.
+   */
+  private static Optional<Instant> gracePeriodEndOf(JsonNode json) {
+    JsonNode metadata = json.path("metadata");
+    if (!metadata.hasNonNull("deletionTimestamp")
+        || metadata.path("deletionGracePeriodSeconds").asLong(1) == 0) {
+      return Optional.empty();
+    }
+    return JsonFields.parseTime(metadata.path("deletionTimestamp").asText());
+  }
+
+  private static Optional<Instant> withoutSandboxSince(JsonNode json) {
+    JsonNode sandbox = conditionOf(json, "PodReadyToStartContainers");
+    if (sandbox.isMissingNode()) {
+      return Optional.empty();
+    }
+    String startTime = json.at("/status/startTime").asText();
+    return JsonFields.parseTime(sandbox.path("lastTransitionTime").asText(startTime));
+  }
+
+  private static boolean isReady(JsonNode json) {
+    return conditionOf(json, "Ready").path("status").asText().equals("True");
+  }
+
+  private static JsonNode conditionOf(JsonNode json, String type) {
+    return Streams.stream(json.at("/status/conditions"))
+        .filter(condition -> condition.path("type").asText().equals(type))
+        .findFirst()
+        .orElse(MissingNode.getInstance());
+  }
+}

@@ -1,0 +1,201 @@
+package io.github.csihealth.examples.monitor.status.report;
+
+import com.google.common.collect.Lists;
+import io.github.csihealth.examples.monitor.kubernetes.UpstreamSidecar;
+import io.github.csihealth.examples.monitor.status.inventory.Cause;
+import io.github.csihealth.examples.monitor.status.inventory.ClaimEntry;
+import io.github.csihealth.examples.monitor.status.inventory.Condition;
+import io.github.csihealth.examples.monitor.status.inventory.Gap;
+import io.github.csihealth.examples.monitor.status.inventory.Gap.Subject;
+import io.github.csihealth.examples.monitor.status.inventory.Inventory;
+import io.github.csihealth.examples.monitor.status.inventory.Kind;
+import io.github.csihealth.examples.monitor.status.inventory.Scope;
+import io.github.csihealth.examples.monitor.status.inventory.Snapshot;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Determines which monitors verify the PVCs of each driver, and why the other PVCs are unverified.
+ */
+final class Coverage {
+
+  private final Snapshot snapshot;
+  private final Inventory objects;
+  private final Scope scope;
+  private final ConditionIndex conditions;
+  private final NodeAgents agents;
+  private final MountCoverage mounts;
+  private final List<String> unattributedSidecars;
+  private final List<DriverCoverage> drivers = new ArrayList<>();
+  private final UnverifiedObjects<ClaimEntry> allUnverified = new UnverifiedObjects<>(Subject::of);
+
+  Coverage(
+      Snapshot snapshot,
+      Scope scope,
+      Selection selection,
+      ConditionIndex conditions,
+      NodeAgents agents) {
+    this.snapshot = snapshot;
+    this.scope = scope;
+    this.conditions = conditions;
+    this.agents = agents;
+    objects = snapshot.objects();
+    mounts = new MountCoverage(objects, selection, agents);
+    unattributedSidecars = Sidecars.unattributedPods(objects);
+    boundClaimsByDriver(selection).forEach(this::addDriver);
+  }
+
+  /** Returns the drivers of the Bound PVCs, sorted by name. */
+  List<DriverCoverage> drivers() {
+    return List.copyOf(drivers);
+  }
+
+  /** Returns the gaps of the PVCs of all drivers, one for each cause. */
+  List<Gap> gapsOfClaims() {
+    return allUnverified.toGaps(this::headlineAcrossDrivers);
+  }
+
+  List<Gap> gapsOfInlineVolumes() {
+    return mounts.gapsOfInlineVolumes();
+  }
+
+  private Map<String, List<ClaimEntry>> boundClaimsByDriver(Selection selection) {
+    return selection.claims().stream()
+        .filter(entry -> entry.claim().isBound())
+        .collect(Collectors.groupingBy(this::driverOf, TreeMap::new, Collectors.toList()));
+  }
+
+  private String driverOf(ClaimEntry entry) {
+    Optional<PersistentVolume> volume = objects.volumeOf(entry.claim());
+    if (volume.isEmpty()) {
+      return entry.provisioner().isEmpty() ? DriverCoverage.UNKNOWN : entry.provisioner();
+    }
+    String driver = volume.get().driver();
+    return driver.isEmpty() ? DriverCoverage.NOT_CSI : driver;
+  }
+
+  private void addDriver(String driver, List<ClaimEntry> claims) {
+    Sidecars sidecars = Sidecars.of(driver, claims, snapshot, scope);
+    Optional<Unverified> ofDriver = whyNoSidecarVerifies(driver, sidecars);
+    var unverified = new UnverifiedObjects<ClaimEntry>(Subject::of);
+    var storedIn = new TreeSet<String>();
+    int fresh = 0;
+    int checked = 0;
+    for (ClaimEntry entry : claims) {
+      boolean isFresh = isFresh(entry.claim(), sidecars);
+      if (isFresh) {
+        fresh++;
+      }
+      Optional<Unverified> ofAgents = mounts.whyUnchecked(entry);
+      if (ofAgents.isEmpty()) {
+        checked++;
+      }
+      whyUnverified(isFresh, sidecars, ofDriver, ofAgents)
+          .ifPresent(why -> unverified.add(entry, why));
+      storedIn.addAll(placesOf(entry));
+    }
+    allUnverified.addAll(unverified);
+    drivers.add(
+        new DriverCoverage(
+            driver,
+            claims.size(),
+            sidecars.state(),
+            sidecars.namespaces(),
+            sidecars.isUpstream() ? UpstreamSidecar.NAME : "",
+            fresh,
+            checked,
+            storedIn,
+            unverified.toGaps((cause, count) -> headline(count, claims.size()))));
+  }
+
+  private boolean isFresh(Claim claim, Sidecars sidecars) {
+    Optional<PersistentVolume> volume = objects.volumeOf(claim);
+    return volume.isPresent() && sidecars.confirm(claim, volume.get(), scope, snapshot.time());
+  }
+
+  /**
+   * Returns why a PVC is unverified; empty if it is verified. Sidecars and agents see different
+   * faults, so neither compensates for the other's failure.
+   *
+   * @param isFresh whether the sidecars confirm its health
+   * @param ofDriver why they would not; empty if the node agents decide
+   * @param ofAgents why node agents do not check it; empty if they do
+   */
+  private static Optional<Unverified> whyUnverified(
+      boolean isFresh,
+      Sidecars sidecars,
+      Optional<Unverified> ofDriver,
+      Optional<Unverified> ofAgents) {
+    if (isFresh) {
+      return ofAgents.filter(why -> why.cause().isAgentFailure());
+    }
+    if (sidecars.state() == Sidecars.State.NOT_FOUND && ofAgents.isEmpty()) {
+      return Optional.empty();
+    }
+    return ofDriver.or(() -> ofAgents);
+  }
+
+  /** Returns why no sidecar verifies a PVC of this driver; empty if the node agents decide. */
+  private Optional<Unverified> whyNoSidecarVerifies(String driver, Sidecars sidecars) {
+    if (driver.equals(DriverCoverage.NOT_CSI)) {
+      return because(Cause.NOT_CSI);
+    }
+    boolean hasVolumes = snapshot.kinds().contains(Kind.VOLUME);
+    return switch (sidecars.state()) {
+      case RUNNING -> because(hasVolumes ? Cause.NOT_CONFIRMED : Cause.INCOMPLETE_INPUT);
+      case NO_HEARTBEAT ->
+          because(sidecars.isUpstream() ? Cause.UPSTREAM_SIDECAR : Cause.NO_HEARTBEAT);
+      case STOPPED -> because(Cause.SIDECAR_STOPPED);
+      case UNKNOWN -> because(Cause.INCOMPLETE_INPUT);
+      case NOT_FOUND -> whyUnverifiedWithoutSidecar();
+    };
+  }
+
+  private Optional<Unverified> whyUnverifiedWithoutSidecar() {
+    if (agents.isInstalled()) {
+      boolean hasPods = snapshot.kinds().contains(Kind.POD);
+      return hasPods ? Optional.empty() : because(Cause.INCOMPLETE_INPUT);
+    }
+    if (!unattributedSidecars.isEmpty()) {
+      String pods = Gap.abbreviate(unattributedSidecars);
+      return Optional.of(new Unverified(Cause.UNATTRIBUTED_SIDECAR, "", pods));
+    }
+    return because(Cause.NO_MONITOR);
+  }
+
+  private static Optional<Unverified> because(Cause cause) {
+    return Optional.of(Unverified.because(cause));
+  }
+
+  /** Returns the places that hold health of a PVC or its mounts. */
+  private List<String> placesOf(ClaimEntry entry) {
+    var places = new ArrayList<String>();
+    entry.claim().healthByPlace().keySet().forEach(place -> places.add(Condition.nameOf(place)));
+    conditions.ofClaim(entry.claim()).forEach(condition -> places.add(condition.place()));
+    for (MountCoverage.Mount mount : mounts.mountsOf(entry)) {
+      for (Condition condition : conditions.ofMount(mount.pod(), mount.volume())) {
+        places.add("pod-" + condition.place());
+      }
+    }
+    return places;
+  }
+
+  private String headlineAcrossDrivers(Cause cause, int count) {
+    List<DriverCoverage> affected =
+        drivers.stream().filter(driver -> driver.hasGap(cause)).toList();
+    String names = Gap.abbreviate(Lists.transform(affected, DriverCoverage::driver));
+    int total = affected.stream().mapToInt(DriverCoverage::pvcs).sum();
+    return names + ": " + headline(count, total);
+  }
+
+  private static String headline(int count, int total) {
+    return "The health of %s of %s PVCs is unknown or may be outdated".formatted(count, total);
+  }
+}
