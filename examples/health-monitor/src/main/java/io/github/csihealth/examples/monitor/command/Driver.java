@@ -12,6 +12,7 @@ import io.github.csihealth.csi.v1.ProbeRequest;
 import io.github.csihealth.examples.monitor.base.Errors;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.examples.monitor.base.Loggers;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -23,12 +24,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A CSI driver on a Unix socket, whose controller reports health. */
 final class Driver {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Driver.class);
+  private static final Logger LOG = Loggers.forCommand(Driver.class);
   private static final Duration BETWEEN_PROBES = Duration.ofMillis(200);
 
   /** The status codes with which calls fail while a driver is starting. */

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.examples.monitor.base.Loggers;
 import io.github.csihealth.examples.monitor.base.Version;
 import io.github.csihealth.examples.monitor.check.MountFlags;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
@@ -23,7 +24,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
 @SuppressWarnings("NullAway.Init") // picocli sets the options.
 final class NodeCommand implements Callable<Integer> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(NodeCommand.class);
+  private static final Logger LOG = Loggers.forCommand(NodeCommand.class);
   private static final String DEFAULT = " Default: ${DEFAULT-VALUE}.";
 
   @Option(

@@ -3,6 +3,7 @@ package io.github.csihealth.examples.monitor.command;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.github.csihealth.csi.unix.UnixEndpoint;
+import io.github.csihealth.examples.monitor.base.Loggers;
 import io.github.csihealth.examples.monitor.base.Version;
 import io.github.csihealth.examples.monitor.telemetry.Logs;
 import io.github.csihealth.runtime.CsiSource;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the options.
 final class RunCommand implements Callable<Integer> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(RunCommand.class);
+  private static final Logger LOG = Loggers.forCommand(RunCommand.class);
   private static final String DEFAULT = " Default: ${DEFAULT-VALUE}.";
 
   /** Flags of any version of the upstream sidecar that are accepted but have no effect. */

@@ -6,6 +6,7 @@ import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.examples.monitor.base.LogThrottle;
+import io.github.csihealth.examples.monitor.base.Loggers;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.examples.monitor.kubernetes.UpstreamSidecar;
 import io.github.csihealth.examples.monitor.telemetry.HttpPages;
@@ -21,14 +22,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Waits for the driver, runs a {@link HealthMonitor} beside it, and serves its probes and metrics.
  */
 final class Sidecar {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Sidecar.class);
+  private static final Logger LOG = Loggers.forCommand(Sidecar.class);
 
   private final RunCommand flags;
   private final LogThrottle reminder = new LogThrottle(Duration.ofMinutes(10));

@@ -1,15 +1,15 @@
 package io.github.csihealth.examples.monitor.command;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.csihealth.examples.monitor.base.Loggers;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Turns SIGTERM into an interrupt of a command that runs until it is stopped. */
 final class Termination {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Termination.class);
+  private static final Logger LOG = Loggers.forCommand(Termination.class);
 
   interface Work {
     void run() throws Exception;

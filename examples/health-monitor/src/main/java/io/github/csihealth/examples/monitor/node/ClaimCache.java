@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Streams;
 import io.github.csihealth.csi.mount.VolumeAccess;
+import io.github.csihealth.examples.monitor.base.Loggers;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
@@ -18,7 +19,6 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The PVCs of the node's pods, and their PVs. They are read one by one, since a watch would send
@@ -32,7 +32,7 @@ final class ClaimCache {
   private static final Duration LABEL_AGE = Duration.ofMinutes(5);
   private static final Pattern READ_ONLY_OPTION =
       Pattern.compile("(^|[, ])-*(ro|read[-_]?only)(=true)?($|,)");
-  private static final Logger LOG = LoggerFactory.getLogger(ClaimCache.class);
+  private static final Logger LOG = Loggers.forNodeAgent(ClaimCache.class);
   private static final JsonMapper JSON = new JsonMapper();
 
   /** The delay before reading PVs again after a 403, as with the RBAC of earlier releases. */

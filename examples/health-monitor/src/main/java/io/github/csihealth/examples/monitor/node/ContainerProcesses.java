@@ -3,6 +3,7 @@ package io.github.csihealth.examples.monitor.node;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
 import io.github.csihealth.csi.mount.MountEntry;
+import io.github.csihealth.examples.monitor.base.Loggers;
 import io.github.csihealth.examples.monitor.node.PodMounts.Container;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the mount tables of containers, which needs the host's PID namespace but no capability. A
@@ -38,7 +38,7 @@ final class ContainerProcesses {
     }
   }
 
-  private static final Logger LOG = LoggerFactory.getLogger(ContainerProcesses.class);
+  private static final Logger LOG = Loggers.forNodeAgent(ContainerProcesses.class);
 
   private final Path proc;
   private boolean hasWarned;

@@ -6,6 +6,7 @@ import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.LogThrottle;
+import io.github.csihealth.examples.monitor.base.Loggers;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.examples.monitor.node.lease.NodeReport;
 import io.github.csihealth.examples.monitor.node.lease.ReportPublisher;
@@ -25,14 +26,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connects a {@link NodeHealthController} to the API server, the mounts and the drivers of a node.
  */
 public final class NodeAgent implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(NodeAgent.class);
+  private static final Logger LOG = Loggers.forNodeAgent(NodeAgent.class);
   private static final Duration WATCH_GRACE = Duration.ofMinutes(1);
   private static final Duration STUCK = Duration.ofMinutes(10);
   private static final Duration HISTORY_WAIT = Duration.ofSeconds(30);

@@ -6,6 +6,7 @@ import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.csi.v1.GetPluginInfoRequest;
 import io.github.csihealth.csi.v1.IdentityGrpc;
 import io.github.csihealth.examples.monitor.base.LogThrottle;
+import io.github.csihealth.examples.monitor.base.Loggers;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -22,12 +23,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Polls one driver on its own thread, so that a hung driver delays nothing else. */
 final class NodePlugin implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(NodePlugin.class);
+  private static final Logger LOG = Loggers.forNodeAgent(NodePlugin.class);
   private static final int MAX_CALLS = 10;
 
   private final String name;

@@ -1,6 +1,7 @@
 package io.github.csihealth.examples.monitor.node;
 
 import io.github.csihealth.examples.monitor.base.LogThrottle;
+import io.github.csihealth.examples.monitor.base.Loggers;
 import io.github.csihealth.examples.monitor.node.lease.AgentReason;
 import io.github.csihealth.examples.monitor.node.lease.NodeReport;
 import io.github.csihealth.model.Pod;
@@ -11,14 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Collects what one round checked and what it could not, for the log, the metrics and the Lease.
  */
 final class RoundResults {
 
-  private static final Logger LOG = LoggerFactory.getLogger(VolumeChecks.class);
+  private static final Logger LOG = Loggers.forNodeAgent(VolumeChecks.class);
 
   private final NodeHealthController controller;
   private final LogThrottle reminder;

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
 import io.github.csihealth.examples.monitor.base.LogThrottle;
+import io.github.csihealth.examples.monitor.base.Loggers;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.KubernetesApi;
@@ -16,12 +17,11 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Keeps the {@link NodeReport} in a Lease: after a round that changed it, and once a minute. */
 public final class ReportPublisher {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ReportPublisher.class);
+  private static final Logger LOG = Loggers.forNodeAgent(ReportPublisher.class);
 
   /**
    * The renewal interval: just under two default rounds. The kubelet renews its own Lease six times
