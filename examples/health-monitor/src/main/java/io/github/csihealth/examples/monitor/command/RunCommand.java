@@ -14,6 +14,7 @@ import io.grpc.Channel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The sidecar. It takes the flags of csi-external-health-monitor-controller. */
+/** The flags of the sidecar, which include those of csi-external-health-monitor-controller. */
 @Command(
     name = "run",
     mixinStandardHelpOptions = true,
@@ -66,7 +67,7 @@ final class RunCommand implements Callable<Integer> {
       names = "--csi-address",
       defaultValue = "/run/csi/socket",
       description = "Unix socket of the CSI driver: unix:///path, unix:path or a path." + DEFAULT)
-  UnixEndpoint csiAddress;
+  private UnixEndpoint csiAddress;
 
   @Option(
       names = "--timeout",
@@ -76,7 +77,7 @@ final class RunCommand implements Callable<Integer> {
               + " driver is not ready within this time at startup; otherwise it waits"
               + " indefinitely."
               + DEFAULT)
-  Duration timeout;
+  private Duration timeout;
 
   @Option(
       names = "--list-volumes-interval",
@@ -94,13 +95,13 @@ final class RunCommand implements Callable<Integer> {
           "Poll interval for per-volume calls, used when the driver cannot list volume"
               + " health. Calls are spread over the interval."
               + DEFAULT)
-  Duration monitorInterval;
+  private Duration monitorInterval;
 
   @Option(
       names = "--claim-selector",
       defaultValue = "",
       description = "Label selector of the PVCs to monitor. Default: all PVCs.")
-  String claimSelector;
+  private String claimSelector;
 
   @Option(
       names = "--annotate-claims",
@@ -112,7 +113,7 @@ final class RunCommand implements Callable<Integer> {
               + " status (CSIVolumeHealth feature gate disabled). Requires RBAC permission to"
               + " patch persistentvolumeclaims."
               + DEFAULT)
-  Boolean annotateClaims;
+  private Boolean annotateClaims;
 
   @Option(
       names = "--report-healthy",
@@ -143,7 +144,7 @@ final class RunCommand implements Callable<Integer> {
       description =
           "The driver's controller knows all volumes, not just those of its node, so any volume that it cannot find was deleted."
               + DEFAULT)
-  Boolean centralController;
+  private Boolean centralController;
 
   @Option(
       names = "--heartbeat",
@@ -152,7 +153,7 @@ final class RunCommand implements Callable<Integer> {
       fallbackValue = "true",
       description =
           "Publish a heartbeat Lease that shows whether stored health is fresh." + DEFAULT)
-  Boolean heartbeat;
+  private Boolean heartbeat;
 
   @Option(
       names = "--wait-for-health",
@@ -163,7 +164,7 @@ final class RunCommand implements Callable<Integer> {
           "If the driver has no health capability, wait for it instead of exiting, which"
               + " would put the driver's pod into CrashLoopBackOff."
               + DEFAULT)
-  Boolean waitForHealth;
+  private Boolean waitForHealth;
 
   @Option(
       names = "--worker-threads",
@@ -171,7 +172,7 @@ final class RunCommand implements Callable<Integer> {
       description =
           "Concurrency limit, applied separately to driver calls, PVC patches and Events."
               + DEFAULT)
-  int workerThreads;
+  private int workerThreads;
 
   @Option(
       names = "--use-volume-secrets",
@@ -196,7 +197,7 @@ final class RunCommand implements Callable<Integer> {
       description =
           "Path to a kubeconfig. Default: KUBECONFIG, ~/.kube/config, or the pod's service"
               + " account.")
-  @Nullable Path kubeconfig;
+  private @Nullable Path kubeconfig;
 
   @Option(
       names = "--kube-api-qps",
@@ -221,7 +222,7 @@ final class RunCommand implements Callable<Integer> {
       description =
           "Enable leader election: only the replica that holds the Lease polls and writes."
               + DEFAULT)
-  Boolean leaderElection;
+  private Boolean leaderElection;
 
   @Option(
       names = "--leader-election-namespace",
@@ -229,7 +230,7 @@ final class RunCommand implements Callable<Integer> {
       description =
           "Namespace of the leader election and heartbeat Leases. Default: POD_NAMESPACE,"
               + " or the namespace of the kubeconfig context or pod.")
-  String leaseNamespace;
+  private String leaseNamespace;
 
   @Option(
       names = "--leader-election-lease-name",
@@ -239,7 +240,7 @@ final class RunCommand implements Callable<Integer> {
               + " external-health-monitor-leader-DRIVER, with hyphens for dots. If the driver"
               + " name has characters other than a-z, 0-9 and dots, a hash is appended, so the"
               + " name differs from the upstream sidecar's.")
-  String leaseName;
+  private String leaseName;
 
   @Option(
       names = "--leader-election-lease-duration",
@@ -248,19 +249,19 @@ final class RunCommand implements Callable<Integer> {
           "How long standby replicas wait before taking over a Lease that is not renewed,"
               + " in whole seconds."
               + DEFAULT)
-  Duration leaseDuration;
+  private Duration leaseDuration;
 
   @Option(
       names = "--leader-election-renew-deadline",
       defaultValue = "10s",
       description = "How long the leader retries renewing the Lease before it exits." + DEFAULT)
-  Duration renewDeadline;
+  private Duration renewDeadline;
 
   @Option(
       names = "--leader-election-retry-period",
       defaultValue = "5s",
       description = "Interval between attempts to acquire or renew the Lease." + DEFAULT)
-  Duration retryPeriod;
+  private Duration retryPeriod;
 
   @Option(
       names = {"--http-endpoint", "--metrics-address"},
@@ -268,13 +269,13 @@ final class RunCommand implements Callable<Integer> {
       description =
           "Listen address for metrics, /healthz and /readyz, such as :8080. Default:"
               + " disabled.")
-  String httpEndpoint;
+  private String httpEndpoint;
 
   @Option(
       names = "--metrics-path",
       defaultValue = "/metrics",
       description = "HTTP path of the metrics." + DEFAULT)
-  String metricsPath;
+  private String metricsPath;
 
   @Option(
       names = {"--v", "-v"},
@@ -313,7 +314,8 @@ final class RunCommand implements Callable<Integer> {
     }
     checkFlags();
     HeapTrimmer.start();
-    Termination.await(new Sidecar(this)::run, Duration.ofSeconds(30));
+    var sidecar = new Sidecar(sidecarFlags(), this::printError);
+    Termination.await(sidecar::run, Duration.ofSeconds(30));
     return 0;
   }
 
@@ -347,13 +349,30 @@ final class RunCommand implements Callable<Integer> {
   }
 
   /** Whether a flag is set on the command line or by its environment variable. */
-  boolean isSet(String flag) throws Exception {
+  private boolean isSet(String flag) throws Exception {
     return spec.commandLine().getParseResult().hasMatchedOption(flag)
         || spec.defaultValueProvider().defaultValue(spec.findOption(flag)) != null;
   }
 
+  private Sidecar.Flags sidecarFlags() throws Exception {
+    var driverWait =
+        new Sidecar.DriverWait(timeout, isSet("--timeout"), waitForHealth, monitorInterval);
+    var election = new Sidecar.Election(leaseName, leaseDuration, renewDeadline, retryPeriod);
+    return new Sidecar.Flags(
+        csiAddress,
+        driverWait,
+        kubeconfig,
+        claimSelector,
+        this::monitor,
+        leaseNamespace,
+        leaderElection ? Optional.of(election) : Optional.empty(),
+        heartbeat,
+        httpEndpoint,
+        metricsPath);
+  }
+
   /** Returns a monitor builder with all options applied except those for Leases. */
-  HealthMonitor.Builder monitor(KubernetesApi api, String driver, Channel channel) {
+  private HealthMonitor.Builder monitor(KubernetesApi api, String driver, Channel channel) {
     // As in client-go, 0 means the default, and a negative rate means no limit.
     double qps = kubeApiQps == 0 ? 5 : kubeApiQps < 0 ? Double.POSITIVE_INFINITY : kubeApiQps;
     return HealthMonitor.builder(api, driver)

@@ -3,6 +3,7 @@ package io.github.csihealth.examples.monitor.command;
 import com.google.common.base.Ascii;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.unix.UnixChannel;
+import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.examples.monitor.base.LogThrottle;
@@ -13,12 +14,16 @@ import io.github.csihealth.examples.monitor.telemetry.HttpPages;
 import io.github.csihealth.examples.monitor.telemetry.Metrics;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.HealthMonitor;
+import io.github.csihealth.runtime.KubernetesApi;
 import io.github.csihealth.runtime.LeaderElection;
 import io.github.csihealth.runtime.MonitorException;
 import io.github.csihealth.runtime.ProbeResult;
+import io.grpc.Channel;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +35,59 @@ final class Sidecar {
 
   private static final Logger LOG = Loggers.forCommand(Sidecar.class);
 
-  private final RunCommand flags;
+  /** Creates a monitor builder with all options applied except those for Leases. */
+  interface MonitorFactory {
+    HealthMonitor.Builder create(KubernetesApi api, String driver, Channel channel);
+  }
+
+  /**
+   * How the sidecar waits for its driver.
+   *
+   * @param timeout the timeout of each call
+   * @param exitsAfterTimeout whether the timeout also limits the wait for a ready driver
+   * @param waitsForHealth whether a driver without a health capability is waited for
+   * @param retryInterval how often the capabilities of such a driver are read again
+   */
+  record DriverWait(
+      Duration timeout,
+      boolean exitsAfterTimeout,
+      boolean waitsForHealth,
+      Duration retryInterval) {}
+
+  /**
+   * The name and timing of the leader election Lease.
+   *
+   * @param leaseName empty for the default, which depends on the driver's name
+   */
+  record Election(
+      String leaseName, Duration leaseDuration, Duration renewDeadline, Duration retryPeriod) {}
+
+  /**
+   * The values of the flags of the {@code run} command.
+   *
+   * @param httpEndpoint empty to serve no metrics and probes
+   * @param leaseNamespace empty for the default
+   * @param election empty without leader election
+   */
+  record Flags(
+      UnixEndpoint csiAddress,
+      DriverWait driverWait,
+      @Nullable Path kubeconfig,
+      String claimSelector,
+      MonitorFactory monitorFactory,
+      String leaseNamespace,
+      Optional<Election> election,
+      boolean heartbeat,
+      String httpEndpoint,
+      String metricsPath) {
+
+    private HealthMonitor.Builder monitor(KubernetesApi api, String driver, Channel channel) {
+      return monitorFactory.create(api, driver, channel);
+    }
+  }
+
+  private final Flags flags;
+  private final Consumer<String> printError;
   private final LogThrottle reminder = new LogThrottle(Duration.ofMinutes(10));
 
   /** Null until the driver is known. */
@@ -38,8 +95,14 @@ final class Sidecar {
 
   private volatile String state = "waiting for the driver";
 
-  Sidecar(RunCommand flags) {
+  /**
+   * Creates a sidecar that is not running yet.
+   *
+   * @param printError prints the last message before the process is halted
+   */
+  Sidecar(Flags flags, Consumer<String> printError) {
     this.flags = flags;
+    this.printError = printError;
   }
 
   /** Runs until its thread is interrupted. */
@@ -57,7 +120,7 @@ final class Sidecar {
                     () -> probe(HealthMonitor::liveness, "ok"),
                     () -> probe(HealthMonitor::readiness, state));
         var socket = UnixChannel.dial(flags.csiAddress)) {
-      String driver = driver(socket).name();
+      String driver = awaitDriver(socket).name();
       LOG.info("driver {} is on {}", driver, flags.csiAddress);
       var failure = new CompletableFuture<MonitorException>();
       HealthMonitor.Builder options =
@@ -79,19 +142,21 @@ final class Sidecar {
     return Optional.ofNullable(monitor).map(probe).map(ProbeResult::message).orElse(withoutDriver);
   }
 
-  private Driver driver(UnixChannel socket) throws Exception {
+  private Driver awaitDriver(UnixChannel socket) throws ExitException, InterruptedException {
+    DriverWait wait = flags.driverWait;
     while (true) {
       try {
-        return flags.isSet("--timeout")
-            ? new Driver(socket, flags.timeout)
-            : Driver.await(socket, flags.timeout, reason -> waitFor("the driver: " + reason));
+        if (wait.exitsAfterTimeout) {
+          return new Driver(socket, wait.timeout);
+        }
+        return Driver.await(socket, wait.timeout, reason -> waitFor("the driver: " + reason));
       } catch (ExitException e) {
         boolean hasHealth = e.code != Code.NO_CAPABILITY && e.code != Code.LIST_WITHOUT_GET;
-        if (hasHealth || !flags.waitForHealth) {
+        if (hasHealth || !wait.waitsForHealth) {
           throw e;
         }
         waitFor("a driver that reports health: " + e.getMessage());
-        Thread.sleep(flags.monitorInterval.toMillis());
+        Thread.sleep(wait.retryInterval.toMillis());
       }
     }
   }
@@ -107,20 +172,22 @@ final class Sidecar {
       throws ExitException {
     options.withoutHeartbeat();
     try {
-      if (flags.leaderElection) {
-        String name = flags.leaseName.isEmpty() ? defaultLeaseName(driver) : flags.leaseName;
+      if (flags.election.isPresent()) {
+        Election election = flags.election.get();
+        String name = election.leaseName.isEmpty() ? defaultLeaseName(driver) : election.leaseName;
         options
             .leaderElection(
                 LeaderElection.in(namespace)
                     .withLeaseName(name)
-                    .withTiming(flags.leaseDuration, flags.renewDeadline, flags.retryPeriod))
+                    .withTiming(
+                        election.leaseDuration, election.renewDeadline, election.retryPeriod))
             .onLeadershipLost(() -> leaseLost(namespace, name));
       }
       if (flags.heartbeat) {
         options.heartbeat(namespace);
       }
     } catch (IllegalArgumentException e) {
-      if (flags.leaderElection) {
+      if (flags.election.isPresent()) {
         throw new ExitException(Code.USAGE, e.getMessage() + "; check the --leader-election flags");
       }
       LOG.warn(
@@ -146,7 +213,7 @@ final class Sidecar {
 
   /** Exits immediately and without cleanup, because another replica may soon become leader. */
   private void leaseLost(String namespace, String name) {
-    flags.printError(
+    printError.accept(
         "Lease %s/%s was lost: exiting; restart the monitor to rejoin the election"
             .formatted(namespace, name));
     Runtime.getRuntime().halt(Code.LEASE_LOST.number);

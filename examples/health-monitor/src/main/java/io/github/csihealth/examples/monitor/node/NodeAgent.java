@@ -117,9 +117,10 @@ public final class NodeAgent implements AutoCloseable {
                       mounts.remove(id.uid());
                     }))
             .build();
-    checks =
-        new VolumeChecks(
-            controller, new VolumeDiscovery(controller, api, mounts, settings), settings);
+    var discovery =
+        new VolumeDiscovery(
+            controller, api, mounts, settings.kubeletDirectory, settings.exclusions);
+    checks = new VolumeChecks(controller, discovery, settings);
     publisher =
         lease.map(place -> new ReportPublisher(api, place, settings.node, settings.interval));
     metrics =

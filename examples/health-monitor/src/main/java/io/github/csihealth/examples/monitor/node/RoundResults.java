@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 /**
  * Collects what one round checked and what it could not, for the log, the metrics and the Lease.
  */
-final class RoundResults {
+final class RoundResults implements VolumeDiscovery.Listener {
 
   private static final Logger LOG = Loggers.forNodeAgent(VolumeChecks.class);
 
@@ -56,7 +56,13 @@ final class RoundResults {
     }
   }
 
-  void excluded(Pod pod, Pod.Volume volume, String flag) {
+  @Override
+  public void lookupFailed(Pod pod, Pod.Volume volume, List<VolumeHealthCondition> unknown) {
+    checked(new NodeMetrics.Volume(pod, volume, volume.inlineDriver(), unknown), unknown);
+  }
+
+  @Override
+  public void excluded(Pod pod, Pod.Volume volume, String flag) {
     report.add(
         pod,
         volume.name(),

@@ -9,6 +9,7 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.reconcile.NodeHealthController;
 import io.github.csihealth.runtime.KubernetesApi;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,16 @@ import java.util.Optional;
 
 /** Finds the CSI volumes of the node's pods that are to be checked. */
 final class VolumeDiscovery {
+
+  /** Receives the volumes that cannot be checked in a round. */
+  interface Listener {
+
+    /** Receives a volume that this command-line flag excludes. */
+    void excluded(Pod pod, Pod.Volume volume, String flag);
+
+    /** Receives a volume whose PVC or kubelet files cannot be read, with the cause. */
+    void lookupFailed(Pod pod, Pod.Volume volume, List<VolumeHealthCondition> unknown);
+  }
 
   private final NodeHealthController controller;
   private final Map<String, PodMounts> mountsByUid;
@@ -27,19 +38,20 @@ final class VolumeDiscovery {
       NodeHealthController controller,
       KubernetesApi api,
       Map<String, PodMounts> mountsByUid,
-      NodeAgent.Settings settings) {
+      Path kubeletDirectory,
+      Exclusions exclusions) {
     this.controller = controller;
     this.mountsByUid = mountsByUid;
-    kubelet = new KubeletDirectory(settings.kubeletDirectory());
-    exclusions = settings.exclusions();
+    kubelet = new KubeletDirectory(kubeletDirectory);
+    this.exclusions = exclusions;
     claims = new ClaimCache(api);
   }
 
   /**
-   * Returns the volumes to check. Those that are excluded or cannot be found are added to the
-   * results instead.
+   * Returns the volumes to check. Those that are excluded or cannot be found go to the listener
+   * instead.
    */
-  List<NodeVolume> run(RoundResults results) throws ExitException, InterruptedException {
+  List<NodeVolume> run(Listener listener) throws ExitException, InterruptedException {
     List<Pod> pods = controller.podsWithMounts();
     kubelet.startRound(controller.pods());
     claims.startRound(pods);
@@ -47,7 +59,7 @@ final class VolumeDiscovery {
     for (Pod pod : pods) {
       for (Pod.Volume volume : pod.volumes()) {
         try {
-          find(pod, volume, results)
+          find(pod, volume, listener)
               .ifPresentOrElse(volumes::add, () -> controller.ignore(pod.uid(), volume.name()));
         } catch (IOException e) {
           PodMounts mounts = mountsByUid.get(pod.uid());
@@ -56,15 +68,14 @@ final class VolumeDiscovery {
           }
           List<VolumeHealthCondition> unknown =
               MountFault.CHECK_FAILED.report(Errors.describe(e)).unknownConditions();
-          results.checked(
-              new NodeMetrics.Volume(pod, volume, volume.inlineDriver(), unknown), unknown);
+          listener.lookupFailed(pod, volume, unknown);
         }
       }
     }
     return volumes;
   }
 
-  private Optional<NodeVolume> find(Pod pod, Pod.Volume volume, RoundResults results)
+  private Optional<NodeVolume> find(Pod pod, Pod.Volume volume, Listener listener)
       throws IOException, InterruptedException {
     PodMounts mounts = mountsByUid.get(pod.uid());
     if (mounts == null || !kubelet.mayHaveCsiVolumes(pod)) {
@@ -75,7 +86,7 @@ final class VolumeDiscovery {
             ? null
             : claimOf(pod, volume);
     if (exclusions.matches(pod.labels()) || (claim != null && exclusions.matches(claim.labels()))) {
-      results.excluded(pod, volume, "--exclude-label");
+      listener.excluded(pod, volume, "--exclude-label");
       return Optional.empty();
     }
     KubeletDirectory.Location location =
@@ -85,7 +96,7 @@ final class VolumeDiscovery {
       return Optional.empty();
     }
     if (exclusions.drivers().contains(location.driver())) {
-      results.excluded(pod, volume, "--exclude-driver");
+      listener.excluded(pod, volume, "--exclude-driver");
       return Optional.empty();
     }
     // Some drivers mount every inline volume read-only.
