@@ -3,7 +3,7 @@ package io.github.csihealth.examples.monitor;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
-import io.github.csihealth.examples.monitor.command.MainCommand;
+import io.github.csihealth.examples.monitor.cli.MainCommand;
 import io.github.csihealth.examples.monitor.telemetry.Logs;
 import java.io.PrintStream;
 import java.util.Locale;

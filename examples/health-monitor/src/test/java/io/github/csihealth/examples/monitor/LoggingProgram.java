@@ -2,7 +2,7 @@ package io.github.csihealth.examples.monitor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.github.csihealth.examples.monitor.command.MainCommand;
+import io.github.csihealth.examples.monitor.cli.MainCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.Map;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.examples.monitor.base.ExitException;
-import io.github.csihealth.examples.monitor.command.MainCommand;
+import io.github.csihealth.examples.monitor.cli.MainCommand;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.github.csihealth.examples.monitor.node;
 
 import io.github.csihealth.examples.monitor.base.LogThrottle;
 import io.github.csihealth.examples.monitor.base.Loggers;
+import io.github.csihealth.examples.monitor.node.discovery.VolumeDiscovery;
 import io.github.csihealth.examples.monitor.node.lease.AgentReason;
 import io.github.csihealth.examples.monitor.node.lease.NodeReport;
 import io.github.csihealth.model.Pod;

@@ -2,6 +2,9 @@ package io.github.csihealth.examples.monitor.node;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 
+import io.github.csihealth.examples.monitor.node.containers.HostMounts;
+import io.github.csihealth.examples.monitor.node.containers.PodView;
+import io.github.csihealth.examples.monitor.node.discovery.NodeVolume;
 import io.github.csihealth.examples.monitor.node.lease.AgentReason;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
+import io.github.csihealth.examples.monitor.node.discovery.Exclusions;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.IOException;

@@ -1,0 +1,50 @@
+package io.github.csihealth.examples.monitor.cli;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.time.Duration;
+
+/**
+ * Collects the old generation whenever the heap has grown by a third. The serial collector of Java
+ * 25 does that only at the maximum heap size, which without a memory limit is half of the node.
+ */
+final class HeapTrimmer {
+
+  /**
+   * The system property that enables trimming. jvm.options sets it along with the serial collector.
+   */
+  private static final String PROPERTY = "health-monitor.trimHeap";
+
+  /**
+   * The least growth that triggers a collection. It exceeds the young generation, whose usage
+   * fluctuates.
+   */
+  private static final long MIN_GROWTH = 24 << 20;
+
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  private HeapTrimmer() {}
+
+  static void start() {
+    if (Boolean.getBoolean(PROPERTY)) {
+      var thread = new Thread(HeapTrimmer::run, "heap-trimmer");
+      thread.setDaemon(true);
+      thread.start();
+    }
+  }
+
+  private static void run() {
+    long live = usedBytes();
+    while (true) {
+      Uninterruptibles.sleepUninterruptibly(INTERVAL);
+      if (usedBytes() - live > Math.max(MIN_GROWTH, live / 3)) {
+        System.gc();
+        live = usedBytes();
+      }
+    }
+  }
+
+  private static long usedBytes() {
+    Runtime jvm = Runtime.getRuntime();
+    return jvm.totalMemory() - jvm.freeMemory();
+  }
+}

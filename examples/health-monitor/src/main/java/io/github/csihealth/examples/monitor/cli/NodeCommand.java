@@ -1,0 +1,199 @@
+package io.github.csihealth.examples.monitor.cli;
+
+import com.google.common.base.Strings;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.csi.unix.UnixEndpoint;
+import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.examples.monitor.base.Loggers;
+import io.github.csihealth.examples.monitor.base.Version;
+import io.github.csihealth.examples.monitor.check.MountFlags;
+import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
+import io.github.csihealth.examples.monitor.node.NodeAgent;
+import io.github.csihealth.examples.monitor.node.discovery.Exclusions;
+import io.github.csihealth.examples.monitor.node.lease.ReportPublisher;
+import io.github.csihealth.examples.monitor.telemetry.HttpPages;
+import io.github.csihealth.examples.monitor.telemetry.Logs;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The flags of the node agent. */
+@Command(
+    name = "node",
+    mixinStandardHelpOptions = true,
+    versionProvider = Version.class,
+    sortOptions = false,
+    abbreviateSynopsis = true,
+    description =
+        "Checks the CSI volumes of the pods on one node, with any driver. Run it as a DaemonSet.",
+    footer = {
+      "",
+      "Each flag has an environment variable, such as HEALTH_MONITOR_KUBELET_DIR for"
+          + " --kubelet-dir. The flag takes precedence."
+    })
+@SuppressWarnings("NullAway.Init") // picocli sets the options.
+final class NodeCommand implements Callable<Integer> {
+
+  private static final Logger LOG = Loggers.forCommand(NodeCommand.class);
+  private static final String DEFAULT = " Default: ${DEFAULT-VALUE}.";
+
+  @Option(
+      names = "--node-name",
+      description = "Name of this node. Default: the NODE_NAME environment variable.")
+  private String node = Strings.nullToEmpty(System.getenv("NODE_NAME"));
+
+  @Option(
+      names = "--kubelet-dir",
+      defaultValue = "/var/lib/kubelet",
+      description = "The kubelet's --root-dir." + DEFAULT)
+  private Path kubeletDirectory;
+
+  @Option(
+      names = "--check-interval",
+      defaultValue = "30s",
+      description = "Interval between checks of each volume." + DEFAULT)
+  private Duration interval;
+
+  @Mixin private MountFlags mounts;
+
+  @Option(
+      names = "--annotate-pods",
+      description =
+          "Store health in a pod annotation. Requires RBAC permission to patch pods/status."
+              + " Default: false.")
+  private boolean annotatePods;
+
+  @Option(
+      names = "--driver-socket",
+      paramLabel = "NAME=PATH",
+      split = ",",
+      description =
+          "Also poll the node plugin of driver NAME on the Unix socket PATH. Repeatable."
+              + " Default: none.")
+  private Map<String, UnixEndpoint> sockets = new LinkedHashMap<>();
+
+  @Option(
+      names = "--timeout",
+      defaultValue = "15s",
+      description = "Timeout of each call to a driver." + DEFAULT)
+  private Duration timeout;
+
+  @Option(
+      names = "--exclude-driver",
+      paramLabel = "NAME",
+      split = ",",
+      description = "Skip the volumes of this driver. Repeatable. Default: none.")
+  private Set<String> excludedDrivers = new HashSet<>();
+
+  @Option(
+      names = "--exclude-label",
+      paramLabel = "KEY[=VALUE]",
+      split = ",",
+      description = "Skip pods and PVCs with this label. Repeatable. Default: none.")
+  private Set<String> excludedLabels = new HashSet<>();
+
+  @Option(
+      names = "--lease-namespace",
+      paramLabel = "NAMESPACE",
+      defaultValue = "",
+      description =
+          "Namespace of the Lease in which the agent publishes the volumes it checks, for the status command. Default: POD_NAMESPACE, or the namespace of the kubeconfig context or service account.")
+  private String leaseNamespace;
+
+  @Option(
+      names = "--kubeconfig",
+      description =
+          "Path to a kubeconfig. Default: KUBECONFIG, ~/.kube/config, or the pod's service"
+              + " account.")
+  private @Nullable Path kubeconfig;
+
+  @Option(
+      names = "--http-endpoint",
+      defaultValue = "",
+      description =
+          "Listen address for /metrics, /healthz and /readyz, such as :9830. Default:"
+              + " disabled.")
+  private String httpEndpoint;
+
+  @Option(
+      names = {"--v", "-v"},
+      defaultValue = "0",
+      description =
+          "Log verbosity; 4 or higher logs each round of checks and each write." + DEFAULT)
+  private int verbosity;
+
+  @Option(
+      names = "--logging-format",
+      defaultValue = "text",
+      description = "Log format: ${COMPLETION-CANDIDATES}." + DEFAULT)
+  private Logs.Format loggingFormat;
+
+  @Override
+  public Integer call() throws Exception {
+    Logs.configure(verbosity, loggingFormat);
+    LOG.info("health-monitor {}", Version.current());
+    if (!node.matches("[a-z0-9.-]+")) {
+      throw new ExitException(
+          Code.USAGE, "\"" + node + "\" is not a node name: set --node-name or NODE_NAME");
+    }
+    for (String label : excludedLabels) {
+      if (!label.matches("[\\w./-]+(=[\\w.-]*)?")) {
+        throw new ExitException(
+            Code.USAGE, "--exclude-label takes KEY or KEY=VALUE, not \"" + label + "\"");
+      }
+    }
+
+    HeapTrimmer.start();
+    var settings =
+        new NodeAgent.Settings(
+            node,
+            kubeletDirectory.toAbsolutePath().normalize(),
+            interval,
+            mounts.checks().unprivileged(),
+            annotatePods,
+            new Exclusions(excludedDrivers, excludedLabels),
+            sockets,
+            timeout);
+    settings.requireMounts();
+    Termination.await(() -> run(settings), Duration.ofSeconds(5));
+    return 0;
+  }
+
+  private ReportPublisher.Place leaseFor(KubernetesClient client) {
+    String namespace = ApiConnection.namespace(client, leaseNamespace);
+    // An owner must be in the same namespace.
+    boolean isOwned = namespace.equals(System.getenv("POD_NAMESPACE"));
+    return new ReportPublisher.Place(
+        namespace,
+        isOwned ? Strings.nullToEmpty(System.getenv("POD_NAME")) : "",
+        Strings.nullToEmpty(System.getenv("POD_UID")));
+  }
+
+  @SuppressWarnings("try") // The HTTP server only needs to stay open.
+  private void run(NodeAgent.Settings settings) throws Exception {
+    try (KubernetesClient client = ApiConnection.client(kubeconfig);
+        var agent = new NodeAgent(client, settings, Optional.of(leaseFor(client)));
+        var pages =
+            httpEndpoint.isEmpty()
+                ? null
+                : new HttpPages(
+                    httpEndpoint,
+                    "/metrics",
+                    agent.registry(),
+                    agent::liveness,
+                    agent::readiness)) {
+      agent.run();
+    }
+  }
+}

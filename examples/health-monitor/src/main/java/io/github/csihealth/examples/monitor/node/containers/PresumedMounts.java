@@ -1,0 +1,67 @@
+package io.github.csihealth.examples.monitor.node.containers;
+
+import com.google.common.collect.ImmutableSet;
+import io.github.csihealth.csi.mount.MountEntry;
+import io.github.csihealth.examples.monitor.node.discovery.NodeVolume;
+import io.github.csihealth.examples.monitor.node.discovery.PodMounts.Use;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Stands in for the mount table of a container whose processes are not visible: it is presumed to
+ * hold what the host had when the container was first seen running.
+ */
+final class PresumedMounts {
+
+  private final Map<Use, MountEntry> held = new HashMap<>();
+  private final Set<Path> everMounted = new HashSet<>();
+
+  void retain(List<NodeVolume> volumes) {
+    held.keySet()
+        .retainAll(
+            volumes.stream()
+                .flatMap(volume -> volume.uses().stream())
+                .collect(ImmutableSet.toImmutableSet()));
+    everMounted.retainAll(
+        volumes.stream().map(NodeVolume::path).collect(ImmutableSet.toImmutableSet()));
+  }
+
+  /** Whether the host has had a mount of the volume in this round or an earlier one. */
+  boolean wasMounted(NodeVolume volume, boolean isMounted) {
+    if (isMounted) {
+      everMounted.add(volume.path());
+    }
+    return everMounted.contains(volume.path());
+  }
+
+  /**
+   * What a container has at one mount path.
+   *
+   * @param isOutdated whether a container seen for the first time is known to hold a different
+   *     mount than the host
+   */
+  List<MountEntry> mountsOf(NodeVolume volume, Use use, HostMounts host, boolean isOutdated) {
+    Path path = volume.pathOf(use);
+    MountEntry bare = host.bare(volume.path());
+    MountEntry top = host.topAt(path).orElse(bare);
+    MountEntry own =
+        held.computeIfAbsent(
+            use, unused -> isOutdated ? new MountEntry("", "", "", "", false) : top);
+    // The mount table follows a directory that is renamed or deleted.
+    boolean isSameMount =
+        own.fileSystem().equals(top.fileSystem())
+            && !own.equals(bare)
+            && !top.equals(bare)
+            && !HostMounts.isDeleted(own);
+    boolean isCovered = own.equals(bare) || host.stackAt(path).stream().anyMatch(own::showsSameAs);
+    MountEntry now = isSameMount || (use.isPropagated() && isCovered) ? top : own;
+    held.put(use, now);
+    return List.of(
+        new MountEntry(
+            use.mountPath(), now.fileSystem(), now.type(), now.directory(), top.isReadOnly()));
+  }
+}

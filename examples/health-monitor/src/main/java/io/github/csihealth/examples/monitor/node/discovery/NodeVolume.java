@@ -1,0 +1,67 @@
+package io.github.csihealth.examples.monitor.node.discovery;
+
+import com.google.common.collect.ImmutableMap;
+import io.github.csihealth.csi.NodeHealthPoller;
+import io.github.csihealth.csi.mount.VolumeAccess;
+import io.github.csihealth.examples.monitor.node.discovery.PodMounts.Use;
+import io.github.csihealth.model.Pod;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * A CSI volume that the kubelet has published for a pod.
+ *
+ * @param ofClaim the access that its PVC and PV specify
+ */
+public record NodeVolume(
+    Pod pod,
+    Pod.Volume spec,
+    PodMounts mounts,
+    KubeletDirectory.Location location,
+    VolumeAccess ofClaim) {
+
+  /**
+   * Drivers of object stores. Their mounts may name only a bucket, so the mount checks cannot
+   * detect that a write is an upload.
+   */
+  private static final Set<String> OBJECT_STORE_DRIVERS =
+      Set.of("gcsfuse.csi.storage.gke.io", "s3.csi.aws.com");
+
+  public String driver() {
+    return location.driver();
+  }
+
+  public NodeHealthPoller.Volume published() {
+    return location.published();
+  }
+
+  public Path path() {
+    return Path.of(published().publishPath());
+  }
+
+  public List<Use> uses() {
+    return mounts.usesOf(spec.name()).toList();
+  }
+
+  /** The mount on the host that a container gets when it starts. */
+  public Path pathOf(Use use) {
+    return use.isSubPath()
+        ? location.subPaths().resolve(use.container().name() + "/" + use.index())
+        : path();
+  }
+
+  /** Returns the volume's mounts on the host, and the intended access of each. */
+  public Map<Path, VolumeAccess> paths() {
+    VolumeAccess access =
+        OBJECT_STORE_DRIVERS.contains(driver())
+            ? VolumeAccess.READ_ONLY
+            : mounts.accessTo(spec.name(), ofClaim);
+    var paths = ImmutableMap.<Path, VolumeAccess>builder().put(path(), access);
+    uses().stream()
+        .filter(Use::isSubPath)
+        .forEach(use -> paths.put(pathOf(use), use.isReadOnly() ? VolumeAccess.READ_ONLY : access));
+    return paths.buildKeepingLast();
+  }
+}

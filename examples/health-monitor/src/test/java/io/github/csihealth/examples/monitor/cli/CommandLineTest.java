@@ -1,0 +1,286 @@
+package io.github.csihealth.examples.monitor.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.github.csihealth.csi.unix.UnixEndpoint;
+import io.github.csihealth.csi.unix.UnixServer;
+import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.examples.monitor.LoggingProgram;
+import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.CsiMethods;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import io.grpc.Status;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How the program ends: by its code, and by one line that says what is wrong and what to do. */
+@Timeout(120)
+@SuppressWarnings("try") // A server is of use by being there.
+@Isolated("The program configures logging for the JVM.")
+class CommandLineTest {
+
+  private static final String CLAIMS = "persistentvolumeclaims";
+
+  /** Stands for a credential, which must not be seen anywhere. */
+  private static final String SECRET = "canary-7f3a";
+
+  /** The names of JUnit's own folders may be too long for a socket. */
+  private Path folder;
+
+  private String socket;
+
+  @BeforeEach
+  void makeFolder() throws IOException {
+    folder = Files.createTempDirectory("csi");
+    socket = folder.resolve("csi.sock").toString();
+  }
+
+  @AfterEach
+  void removeFolder() throws IOException {
+    Files.deleteIfExists(folder.resolve("csi.sock"));
+    Files.deleteIfExists(folder.resolve("config"));
+    Files.delete(folder);
+  }
+
+  private static Program run(String address, String... more) {
+    var arguments = new ArrayList<>(List.of("run", "--csi-address", address));
+    arguments.addAll(List.of(more));
+    return LoggingProgram.run(arguments.toArray(String[]::new));
+  }
+
+  private String kubeconfig(String content) throws IOException {
+    return "--kubeconfig=" + Files.writeString(folder.resolve("config"), content);
+  }
+
+  /** Of one server and one user, whose credentials are YAML in one line. */
+  private String kubeconfig(String server, String user) throws IOException {
+    return kubeconfig(
+        """
+        clusters: [{name: test, cluster: {server: "%s"}}]
+        contexts: [{name: test, context: {cluster: test, user: test}}]
+        users: [{name: test, user: %s}]
+        current-context: test
+        """
+            .formatted(server, user));
+  }
+
+  // ---- Flags
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "start | 'start'",
+        "run --leader-elect | '--leader-elect'",
+        "run -leader-elect | '--leader-elect'",
+        "run --csi-address tcp://10.0.0.1:80 | only unix: is supported",
+        "run --timeout 15 | '15' is not a duration greater than 0: write it like 300ms, 15s or"
+            + " 1m30s",
+        "run --timeout 0 | '0' is not a duration",
+        "run --monitor-interval=0s | '0s' is not a duration",
+        "run --worker-threads 0 | --worker-threads must be greater than 0",
+        "run --kube-api-burst=-1 | --kube-api-burst",
+        "run --kube-api-qps=NaN | --kube-api-qps",
+        "run --leader-election=yes | 'yes'",
+        "run --leader-election-lease-duration 15.5s | must be whole seconds",
+        "run --leader-election-lease-duration 10s | must be longer than the renew deadline",
+        "run --leader-election-retry-period 9s | 1.2 times the retry period",
+        "run --logging-format xml | text, json",
+        "run --http-endpoint :1 --metrics-address :2 | set only one",
+        "node --node-name=node --exclude-label=a!=b | KEY=VALUE",
+        "status -o xml | table, json, yaml"
+      })
+  void badUsageIsExplained(String arguments, String part) {
+    LoggingProgram.run(arguments.split(" ")).failed(Code.USAGE, part);
+  }
+
+  @Test
+  void aFlagThatMeansNothingHereIsIgnoredWithAWarning() {
+    Program program =
+        run(socket, "--timeout=1ms", "-node-list-add-interval", "5m", "--automaxprocs");
+    program.failed(Code.NO_DRIVER, socket);
+    assertThat(program.err())
+        .contains("are ignored: --node-list-add-interval --automaxprocs")
+        .contains("docs/compatibility.md");
+  }
+
+  @Test
+  void theLastOfSeveralFlagsCounts() {
+    String[] flags = {"-timeout=1h", "--leader-election=T", "--timeout=1ms", "-leader-election=0"};
+    Program program =
+        run(
+            "/first",
+            Stream.concat(Stream.of("--csi-address=/last"), Stream.of(flags))
+                .toArray(String[]::new));
+    program.failed(Code.NO_DRIVER, "/last");
+    assertThat(program.err()).doesNotContain("/first", "picocli");
+  }
+
+  @Test
+  void theLastErrorHasTheFormOfTheLog() throws IOException {
+    Program program = run(socket, "--timeout=1ms", "--logging-format=json");
+    assertThat(program.code()).isEqualTo(Code.NO_DRIVER.number);
+    List<String> lines = program.err().lines().filter(line -> line.contains("ERROR")).toList();
+    assertThat(lines).hasSize(1);
+    assertThat(new JsonMapper().readTree(lines.get(0)).path("formattedMessage").asText())
+        .contains(socket);
+  }
+
+  @Test
+  void aVariableSetsAFlagThatIsNotGiven() {
+    var environment =
+        Map.of("HEALTH_MONITOR_CSI_ADDRESS", "/from/variable", "HEALTH_MONITOR_TIMEOUT", "1ms");
+    LoggingProgram.run(environment, "run").failed(Code.NO_DRIVER, "/from/variable");
+    LoggingProgram.run(environment, "run", "-csi-address=/from/flag")
+        .failed(Code.NO_DRIVER, "/from/flag");
+  }
+
+  @Test
+  void anAddressInUseCannotBeServedOn() throws IOException {
+    try (var taken = new ServerSocket(0)) {
+      run(socket, "--http-endpoint=:" + taken.getLocalPort())
+          .failed(Code.HTTP_ADDRESS, ":" + taken.getLocalPort(), "--http-endpoint");
+    }
+  }
+
+  @Test
+  void aWrongKubeletDirectoryIsExplained() {
+    LoggingProgram.run("node", "--node-name=node", "--kubelet-dir=" + folder)
+        .failed(Code.KUBELET_DIRECTORY, "--root-dir");
+  }
+
+  // ---- The driver
+
+  @Test
+  void nobodyListens() {
+    run(socket, "--timeout=300ms").failed(Code.NO_DRIVER, socket, "--csi-address");
+  }
+
+  @Test
+  void aSocketThatNeverAnswers() throws IOException {
+    try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      server.bind(UnixDomainSocketAddress.of(socket));
+      run(socket, "--timeout=300ms").failed(Code.NOT_CSI, socket, "--csi-address");
+    }
+  }
+
+  @Test
+  void aGrpcServerThatIsNotADriver() throws IOException {
+    try (var server = UnixServer.builder(UnixEndpoint.parse(socket)).start()) {
+      run(socket).failed(Code.NOT_CSI, socket, "UNIMPLEMENTED");
+    }
+  }
+
+  @Test
+  void aDriverThatIsNotReadyOrDoesNotSayWhatItIs() {
+    try (FakeDriver driver = FakeDriver.start().ready(false)) {
+      String address = driver.endpoint().toString();
+      run(address, "--timeout=1s").failed(Code.NOT_READY, address, "1000 ms", "--timeout");
+      driver.ready(true).fail(CsiMethods.GET_PLUGIN_INFO, Status.INTERNAL);
+      run(address).failed(Code.NOT_CSI, address, "INTERNAL");
+    }
+  }
+
+  @Test
+  void aDriverWithoutHealthIsLeftAlone() {
+    try (FakeDriver driver = FakeDriver.start()) {
+      String address = driver.endpoint().toString();
+      driver.controllerCapabilities(RPC.Type.CREATE_DELETE_VOLUME);
+      run(address).failed(Code.NO_CAPABILITY, driver.name(), "GET_VOLUME_HEALTH");
+      driver.controllerCapabilities(RPC.Type.LIST_VOLUME_HEALTH);
+      run(address).failed(Code.LIST_WITHOUT_GET, driver.name(), "without GET_VOLUME_HEALTH");
+      assertThat(driver.calls(CsiMethods.LIST_VOLUME_HEALTH)).isZero();
+      assertThat(driver.calls(CsiMethods.GET_VOLUME_HEALTH)).isZero();
+    }
+  }
+
+  // ---- The cluster
+
+  @Test
+  void aKubeconfigThatDoesNotExist() {
+    Path none = folder.resolve("none");
+    run(socket, "--kubeconfig=" + none).failed(Code.USAGE, none + " does not exist");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        SECRET,
+        "users: " + SECRET,
+        "token: '" + SECRET,
+        "clusters: [{name: x, cluster: " + SECRET + "}]",
+        "{\"apiVersion\": \"v1\", \"users\": [{\"token\": \"" + SECRET
+      })
+  void aFileThatIsNotAKubeconfigIsNotQuoted(String content) throws IOException {
+    Program program = run(socket, kubeconfig(content));
+    program.failed(Code.USAGE, folder + "/config");
+    assertThat(program.err()).doesNotContain(SECRET);
+  }
+
+  /** With one, the client would go to the cluster that it happens to be in. */
+  @ParameterizedTest
+  @CsvSource({"current-context: test, ''", "current-context: test, current-context: other"})
+  void aKubeconfigThatNamesNoServer(String part, String replacement) throws IOException {
+    kubeconfig("http://127.0.0.1:1", "{}");
+    String whole = Files.readString(folder.resolve("config"));
+    run(socket, kubeconfig(whole.replace(part, replacement)))
+        .failed(Code.USAGE, folder + "/config");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "USAGE | {client-certificate-data: " + SECRET + ", client-key-data: " + SECRET + "}",
+        "USAGE | {client-certificate-data: Y2FuYXJ5, client-key-data: Y2FuYXJ5}",
+        "USAGE | {token: \"" + SECRET + "\\nx\"}",
+        "NO_PERMISSION | {exec: {apiVersion: client.authentication.k8s.io/v1, command: sh, args:"
+            + " [-c, 'echo "
+            + SECRET
+            + "; exit 1']}}"
+      })
+  void credentialsThatCannotBeUsedAreNotQuoted(Code code, String user) throws IOException {
+    try (FakeDriver driver = FakeDriver.start();
+        InMemoryApiServer server = InMemoryApiServer.start()) {
+      server.failNext(9, request -> true, Fault.status(401, "Unauthorized"));
+      Program program = run(driver.endpoint().toString(), kubeconfig(server.url(), user));
+      program.failed(code, code == Code.USAGE ? "--kubeconfig" : "credential plugin 'sh'");
+      assertThat(program.err()).doesNotContain(SECRET);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"400, USAGE", "401, NO_PERMISSION", "403, NO_PERMISSION", "404, NO_API_SERVER"})
+  void anApiServerThatRefuses(int status, Code code) throws IOException {
+    Fault fault = Fault.status(status, "Because").withMessage("the words\nof the server");
+    try (FakeDriver driver = FakeDriver.start();
+        InMemoryApiServer server = InMemoryApiServer.start()) {
+      server.failNext(1, ApiRequest.matching("list", CLAIMS, ""), fault);
+      run(driver.endpoint().toString(), kubeconfig(server.kubeconfig()))
+          .failed(code, server.url(), status + " the words of the server");
+    }
+  }
+}

@@ -1,0 +1,174 @@
+package io.github.csihealth.examples.monitor.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Sets;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import io.github.csihealth.examples.monitor.LoggingProgram;
+import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.runtime.Metric;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/** The files in {@code deploy} and {@code chart} name only what the program has. */
+@Isolated("The program configures logging for the JVM.")
+class DeployFilesTest {
+
+  /** Metrics, labels in selectors and lists, and labels in texts. */
+  private static final Pattern NAMES =
+      Pattern.compile(
+          "\\b((?:csi|kubelet)_\\w+?)(?:_bucket)?\\b|(\\w+)!?=~?\\\\?\"|by \\((?:le, )?([^()]+)\\)"
+              + "|labels\\.(\\w+)|\\{\\{(\\w+)}}");
+
+  /** The labels that a Prometheus adds. */
+  private static final Set<String> OF_PROMETHEUS =
+      Set.of("exported_namespace", "instance", "job", "pod");
+
+  /** Those that only queries about nodes need. */
+  private static final Set<String> OF_PROMETHEUS_FOR_NODES = Set.of("__name__", "container");
+
+  /** From the source of Kubernetes v1.37.2, and the last one from v1.33.13. */
+  private static final Set<String> OF_KUBELET =
+      Set.of(
+          "csi_node_storage_health_status",
+          "csi_operations_seconds_count",
+          "method_name",
+          "grpc_status_code",
+          "kubelet_volume_stats_health_status_abnormal");
+
+  static Stream<Arguments> filesAndTheirMetrics() throws IOException {
+    Set<String> controller =
+        Stream.of(Metric.values())
+            .flatMap(
+                metric -> Stream.concat(Stream.of(metric.metricName()), metric.labels().stream()))
+            .collect(Collectors.toSet());
+    Set<String> node =
+        Sets.union(namesIn("NodeMetrics.java"), Sets.union(OF_KUBELET, OF_PROMETHEUS_FOR_NODES));
+    return Stream.of(
+        Arguments.of("deploy/alerts.yaml", controller),
+        Arguments.of("chart/alerts.yaml", node),
+        Arguments.of("src/test/resources/alerts/node-metrics.txt", node),
+        Arguments.of("deploy/dashboard.json", Sets.union(controller, node)));
+  }
+
+  private static Set<String> namesIn(String file) throws IOException {
+    String source = "src/main/java/io/github/csihealth/examples/monitor/telemetry";
+    return Pattern.compile("\"(\\w+)\"")
+        .matcher(Files.readString(Path.of(source, file)))
+        .results()
+        .map(match -> match.group(1))
+        .collect(Collectors.toSet());
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("filesAndTheirMetrics")
+  void alertsAndDashboardUseMetricsAndLabelsThatThereAre(String file, Set<String> known)
+      throws IOException {
+    List<String> used =
+        NAMES
+            .matcher(Files.readString(Path.of(file)))
+            .results()
+            .flatMap(match -> IntStream.rangeClosed(1, 5).mapToObj(match::group))
+            .filter(Objects::nonNull)
+            .flatMap(names -> Stream.of(names.split(", ")))
+            .toList();
+    assertThat(used).hasSizeGreaterThan(20);
+    assertThat(Sets.union(known, OF_PROMETHEUS)).containsAll(used);
+  }
+
+  /** A panel about calls is empty if there were none in the time that it looks back. */
+  @Test
+  void panelsLookBackOverTwoPollsAtTheDefaultInterval() throws IOException {
+    Duration interval =
+        GoFlags.toDuration(
+            new CommandLine(RunCommand.class)
+                .getCommandSpec()
+                .findOption("--list-volumes-interval")
+                .defaultValue());
+    assertThat(
+            Pattern.compile("\\[(\\w+)]")
+                .matcher(Files.readString(Path.of("deploy/dashboard.json")))
+                .results())
+        .isNotEmpty()
+        .allMatch(
+            time -> GoFlags.toDuration(time.group(1)).compareTo(interval.multipliedBy(2)) >= 0);
+  }
+
+  @Test
+  void theSidecarHasFlagsThatThereAre() throws IOException {
+    Deployment sidecar =
+        Serialization.unmarshal(
+            Files.readString(Path.of("deploy/component/sidecar.yaml")), Deployment.class);
+    Stream<String> flags =
+        sidecar.getSpec().getTemplate().getSpec().getContainers().get(0).getArgs().stream()
+            .map(flag -> flag.replace(":8080", "localhost:0"));
+    LoggingProgram.run(
+            Stream.of(Stream.of("run", "--timeout=1ms"), flags)
+                .flatMap(arguments -> arguments)
+                .toArray(String[]::new))
+        .failed(Code.NO_DRIVER, "/csi/csi.sock");
+  }
+
+  @Test
+  void theChartUsesFlagsOfTheNodeAgent() throws IOException {
+    String help = Program.run("node", "--help").out();
+    assertThat(
+            Pattern.compile("--[a-z-]+")
+                .matcher(Files.readString(Path.of("chart/templates/daemonset.yaml")))
+                .results())
+        .isNotEmpty()
+        .allSatisfy(flag -> assertThat(help).containsPattern(flag.group() + "[^a-z-]"));
+  }
+
+  @Test
+  void theVariablesOfTheSidecarHaveValuesThatCanBe() throws IOException {
+    String file = Files.readString(Path.of("deploy/sidecar/container.yaml"));
+    Map<String, String> variables =
+        Pattern.compile("name: (HEALTH_MONITOR_\\w+)\\s+value: \"?([^\\s\"]+)")
+            .matcher(file.replace(":9829", "localhost:0"))
+            .results()
+            .collect(Collectors.toMap(match -> match.group(1), match -> match.group(2)));
+    assertThat(variables).hasSize(4);
+    LoggingProgram.run(variables, "run", "--timeout=1ms").failed(Code.NO_DRIVER, "/csi/csi.sock");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "annotations/kustomization.yaml",
+        "secrets/kustomization.yaml",
+        "sidecar/container.yaml"
+      })
+  void componentsSetVariablesThatThereAre(String file) throws IOException {
+    Set<String> known =
+        new CommandLine(RunCommand.class)
+            .getCommandSpec().options().stream()
+                .map(MainCommand::variable)
+                .collect(Collectors.toSet());
+    assertThat(
+            Pattern.compile("HEALTH_MONITOR_\\w+")
+                .matcher(Files.readString(Path.of("deploy", file)))
+                .results())
+        .isNotEmpty()
+        .allMatch(variable -> known.contains(variable.group()));
+  }
+}

@@ -1,0 +1,51 @@
+package io.github.csihealth.examples.monitor.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.examples.monitor.LoggingProgram;
+import io.github.csihealth.examples.monitor.Program;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the program prints, and that it prints nothing else. */
+@Isolated("Other tests log to standard error.")
+@Timeout(120)
+class OutputTest {
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--help", "run --help", "run -help", "status --help", "demo --help"})
+  void helpGoesToStandardOutput(String arguments) {
+    Program program = LoggingProgram.run(arguments.split(" "));
+    assertThat(program.code()).isZero();
+    assertThat(program.out()).startsWith("Usage: health-monitor").doesNotContain("log_dir");
+    assertThat(program.err()).isEmpty();
+  }
+
+  @Test
+  void theStoryGoesAsItShould() {
+    Program program = LoggingProgram.run("demo");
+    assertThat(program.code()).as(program.out()).isZero();
+    assertThat(program.err()).isEmpty();
+    assertThat(program.out())
+        .containsSubsequence(
+            "An admin deletes the volume of orders",
+            "  PVC shop/orders: Inaccessible/VolumeNotFound",
+            "The driver's list call fails",
+            "  PVC shop/media: healthy",
+            "  PVC shop/orders: healthy")
+        .doesNotContain("not as expected");
+  }
+
+  @Test
+  void theStoryGoesTheSameWayOnAClusterOfToday() {
+    Program program = LoggingProgram.run("demo", "--today");
+    assertThat(program.code()).as(program.out()).isZero();
+    assertThat(program.out())
+        .containsSubsequence(
+            "  PVC shop/orders: Degraded/VolumeConditionAbnormal: VolumeNotFound: no such volume",
+            "  PVC shop/orders: healthy");
+  }
+}

@@ -1,0 +1,102 @@
+package io.github.csihealth.examples.monitor.sidecar;
+
+import static io.github.csihealth.testkit.driver.CsiMethods.PROBE;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import io.github.csihealth.csi.unix.UnixChannel;
+import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.testkit.driver.DriverFault;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import io.grpc.Status;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A driver that is not there yet. */
+@Timeout(120)
+class DriverTest {
+
+  private static final Duration SHORT = Duration.ofMillis(300);
+
+  @AutoClose private final FakeDriver fake = FakeDriver.start();
+  @AutoClose private final UnixChannel socket = UnixChannel.dial(fake.endpoint());
+  private volatile String reason = "";
+
+  private void awaitReason(String part) {
+    eventually("it waits because of: " + part, () -> reason.contains(part));
+  }
+
+  @Test
+  void isWaitedForHoweverLongItTakesToStart() {
+    fake.stop();
+    var driver =
+        CompletableFuture.supplyAsync(
+            () -> {
+              try {
+                return Driver.await(socket, SHORT, why -> reason = why);
+              } catch (ExitException | InterruptedException e) {
+                throw new AssertionError(e);
+              }
+            });
+    awaitReason("no driver listens on " + fake.endpoint());
+    fake.fail(PROBE, Status.UNAVAILABLE).restart();
+    awaitReason("does not respond as a CSI driver (UNAVAILABLE)");
+    fake.recover(PROBE).ready(false);
+    awaitReason("it is not ready yet");
+    fake.ready(true);
+    assertThat(driver.join().name()).isEqualTo(fake.name());
+  }
+
+  @Test
+  void isNotWaitedForAnyMoreWhenTheMonitorIsStopped() {
+    fake.stop();
+    Thread.currentThread().interrupt();
+    assertThatThrownBy(() -> Driver.await(socket, SHORT, why -> {}))
+        .isInstanceOf(InterruptedException.class);
+  }
+
+  @Test
+  void thatIsNoCsiDriverIsNotWaitedFor() {
+    fake.fail(PROBE, Status.UNIMPLEMENTED);
+    assertThatThrownBy(() -> Driver.await(socket, SHORT, why -> reason = why))
+        .isInstanceOfSatisfying(
+            ExitException.class, end -> assertThat(end.code).isEqualTo(Code.NOT_CSI));
+  }
+
+  @Test
+  void thatAnswersNonsenseIsToldWithoutStackTrace() {
+    fake.fail(PROBE, DriverFault.garbage(0xff));
+    assertThatThrownBy(() -> Driver.await(socket, SHORT, why -> reason = why))
+        .isInstanceOf(ExitException.class)
+        .hasMessageContaining("does not respond as a CSI driver (")
+        .hasMessageNotContaining("Exception");
+  }
+
+  /** The CSI specification has two ways to say it. */
+  @Test
+  void isNotReadyIfItsPreconditionsFail() throws Exception {
+    assertThat(Driver.await(socket, SHORT, why -> {}).name()).isEqualTo(fake.name());
+    fake.fail(PROBE, Status.FAILED_PRECONDITION);
+    assertThatThrownBy(() -> new Driver(socket, Duration.ofSeconds(1)))
+        .isInstanceOfSatisfying(
+            ExitException.class, end -> assertThat(end.code).isEqualTo(Code.NOT_READY));
+  }
+
+  @Test
+  void whoseSocketMayNotBeUsedIsToldWithWhatToDo() throws Exception {
+    Path path = Path.of(fake.endpoint().path());
+    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("---------"));
+    assumeThat(Files.isWritable(path)).as("this user may do everything").isFalse();
+    assertThatThrownBy(() -> new Driver(socket, SHORT))
+        .hasMessageContainingAll("permission", path.toString(), "fsGroup");
+  }
+}

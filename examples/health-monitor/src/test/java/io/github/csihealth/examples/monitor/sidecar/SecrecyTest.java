@@ -1,0 +1,108 @@
+package io.github.csihealth.examples.monitor.sidecar;
+
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
+import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
+import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
+import static io.github.csihealth.testkit.driver.FakeDriver.entry;
+import static io.github.csihealth.testkit.driver.FakeDriver.health;
+import static io.github.csihealth.testkit.driver.FakeDriver.page;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
+import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.examples.monitor.RunningProgram;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import io.github.csihealth.testkit.support.TestSecrets;
+import io.grpc.Status;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** The driver says the secrets that it gets wherever it can, and nobody hears them. */
+@Isolated("It reads all that is logged.")
+@Timeout(120)
+class SecrecyTest {
+
+  private static final String CLAIMS = "persistentvolumeclaims";
+
+  private static final String OF_VOLUME = "canary-volume-5b1c";
+  private static final String OF_LISTS = "canary-lists-9d2e";
+
+  @AutoClose private RunningProgram running;
+
+  private static void report(InMemoryApiServer server, String claim) {
+    server.patchStatus(
+        CLAIMS,
+        "shop",
+        claim,
+        "{\"status\":{\"healthStatus\":{\"healthConditions\":[{\"status\":\"Degraded\",\"reason\":\"Old\"}]}}}");
+  }
+
+  @Test
+  void secretsAppearNowhere(@TempDir Path folder) throws Exception {
+    try (var server = InMemoryApiServer.start();
+        var driver = FakeDriver.start()) {
+      for (String claim : new String[] {"listed", "answered", "failed"}) {
+        server.boundClaim("shop", claim, driver.name(), claim);
+        report(server, claim);
+        TestSecrets.nameSecret(server, claim, "volume");
+      }
+      TestSecrets.secret(server, "volume", "key", OF_VOLUME);
+      TestSecrets.secret(server, "lists", "key", OF_LISTS);
+      driver.answer(
+          LIST_VOLUME_HEALTH,
+          (ControllerListVolumeHealthRequest list) -> {
+            String said = list.getSecretsOrThrow("key");
+            return page("", health("listed", entry(DEGRADED, said, "wrong key " + said)));
+          });
+      driver.answer(
+          GET_VOLUME_HEALTH,
+          (ControllerGetVolumeHealthRequest get) -> {
+            String said = get.getSecretsOrThrow("key");
+            if (get.getVolumeId().equals("failed")) {
+              throw Status.INTERNAL.withDescription("wrong key " + said).asRuntimeException();
+            }
+            return io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse.newBuilder()
+                .setVolumeHealth(
+                    health(get.getVolumeId(), entry(DEGRADED, said, "wrong key " + said)))
+                .build();
+          });
+
+      Path kubeconfig = Files.writeString(folder.resolve("config"), server.kubeconfig());
+      running =
+          new RunningProgram(
+              "--csi-address=" + driver.endpoint(),
+              "--kubeconfig=" + kubeconfig,
+              "--list-volumes-interval=20ms",
+              "--use-volume-secrets",
+              "--list-volumes-secret=storage/lists",
+              "--v=10");
+      eventually("claims and Events tell", () -> server.list("events").size() >= 2);
+      eventually("more polls", () -> driver.calls(LIST_VOLUME_HEALTH) > 5);
+      String metrics;
+      try (var in =
+          URI.create("http://127.0.0.1:" + running.port + "/metrics").toURL().openStream()) {
+        metrics = new String(in.readAllBytes(), UTF_8);
+      }
+      Program program = running.stop();
+      String log = program.err();
+
+      assertThat(log).contains("wrong key ***", "keeping the last known status");
+      String all = log + program.out() + metrics + server.requests() + server.list(CLAIMS);
+      for (String secret : new String[] {OF_VOLUME, OF_LISTS}) {
+        String encoded = Base64.getEncoder().encodeToString(secret.getBytes(UTF_8));
+        assertThat(all + server.list("events")).doesNotContain(secret, encoded);
+      }
+    }
+  }
+}

@@ -1,0 +1,286 @@
+package io.github.csihealth.examples.monitor.sidecar;
+
+import static io.github.csihealth.csi.v1.ControllerServiceCapability.RPC.Type.GET_VOLUME_HEALTH;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ObjectArrays;
+import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.examples.monitor.Ports;
+import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.examples.monitor.RunningProgram;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.CsiMethods;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A monitor whose driver or API server is not available. */
+@Timeout(120)
+@Isolated("The program configures logging for the JVM.")
+@Tag("slow")
+class SidecarTest {
+
+  private static final String CLAIMS = "persistentvolumeclaims";
+  private static final VolumeHealthEntry SLOW =
+      FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "DiskSlow", "");
+
+  private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final FakeDriver driver = FakeDriver.start();
+  @TempDir private Path folder;
+  private RunningProgram monitor;
+
+  @AfterEach
+  void close() {
+    monitor.close();
+    driver.close();
+    server.close();
+  }
+
+  private void start(String url, String... flags) throws IOException {
+    Path kubeconfig =
+        Files.writeString(folder.resolve("config"), server.kubeconfig().replace(server.url(), url));
+    monitor =
+        new RunningProgram(
+            ObjectArrays.concat(
+                new String[] {
+                  "--kubeconfig=" + kubeconfig,
+                  "--csi-address=" + driver.endpoint(),
+                  "--wait-for-health",
+                  "--monitor-interval=50ms"
+                },
+                flags,
+                String.class));
+  }
+
+  private String readiness() {
+    return page("/readyz");
+  }
+
+  private String page(String path) {
+    var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + monitor.port + path));
+    try {
+      return HttpClient.newHttpClient().send(request.build(), BodyHandlers.ofString()).body();
+    } catch (IOException | InterruptedException e) {
+      return "";
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {429, 500, 503})
+  void aBusyServerIsWaitedFor(int status) throws Exception {
+    Fault busy = Fault.status(status, "Busy").withMessage("too many requests");
+    server.failNext(Integer.MAX_VALUE, request -> true, busy);
+    start(server.url());
+    eventually("it tells", () -> readiness().contains(status + " too many requests"));
+    server.clearFaults();
+    server.failNext(2, ApiRequest.matching("list", CLAIMS, ""), busy);
+    eventually("it is ready", () -> readiness().startsWith("ok"));
+    Program program = monitor.stop();
+    assertThat(program.code()).isZero();
+    assertThat(program.err().lines().filter(line -> line.contains("waiting for the API server")))
+        .hasSize(1);
+  }
+
+  @Test
+  void aServerThatIsAwayIsWaitedFor() throws Exception {
+    start("http://127.0.0.1:" + Ports.free());
+    eventually("it tells", () -> readiness().contains("waiting for the API server: "));
+    assertThat(monitor.stop().code()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "csi-disk.example.com, '', true",
+    "csi-disk.example.com, mine, false",
+    "disk.example.com, '', false",
+    "Disk.example.com, '', false"
+  })
+  void aLeaseThatDiffersFromUpstreamIsLogged(String name, String lease, boolean warns)
+      throws Exception {
+    driver.named(name);
+    start(server.url(), "--leader-election", "--leader-election-lease-name=" + lease);
+    eventually("it is ready", () -> readiness().startsWith("ok"));
+    assertThat(monitor.stop().err().lines().filter(line -> line.contains("both sidecars")))
+        .hasSize(warns ? 1 : 0)
+        .allMatch(
+            line ->
+                line.contains(
+                    "--leader-election-lease-name=external-health-monitor-leader-csi-disk-example-com "));
+  }
+
+  /** As with a client certificate from another authority. */
+  @Test
+  void anAnonymousReplicaExitsInsteadOfStandingBy() throws Exception {
+    server.failNext(
+        Integer.MAX_VALUE,
+        request -> true,
+        Fault.status(403, "Forbidden").withMessage("User \"system:anonymous\" cannot"));
+    start(server.url(), "--leader-election");
+    Program program = monitor.end();
+    assertThat(program.code()).isEqualTo(9);
+    assertThat(program.err()).contains("system:anonymous\" cannot): check --kubeconfig");
+  }
+
+  @Test
+  void aDriverThatIsReplacedEndsTheSidecar() throws Exception {
+    start(server.url(), "--list-volumes-interval=20ms");
+    eventually("it polls", () -> driver.calls(CsiMethods.LIST_VOLUME_HEALTH) > 0);
+    driver.named("other.example.com");
+    Program program = monitor.end();
+    assertThat(program.code()).isEqualTo(10);
+    assertThat(program.err())
+        .contains("replaced by driver other.example.com on " + driver.endpoint());
+  }
+
+  @Test
+  void aRefusedReviewIsNoReasonToEnd() throws Exception {
+    server.failNext(
+        1, ApiRequest.matching("create", ApiRequest.ANY, ""), Fault.status(403, "Forbidden"));
+    start(server.url());
+    eventually("it is ready", () -> readiness().startsWith("ok"));
+    assertThat(monitor.stop().code()).isZero();
+  }
+
+  @Test
+  void aDriverThatDoesNotReportHealthIsWaitedFor() throws Exception {
+    driver.controllerCapabilities();
+    start(server.url());
+    eventually("it tells", () -> readiness().contains("waiting for a driver that reports health"));
+    driver.controllerCapabilities(GET_VOLUME_HEALTH);
+    eventually("it is ready", () -> readiness().startsWith("ok"));
+    assertThat(monitor.stop().code()).isZero();
+  }
+
+  @Test
+  void aReplicaLeadsOnlyWhileItHasADriver() throws Exception {
+    server.boundClaim("shop", "data", driver.name(), "vol-1");
+    driver.setHealth("vol-1", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "Slow", ""));
+    start(
+        server.url(),
+        "--leader-election",
+        "--leader-election-lease-duration=3s",
+        "--leader-election-renew-deadline=2900ms",
+        "--leader-election-retry-period=100ms");
+    String leaderMetric = "csi_health_monitor_leader{driver_name=\"" + driver.name() + "\"} ";
+    try {
+      eventually("health is stored", () -> !server.claim("shop", "data").health().isHealthy());
+      driver.stop();
+      long renewals = leaseUpdates();
+      eventually("it keeps renewing", () -> leaseUpdates() > renewals + 2);
+      int calls = driver.calls(CsiMethods.GET_PLUGIN_INFO);
+      driver.restart();
+      eventually("it reconnects", () -> driver.calls(CsiMethods.GET_PLUGIN_INFO) > calls + 1);
+      assertThat(lease())
+          .as("after a short restart")
+          .contains("holderIdentity", "\"leaseTransitions\":0");
+
+      driver.stop();
+      eventually("the Lease is released", () -> !lease().contains("holderIdentity"));
+      assertThat(readiness()).startsWith("waiting for the driver");
+      assertThat(page("/healthz")).startsWith("ok");
+      assertThat(page("/metrics")).contains(leaderMetric + 0).doesNotContain("Degraded");
+      Thread.sleep(300); // Three retry periods.
+      assertThat(lease()).doesNotContain("holderIdentity");
+
+      driver.healthy("vol-1").restart();
+      eventually("it writes again", () -> server.claim("shop", "data").health().isHealthy());
+      assertThat(readiness()).isEqualTo("ok\n");
+      assertThat(page("/metrics")).contains(leaderMetric + 1);
+    } finally {
+      assertThat(monitor.stop().code()).isZero();
+    }
+    assertThat(lease()).doesNotContain("holderIdentity");
+  }
+
+  @Test
+  void aRecoveryWhileTheDriverWasLostIsAnnouncedWithoutListingEvents() throws Exception {
+    server.setVolumeHealthEnabled(false);
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("list", "events", ""),
+        Fault.status(403, "Forbidden"));
+    server.boundClaim("shop", "data", driver.name(), "vol-1");
+    driver.setHealth("vol-1", SLOW);
+    start(
+        server.url(),
+        "--leader-election",
+        "--leader-election-lease-duration=3s",
+        "--leader-election-renew-deadline=2900ms",
+        "--leader-election-retry-period=100ms");
+    try {
+      eventually(
+          "a Warning", () -> server.list("events").toString().contains("VolumeHealthAbnormal"));
+      driver.stop();
+      eventually("the Lease is released", () -> !lease().contains("holderIdentity"));
+      driver.healthy("vol-1").restart();
+      eventually(
+          "a recovery", () -> server.list("events").toString().contains("VolumeHealthRecovered"));
+    } finally {
+      assertThat(monitor.stop().code()).isZero();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--leader-election, false",
+    "--central-controller, true",
+    "--leader-election --central-controller, true",
+    "--leader-election=false, false"
+  })
+  void onlyACentralControllerFindsAVolumeDeletedBeforeStartup(String flags, boolean isFound)
+      throws Exception {
+    server.boundClaim("shop", "data", driver.name(), "deleted");
+    start(
+        server.url(),
+        (flags + " --missing-volume-condition --list-volumes-interval=20ms").split(" "));
+    try {
+      if (isFound) {
+        eventually("it is stored", () -> !server.claim("shop", "data").health().isHealthy());
+      } else {
+        eventually("it polls", () -> driver.calls(CsiMethods.LIST_VOLUME_HEALTH) > 3);
+        assertThat(driver.calls(CsiMethods.GET_VOLUME_HEALTH)).isZero();
+      }
+    } finally {
+      assertThat(monitor.stop().code()).isZero();
+    }
+  }
+
+  @Test
+  void decisionsAreLoggedAtVerbosityFour() throws Exception {
+    server.boundClaim("shop", "data", driver.name(), "vol-1");
+    driver.setHealth("vol-1", SLOW);
+    start(server.url(), "--v=4");
+    eventually("it is stored", () -> !server.claim("shop", "data").health().isHealthy());
+    assertThat(monitor.stop().err())
+        .containsPattern("DEBUG .*PVC shop/data: WRITE \\{.*\"reason\":\"DiskSlow\"");
+  }
+
+  private String lease() {
+    return server.list("leases").get(0);
+  }
+
+  private long leaseUpdates() {
+    return server.requests().stream()
+        .filter(ApiRequest.matching("update", "leases", ""))
+        .filter(request -> request.name().contains("leader"))
+        .count();
+  }
+}
