@@ -13,7 +13,6 @@ import io.github.csihealth.examples.monitor.node.NodeAgent;
 import io.github.csihealth.examples.monitor.node.discovery.Exclusions;
 import io.github.csihealth.examples.monitor.node.lease.ReportPublisher;
 import io.github.csihealth.examples.monitor.telemetry.HttpPages;
-import io.github.csihealth.examples.monitor.telemetry.Logs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -22,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -111,12 +109,7 @@ final class NodeCommand implements Callable<Integer> {
           "Namespace of the Lease in which the agent publishes the volumes it checks, for the status command. Default: POD_NAMESPACE, or the namespace of the kubeconfig context or service account.")
   private String leaseNamespace;
 
-  @Option(
-      names = "--kubeconfig",
-      description =
-          "Path to a kubeconfig. Default: KUBECONFIG, ~/.kube/config, or the pod's service"
-              + " account.")
-  private @Nullable Path kubeconfig;
+  @Mixin private KubeconfigFlag kubeconfigFlag;
 
   @Option(
       names = "--http-endpoint",
@@ -126,22 +119,11 @@ final class NodeCommand implements Callable<Integer> {
               + " disabled.")
   private String httpEndpoint;
 
-  @Option(
-      names = {"--v", "-v"},
-      defaultValue = "0",
-      description =
-          "Log verbosity; 4 or higher logs each round of checks and each write." + DEFAULT)
-  private int verbosity;
-
-  @Option(
-      names = "--logging-format",
-      defaultValue = "text",
-      description = "Log format: ${COMPLETION-CANDIDATES}." + DEFAULT)
-  private Logs.Format loggingFormat;
+  @Mixin private final LogFlags logFlags = new LogFlags("each round of checks and each write");
 
   @Override
   public Integer call() throws Exception {
-    Logs.configure(verbosity, loggingFormat);
+    logFlags.configureLogging();
     LOG.info("health-monitor {}", Version.current());
     if (!node.matches("[a-z0-9.-]+")) {
       throw new ExitException(
@@ -182,6 +164,7 @@ final class NodeCommand implements Callable<Integer> {
 
   @SuppressWarnings("try") // The HTTP server only needs to stay open.
   private void run(NodeAgent.Settings settings) throws Exception {
+    Path kubeconfig = kubeconfigFlag.path();
     try (KubernetesClient client = ApiConnection.client(kubeconfig);
         var agent = new NodeAgent(client, settings, Optional.of(leaseFor(client)));
         var pages =

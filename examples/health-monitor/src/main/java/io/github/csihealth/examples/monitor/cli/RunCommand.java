@@ -6,13 +6,11 @@ import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.examples.monitor.base.Loggers;
 import io.github.csihealth.examples.monitor.base.Version;
 import io.github.csihealth.examples.monitor.sidecar.Sidecar;
-import io.github.csihealth.examples.monitor.telemetry.Logs;
 import io.github.csihealth.runtime.CsiSource;
 import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.runtime.KubernetesApi;
 import io.github.csihealth.runtime.LeaderElection;
 import io.grpc.Channel;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +18,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -193,12 +192,7 @@ final class RunCommand implements Callable<Integer> {
               + " permission to get it. Default: none.")
   private @Nullable SecretName listVolumesSecret;
 
-  @Option(
-      names = "--kubeconfig",
-      description =
-          "Path to a kubeconfig. Default: KUBECONFIG, ~/.kube/config, or the pod's service"
-              + " account.")
-  private @Nullable Path kubeconfig;
+  @Mixin private KubeconfigFlag kubeconfigFlag;
 
   @Option(
       names = "--kube-api-qps",
@@ -278,17 +272,7 @@ final class RunCommand implements Callable<Integer> {
       description = "HTTP path of the metrics." + DEFAULT)
   private String metricsPath;
 
-  @Option(
-      names = {"--v", "-v"},
-      defaultValue = "0",
-      description = "Log verbosity; 4 or higher logs each decision." + DEFAULT)
-  private int verbosity;
-
-  @Option(
-      names = "--logging-format",
-      defaultValue = "text",
-      description = "Log format: ${COMPLETION-CANDIDATES}." + DEFAULT)
-  private Logs.Format loggingFormat;
+  @Mixin private final LogFlags logFlags = new LogFlags("each decision");
 
   private CommandSpec spec;
 
@@ -303,7 +287,7 @@ final class RunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    Logs.configure(verbosity, loggingFormat);
+    logFlags.configureLogging();
     LOG.info("health-monitor {}", Version.current());
     LOG.info(
         "unlike csi-external-health-monitor-controller, this sidecar has no node watcher, and its Events have"
@@ -362,7 +346,7 @@ final class RunCommand implements Callable<Integer> {
     return new Sidecar.Flags(
         csiAddress,
         driverWait,
-        kubeconfig,
+        kubeconfigFlag.path(),
         claimSelector,
         this::monitor,
         leaseNamespace,
@@ -374,8 +358,6 @@ final class RunCommand implements Callable<Integer> {
 
   /** Returns a monitor builder with all options applied except those for Leases. */
   private HealthMonitor.Builder monitor(KubernetesApi api, String driver, Channel channel) {
-    // As in client-go, 0 means the default, and a negative rate means no limit.
-    double qps = kubeApiQps == 0 ? 5 : kubeApiQps < 0 ? Double.POSITIVE_INFINITY : kubeApiQps;
     return HealthMonitor.builder(api, driver)
         .source(source(channel))
         .interval(listVolumesInterval)
@@ -387,8 +369,16 @@ final class RunCommand implements Callable<Integer> {
                 options
                     .explicitHealth(reportHealthy)
                     .missingVolumeCondition(missingVolumeCondition)
-                    .rateLimit(qps, kubeApiBurst == 0 ? 10 : kubeApiBurst)
+                    .rateLimit(patchesPerSecond(), kubeApiBurst == 0 ? 10 : kubeApiBurst)
                     .maxConcurrentRequests(workerThreads));
+  }
+
+  /** Reads --kube-api-qps as client-go does: 0 means the default, and a negative rate no limit. */
+  private double patchesPerSecond() {
+    if (kubeApiQps < 0) {
+      return Double.POSITIVE_INFINITY;
+    }
+    return kubeApiQps == 0 ? 5 : kubeApiQps;
   }
 
   private CsiSource source(Channel channel) {
@@ -406,7 +396,7 @@ final class RunCommand implements Callable<Integer> {
 
   /** Prints the error with which the process exits, in the configured log format. */
   void printError(String message) {
-    if (loggingFormat == Logs.Format.json) {
+    if (logFlags.isJson()) {
       LOG.error("{}", message);
     } else {
       spec.commandLine().getErr().println("error: " + message);

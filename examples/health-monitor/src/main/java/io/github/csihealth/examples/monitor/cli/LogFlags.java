@@ -1,0 +1,53 @@
+package io.github.csihealth.examples.monitor.cli;
+
+import io.github.csihealth.examples.monitor.telemetry.Logs;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Spec;
+
+/**
+ * The logging flags of {@code run} and {@code node}. They are built in code, because the help of
+ * {@code --v} differs by command.
+ */
+final class LogFlags {
+
+  private final OptionSpec verbosity;
+  private final OptionSpec format;
+
+  /**
+   * Creates the flags for one command.
+   *
+   * @param debugTopics what its debug log shows, such as "each decision"
+   */
+  LogFlags(String debugTopics) {
+    verbosity =
+        OptionSpec.builder("--v", "-v")
+            .type(int.class)
+            .paramLabel("<verbosity>")
+            .defaultValue("0")
+            .description(
+                "Log verbosity; 4 or higher logs " + debugTopics + ". Default: ${DEFAULT-VALUE}.")
+            .build();
+    format =
+        OptionSpec.builder("--logging-format")
+            .type(Logs.Format.class)
+            .paramLabel("<loggingFormat>")
+            .defaultValue("text")
+            .description("Log format: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+            .build();
+  }
+
+  @Spec
+  void addOptionsTo(CommandSpec spec) {
+    spec.addOption(verbosity).addOption(format);
+  }
+
+  /** Configures logging for the whole JVM. */
+  void configureLogging() {
+    Logs.configure(verbosity.getValue(), format.getValue());
+  }
+
+  boolean isJson() {
+    return format.<Logs.Format>getValue() == Logs.Format.json;
+  }
+}
