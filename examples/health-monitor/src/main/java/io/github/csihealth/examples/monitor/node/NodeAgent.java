@@ -41,7 +41,7 @@ public final class NodeAgent implements AutoCloseable {
   private static final Duration WATCH_GRACE = Duration.ofMinutes(1);
   private static final Duration STUCK = Duration.ofMinutes(10);
   private static final Duration HISTORY_WAIT = Duration.ofSeconds(30);
-  private static final String OK = "ok";
+  private static final ProbeResult OK = new ProbeResult(true, "ok");
 
   /**
    * Events are the only record of a fault by default, so an agent that cannot emit them is not
@@ -80,7 +80,7 @@ public final class NodeAgent implements AutoCloseable {
   private final NodeMetrics metrics;
   private final LogThrottle reminder = new LogThrottle(Duration.ofMinutes(10));
   private final Optional<ReportPublisher> publisher;
-  private volatile String state = "waiting for the pods of the node";
+  private volatile ProbeResult state = failing("waiting for the pods of the node");
 
   private int roundsWithBacklog;
 
@@ -128,8 +128,7 @@ public final class NodeAgent implements AutoCloseable {
     checks = new VolumeChecks(controller, discovery, settings);
     publisher =
         lease.map(place -> new ReportPublisher(api, place, settings.node, settings.interval));
-    metrics =
-        new NodeMetrics(settings.node, controller, checks::drivers, () -> readiness().equals(OK));
+    metrics = new NodeMetrics(settings.node, controller, checks::drivers, () -> readiness().isOk());
   }
 
   /** Checks the volumes until the thread is interrupted. */
@@ -167,40 +166,49 @@ public final class NodeAgent implements AutoCloseable {
     List<NodeMetrics.Volume> volumes = results.monitored();
     metrics.checked(volumes);
     LOG.debug("checked {} volumes", volumes.size());
-    String next = OK;
-    if (controller.pods().isEmpty()) {
-      next = "node " + settings.node + " has no pods; check --node-name";
-    } else if (roundsWithBacklog > MAX_ROUNDS_WITH_BACKLOG) {
-      next = "Events are not being accepted; check the agent's RBAC and the API server";
-    }
+    ProbeResult next = stateAfterRound();
     if (!next.equals(state)) {
       state = next;
-      if (next.equals(OK)) {
+      if (next.isOk()) {
         LOG.info("checking {} volumes on node {}", volumes.size(), settings.node);
       } else {
-        LOG.warn("{}", next);
+        LOG.warn("{}", next.message());
       }
     }
     return results.report();
+  }
+
+  private ProbeResult stateAfterRound() {
+    if (controller.pods().isEmpty()) {
+      return failing("node " + settings.node + " has no pods; check --node-name");
+    }
+    if (roundsWithBacklog > MAX_ROUNDS_WITH_BACKLOG) {
+      return failing("Events are not being accepted; check the agent's RBAC and the API server");
+    }
+    return OK;
+  }
+
+  private static ProbeResult failing(String message) {
+    return new ProbeResult(false, message);
   }
 
   public PrometheusRegistry registry() {
     return metrics.registry();
   }
 
-  /** Returns the response body of /healthz. */
-  public String liveness() {
+  /** Returns the result of /healthz. */
+  public ProbeResult liveness() {
     Long start = roundStarted;
     if (start != null && System.nanoTime() - start > STUCK.toNanos()) {
-      return "a round of checks is stuck";
+      return failing("a round of checks is stuck");
     }
     ProbeResult sending = dispatcher.liveness();
-    return (sending.isOk() ? pods.liveness() : sending).message();
+    return sending.isOk() ? pods.liveness() : sending;
   }
 
-  /** Returns the response body of /readyz. */
-  public String readiness() {
-    return pods.isWatched(WATCH_GRACE) ? state : "waiting to watch the pods of the node";
+  /** Returns the result of /readyz. */
+  public ProbeResult readiness() {
+    return pods.isWatched(WATCH_GRACE) ? state : failing("waiting to watch the pods of the node");
   }
 
   @Override

@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -117,8 +116,8 @@ public final class Sidecar {
                     flags.httpEndpoint,
                     flags.metricsPath,
                     metrics.registry,
-                    () -> probe(HealthMonitor::liveness, "ok"),
-                    () -> probe(HealthMonitor::readiness, state));
+                    this::liveness,
+                    this::readiness);
         var socket = UnixChannel.dial(flags.csiAddress)) {
       String driver = awaitDriver(socket).name();
       LOG.info("driver {} is on {}", driver, flags.csiAddress);
@@ -138,8 +137,14 @@ public final class Sidecar {
     }
   }
 
-  private String probe(Function<HealthMonitor, ProbeResult> probe, String withoutDriver) {
-    return Optional.ofNullable(monitor).map(probe).map(ProbeResult::message).orElse(withoutDriver);
+  private ProbeResult liveness() {
+    HealthMonitor running = monitor;
+    return running == null ? new ProbeResult(true, "ok") : running.liveness();
+  }
+
+  private ProbeResult readiness() {
+    HealthMonitor running = monitor;
+    return running == null ? new ProbeResult(false, state) : running.readiness();
   }
 
   private Driver awaitDriver(UnixChannel socket) throws ExitException, InterruptedException {

@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.github.csihealth.examples.monitor.base.Errors;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.runtime.ProbeResult;
 import io.prometheus.metrics.exporter.httpserver.MetricsHandler;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -30,20 +31,19 @@ public final class HttpPages implements AutoCloseable {
    * Starts the HTTP server.
    *
    * @param address the listen address, such as {@code :8080} or {@code localhost:8080}
-   * @param health the response body of /healthz. The status is 200 if it starts with "ok",
-   *     otherwise 503
-   * @param readiness the response body of /readyz
+   * @param liveness the probe of /healthz
+   * @param readiness the probe of /readyz
    */
   public HttpPages(
       String address,
       String metricsPath,
       PrometheusRegistry metrics,
-      Supplier<String> health,
-      Supplier<String> readiness)
+      Supplier<ProbeResult> liveness,
+      Supplier<ProbeResult> readiness)
       throws ExitException {
     try {
       server = HttpServer.create(socketAddress(address), 0);
-      pages(metricsPath, metrics, health, readiness).forEach(server::createContext);
+      pages(metricsPath, metrics, liveness, readiness).forEach(server::createContext);
     } catch (IOException | RuntimeException e) {
       throw new ExitException(
           Code.HTTP_ADDRESS,
@@ -59,13 +59,13 @@ public final class HttpPages implements AutoCloseable {
   public static Map<String, HttpHandler> pages(
       String metricsPath,
       PrometheusRegistry metrics,
-      Supplier<String> health,
-      Supplier<String> readiness) {
+      Supplier<ProbeResult> liveness,
+      Supplier<ProbeResult> readiness) {
     return Map.of(
         metricsPath,
         new MetricsHandler(metrics),
         "/healthz",
-        page(health),
+        page(liveness),
         "/readyz",
         page(readiness));
   }
@@ -77,12 +77,13 @@ public final class HttpPages implements AutoCloseable {
         : new InetSocketAddress(parsed.getHost(), parsed.getPort());
   }
 
-  private static HttpHandler page(Supplier<String> text) {
+  /** Responds with the message of a probe, and with status 200 if it succeeds or 503 if not. */
+  private static HttpHandler page(Supplier<ProbeResult> probe) {
     return exchange -> {
-      String answer = text.get();
-      byte[] body = (answer + "\n").getBytes(UTF_8);
+      ProbeResult result = probe.get();
+      byte[] body = (result.message() + "\n").getBytes(UTF_8);
       exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
-      exchange.sendResponseHeaders(answer.startsWith("ok") ? 200 : 503, body.length);
+      exchange.sendResponseHeaders(result.isOk() ? 200 : 503, body.length);
       exchange.getResponseBody().write(body);
       exchange.close();
     };

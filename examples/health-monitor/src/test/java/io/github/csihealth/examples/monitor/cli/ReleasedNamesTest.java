@@ -39,6 +39,7 @@ import io.github.csihealth.runtime.CsiSource;
 import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.runtime.LeaderElection;
 import io.github.csihealth.runtime.Metric;
+import io.github.csihealth.runtime.ProbeResult;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -204,8 +205,9 @@ class ReleasedNamesTest {
     }
     var run = new CommandLine(RunCommand.class).getCommandSpec();
     String path = run.findOption("--metrics-path").defaultValue();
+    var ok = new ProbeResult(true, "ok");
     program.putAll(
-        "HTTP pages", HttpPages.pages(path, metrics.registry, () -> "", () -> "").keySet());
+        "HTTP pages", HttpPages.pages(path, metrics.registry, () -> ok, () -> ok).keySet());
   }
 
   private static NodeMetrics nodeMetrics() throws IOException {

@@ -12,6 +12,7 @@ import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.examples.monitor.node.NodeAgent;
 import io.github.csihealth.examples.monitor.node.discovery.Exclusions;
 import io.github.csihealth.model.PodHealthAnnotation;
+import io.github.csihealth.runtime.ProbeResult;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -118,7 +119,7 @@ class ReleasedChartRealIT {
         Files.delete(mount);
         Files.createDirectory(mount);
       }
-      assertThat(agent.readiness()).isEqualTo("ok");
+      assertThat(agent.readiness()).isEqualTo(new ProbeResult(true, "ok"));
     } finally {
       thread.shutdownNow();
     }

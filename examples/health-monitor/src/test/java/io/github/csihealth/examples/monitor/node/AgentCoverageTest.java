@@ -9,6 +9,7 @@ import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.StorageHealthErrorType;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.node.lease.ReportPublisher;
+import io.github.csihealth.runtime.ProbeResult;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import java.io.IOException;
@@ -217,7 +218,7 @@ class AgentCoverageTest extends AgentFixture {
         () -> table().matches("(?s).*node polled StorageDegraded Slow event \\S+ very.*"));
     assertThat(table("-n", "shop"))
         .contains("grant it create and patch on leases", "polled 1 not-found 0 0");
-    assertThat(agent.readiness()).isEqualTo("ok");
+    assertThat(agent.readiness()).isEqualTo(new ProbeResult(true, "ok"));
     assertThat(server.requestCount("patch", "leases", "")).isOne();
   }
 

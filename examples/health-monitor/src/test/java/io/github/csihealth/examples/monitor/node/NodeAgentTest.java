@@ -12,6 +12,7 @@ import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.model.PodHealthAnnotation;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.runtime.ProbeResult;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.driver.FakeDriver;
@@ -111,10 +112,9 @@ class NodeAgentTest extends AgentFixture {
         Fault.status(403, "Forbidden"));
     publish("web", "plain");
     start();
-    eventually(
-        "it is not ready", () -> agent.readiness().contains("Events are not being accepted"));
+    eventually("it is not ready", () -> isNotReadyBecause("Events are not being accepted"));
     server.clearFaults();
-    eventually("it is ready", () -> agent.readiness().equals("ok"));
+    eventually("it is ready", () -> agent.readiness().equals(new ProbeResult(true, "ok")));
   }
 
   @Test
@@ -201,7 +201,7 @@ class NodeAgentTest extends AgentFixture {
   @Test
   void aWrongNodeOrDirectoryIsNoAllClear() {
     start();
-    eventually("it is not ready", () -> agent.readiness().contains("--node-name"));
+    eventually("it is not ready", () -> isNotReadyBecause("--node-name"));
     server.runPod("shop", "web", "node", "data");
     eventually("it exits", result::isDone);
     assertThatThrownBy(result::get).hasMessageContaining("has none of the pods of node");
@@ -229,5 +229,10 @@ class NodeAgentTest extends AgentFixture {
 
   private String metrics() {
     return PrometheusTextFormatWriter.create().toDebugString(agent.registry().scrape());
+  }
+
+  private boolean isNotReadyBecause(String part) {
+    ProbeResult readiness = agent.readiness();
+    return !readiness.isOk() && readiness.message().contains(part);
   }
 }
