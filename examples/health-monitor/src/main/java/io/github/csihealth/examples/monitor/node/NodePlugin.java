@@ -28,6 +28,31 @@ import org.slf4j.Logger;
 /** Polls one driver on its own thread, so that a hung driver delays nothing else. */
 final class NodePlugin implements AutoCloseable {
 
+  /** The reports of one completed poll. */
+  record Poll(NodeHealthPoller.Result result) {
+
+    /**
+     * Returns the driver's report for a volume: unknown if the call failed, and without conditions
+     * if the driver does not support the call.
+     */
+    VolumeHealthReport report(NodeVolume volume) {
+      if (!result.offersVolumeHealth()) {
+        return VolumeHealthReport.HEALTHY;
+      }
+      return result.volumes().getOrDefault(volume.published(), VolumeHealthReport.UNKNOWN);
+    }
+
+    StorageHealthReport storage() {
+      StorageHealthReport withoutResponse =
+          result.offersStorageHealth() ? StorageHealthReport.UNKNOWN : StorageHealthReport.HEALTHY;
+      return result.storage().orElse(withoutResponse);
+    }
+
+    boolean isReachable() {
+      return result.isReachable();
+    }
+  }
+
   private static final Logger LOG = Loggers.forNodeAgent(NodePlugin.class);
   private static final int MAX_CALLS = 10;
 
@@ -113,25 +138,9 @@ final class NodePlugin implements AutoCloseable {
         Map.of(), Optional.empty(), false, true, true, Optional.of(problem));
   }
 
-  /**
-   * Returns the driver's last report for a volume: unknown if the call failed, and without
-   * conditions if the driver does not support the call.
-   */
-  VolumeHealthReport report(NodeVolume volume) {
-    NodeHealthPoller.Result result = last;
-    return result.offersVolumeHealth()
-        ? result.volumes().getOrDefault(volume.published(), VolumeHealthReport.UNKNOWN)
-        : VolumeHealthReport.HEALTHY;
-  }
-
-  StorageHealthReport storage() {
-    NodeHealthPoller.Result result = last;
-    return result
-        .storage()
-        .orElse(
-            result.offersStorageHealth()
-                ? StorageHealthReport.UNKNOWN
-                : StorageHealthReport.HEALTHY);
+  /** Returns the last completed poll. A running poll may replace it at any time. */
+  Poll lastPoll() {
+    return new Poll(last);
   }
 
   /** Why a report of this driver is unknown. */

@@ -12,6 +12,7 @@ import io.github.csihealth.examples.monitor.node.containers.HostMounts;
 import io.github.csihealth.examples.monitor.node.discovery.NodeVolume;
 import io.github.csihealth.examples.monitor.node.discovery.VolumeDiscovery;
 import io.github.csihealth.examples.monitor.node.lease.AgentReason;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -73,13 +74,17 @@ final class VolumeChecks implements AutoCloseable {
     Map<Path, VolumeHealthReport> reports = checkMounts(volumes);
     polls.get(); // A slower poll counts in the next round.
     Instant now = Instant.now();
-    plugins.forEach((name, plugin) -> controller.reportStorage(name, plugin.storage(), now));
+    plugins.forEach(
+        (name, plugin) -> controller.reportStorage(name, plugin.lastPoll().storage(), now));
     for (NodeVolume volume : volumes) {
-      report(
-          volume,
-          continued(volume, Objects.requireNonNull(reports.get(volume.path()))),
-          now,
-          results);
+      VolumeHealthReport mount =
+          keepHung(volume, Objects.requireNonNull(reports.get(volume.path())));
+      NodePlugin plugin = plugins.get(volume.driver());
+      if (plugin == null) {
+        reportMount(volume, mount, now, results);
+      } else {
+        reportMountAndDriver(volume, mount, plugin, now, results);
+      }
     }
     reportTerminating(Objects.requireNonNull(byTermination.get(true)), now, results);
   }
@@ -105,30 +110,31 @@ final class VolumeChecks implements AutoCloseable {
         controller.report(pod, name, Map.of(MOUNT, report.get()), now);
       }
       if (!controller.health(pod, name).isHealthy()) {
-        results.checked(
-            new NodeMetrics.Volume(volume.pod(), volume.spec(), volume.driver(), List.of()),
-            List.of());
+        results.checked(forMetrics(volume, List.of()), List.of());
       }
     }
   }
 
   private Map<Path, VolumeHealthReport> checkMounts(List<NodeVolume> volumes)
       throws ExitException, InterruptedException {
-    Map<Path, VolumeHealthReport> checks =
-        mounts.check(
-            volumes.stream()
-                .flatMap(volume -> volume.paths().entrySet().stream())
-                .collect(
-                    Collectors.toMap(
-                        Map.Entry::getKey,
-                        Map.Entry::getValue,
-                        (one, other) -> one == other ? one : VolumeAccess.AS_MOUNTED)));
+    var access = new HashMap<Path, VolumeAccess>();
+    for (NodeVolume volume : volumes) {
+      volume
+          .paths()
+          .forEach((path, wanted) -> access.merge(path, wanted, VolumeChecks::commonAccess));
+    }
+    Map<Path, VolumeHealthReport> checks = mounts.check(access);
     try {
       return held.judge(volumes, checks, this::lastKnown);
     } catch (IOException e) {
       return Maps.toMap(
           checks.keySet(), path -> MountFault.CHECK_FAILED.report(Errors.describe(e)));
     }
+  }
+
+  /** Returns the access to check for on a path that two volumes of a pod share. */
+  private static VolumeAccess commonAccess(VolumeAccess one, VolumeAccess other) {
+    return one == other ? one : VolumeAccess.AS_MOUNTED;
   }
 
   private VolumeHealthStatus lastKnown(NodeVolume volume) {
@@ -138,38 +144,54 @@ final class VolumeChecks implements AutoCloseable {
         : health;
   }
 
-  private void report(
+  /** Reports a volume whose driver is not polled. */
+  private void reportMount(
       NodeVolume volume, VolumeHealthReport mount, Instant now, RoundResults results) {
-    NodePlugin plugin = plugins.get(volume.driver());
-    var checks = new HashMap<>(Map.of(MOUNT, mount));
-    if (plugin != null) {
-      checks.put("driver", plugin.report(volume));
-    }
-    if (plugin == null && mount.unknownConditions().stream().anyMatch(AgentReason.IN_GUEST::isOf)) {
+    List<VolumeHealthCondition> unknown = mount.unknownConditions();
+    if (unknown.stream().anyMatch(AgentReason.IN_GUEST::isOf)) {
       controller.ignore(volume.pod().uid(), volume.spec().name()); // Drops a stored MountMissing.
     } else {
-      controller.report(volume.pod().uid(), volume.spec().name(), checks, now);
+      controller.report(volume.pod().uid(), volume.spec().name(), Map.of(MOUNT, mount), now);
     }
+    results.checked(forMetrics(volume, unknown), unknown);
+  }
+
+  /** Reports a volume with the last poll of its driver. */
+  private void reportMountAndDriver(
+      NodeVolume volume,
+      VolumeHealthReport mount,
+      NodePlugin plugin,
+      Instant now,
+      RoundResults results) {
+    NodePlugin.Poll poll = plugin.lastPoll();
+    VolumeHealthReport ofDriver = poll.report(volume);
+    controller.report(
+        volume.pod().uid(),
+        volume.spec().name(),
+        ImmutableMap.of("driver", ofDriver, MOUNT, mount),
+        now);
+
     // A driver that is down has one metric of its own, instead of one for each volume.
     VolumeHealthReport known =
-        plugin != null && plugin.isReachable()
-            ? VolumeHealthReport.combine(List.of(mount, plugin.report(volume)))
-            : mount;
-    boolean hasFailed =
-        plugin != null && (plugin.report(volume).isUnknown() || plugin.storage().isUnknown());
-    results.checked(
-        new NodeMetrics.Volume(
-            volume.pod(), volume.spec(), volume.driver(), known.unknownConditions()),
-        plugin != null && hasFailed && !mount.isUnknown()
-            ? List.of(plugin.problem())
-            : mount.unknownConditions());
+        poll.isReachable() ? VolumeHealthReport.combine(List.of(mount, ofDriver)) : mount;
+    boolean hasPollFailed = ofDriver.isUnknown() || poll.storage().isUnknown();
+    List<VolumeHealthCondition> unknown =
+        hasPollFailed && !mount.isUnknown() ? List.of(plugin.problem()) : mount.unknownConditions();
+    results.checked(forMetrics(volume, known.unknownConditions()), unknown);
+  }
+
+  private static NodeMetrics.Volume forMetrics(
+      NodeVolume volume, List<VolumeHealthCondition> unknown) {
+    return new NodeMetrics.Volume(volume.pod(), volume.spec(), volume.driver(), unknown);
   }
 
   /** Keeps a mount that was hung before a restart from being downgraded to unresponsive. */
-  private VolumeHealthReport continued(NodeVolume volume, VolumeHealthReport report) {
+  private VolumeHealthReport keepHung(NodeVolume volume, VolumeHealthReport report) {
+    if (!MountFault.UNRESPONSIVE.isIn(report)) {
+      return report;
+    }
     return lastKnown(volume)
         .get(VolumeHealthStatusType.INACCESSIBLE, MountFault.HUNG.reason())
-        .filter(hung -> MountFault.UNRESPONSIVE.isIn(report))
         .map(VolumeHealthReport::of)
         .orElse(report);
   }

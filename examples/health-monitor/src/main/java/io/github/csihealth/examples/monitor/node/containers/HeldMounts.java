@@ -6,6 +6,7 @@ import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import io.github.csihealth.csi.mount.MountEntry;
 import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.examples.monitor.node.containers.ContainerProcesses.Instance;
+import io.github.csihealth.examples.monitor.node.discovery.KubeletDirectory;
 import io.github.csihealth.examples.monitor.node.discovery.NodeVolume;
 import io.github.csihealth.examples.monitor.node.discovery.PodMounts.Container;
 import io.github.csihealth.examples.monitor.node.discovery.PodMounts.Use;
@@ -31,19 +32,21 @@ import java.util.stream.Stream;
 public final class HeldMounts {
 
   private final ProcessMounts own;
-  private final Path kubelet;
+  private final Path kubeletRoot;
+  private final KubeletDirectory kubelet;
   private final ContainerProcesses processes;
   private final PresumedMounts presumed = new PresumedMounts();
   private final StartingMounts starting = new StartingMounts();
 
-  public HeldMounts(Path proc, Path kubelet) {
+  public HeldMounts(Path proc, Path kubeletRoot) {
     own = new ProcessMounts(proc.resolve("self"));
-    this.kubelet = kubelet;
+    this.kubeletRoot = kubeletRoot;
+    kubelet = new KubeletDirectory(kubeletRoot);
     processes = new ContainerProcesses(proc);
   }
 
   public HostMounts hostMounts() throws IOException {
-    return new HostMounts(own.read(), kubelet);
+    return new HostMounts(own.read(), kubeletRoot);
   }
 
   /**
@@ -62,11 +65,9 @@ public final class HeldMounts {
     HostMounts host = hostMounts();
     var instances = new HashMap<Container, Instance>();
     for (NodeVolume volume : volumes) {
-      running(volume)
-          .forEach(
-              use ->
-                  instances.computeIfAbsent(
-                      use.container(), unused -> instanceOf(volume, use, host)));
+      for (Use use : running(volume).toList()) {
+        instances.computeIfAbsent(use.container(), unused -> instanceOf(volume, use, host));
+      }
     }
     processes.startRound(instances);
     presumed.retain(volumes);
@@ -94,13 +95,13 @@ public final class HeldMounts {
       // A raw block volume is a device file in the container, not a mount.
       Optional<List<MountEntry>> seen =
           processes.mountsOf(use.container()).filter(table -> !use.mountPath().isEmpty());
-      isOnHost |= seen.isPresent();
-      tables.put(
-          use,
-          seen.orElseGet(
-              () ->
-                  presumed.mountsOf(
-                      volume, use, host, hasOutlivedItsMount(use, known, ofHost, volume, host))));
+      if (seen.isPresent()) {
+        isOnHost = true;
+        tables.put(use, seen.get());
+      } else {
+        boolean isOutdated = hasOutlivedItsMount(use, known, ofHost, volume, host);
+        tables.put(use, presumed.mountsOf(volume, use, host, isOutdated));
+      }
     }
     if (isMissing
         && !isOnHost
@@ -146,9 +147,8 @@ public final class HeldMounts {
     return volume.uses().stream().filter(use -> use.container().isRunning());
   }
 
-  private static Instance instanceOf(NodeVolume volume, Use use, HostMounts host) {
-    Path logs =
-        host.podDirectory(volume.pod().uid()).resolve("containers/" + use.container().name());
+  private Instance instanceOf(NodeVolume volume, Use use, HostMounts host) {
+    Path logs = kubelet.terminationLogs(volume.pod(), use.container().name());
     return new Instance(use.container(), host.bare(logs));
   }
 }

@@ -64,10 +64,6 @@ public final class HostMounts {
     return new MountEntry(full.toString(), "", "", full.toString(), false);
   }
 
-  Path podDirectory(String uid) {
-    return kubelet.resolve("pods").resolve(uid);
-  }
-
   /** Whether a mount shows this directory, or something in it. */
   static boolean isIn(MountEntry mount, MountEntry directory) {
     return mount.fileSystem().equals(directory.fileSystem())

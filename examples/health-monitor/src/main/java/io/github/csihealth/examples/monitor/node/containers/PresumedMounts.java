@@ -17,6 +17,9 @@ import java.util.Set;
  */
 final class PresumedMounts {
 
+  /** A mount that the host lost before the agent started. It matches no mount of the host. */
+  private static final MountEntry LOST_MOUNT = new MountEntry("", "", "", "", false);
+
   private final Map<Use, MountEntry> held = new HashMap<>();
   private final Set<Path> everMounted = new HashSet<>();
 
@@ -48,9 +51,7 @@ final class PresumedMounts {
     Path path = volume.pathOf(use);
     MountEntry bare = host.bare(volume.path());
     MountEntry top = host.topAt(path).orElse(bare);
-    MountEntry own =
-        held.computeIfAbsent(
-            use, unused -> isOutdated ? new MountEntry("", "", "", "", false) : top);
+    MountEntry own = held.computeIfAbsent(use, unused -> isOutdated ? LOST_MOUNT : top);
     // The mount table follows a directory that is renamed or deleted.
     boolean isSameMount =
         own.fileSystem().equals(top.fileSystem())

@@ -69,7 +69,7 @@ public final class KubeletDirectory {
     found.keySet().retainAll(pods.stream().map(Pod::uid).collect(Collectors.toSet()));
     // Static pods have other UIDs here, but they have no CSI volumes either.
     if (pods.stream().anyMatch(pod -> pod.isRunning() && !pod.volumes().isEmpty())
-        && pods.stream().noneMatch(pod -> Files.isDirectory(of(pod)))) {
+        && pods.stream().noneMatch(pod -> Files.isDirectory(podDirectory(pod)))) {
       throw wrong("has none of the pods of node " + pods.get(0).nodeName());
     }
   }
@@ -83,8 +83,8 @@ public final class KubeletDirectory {
 
   boolean mayHaveCsiVolumes(Pod pod) {
     return found.containsKey(pod.uid())
-        || !Files.notExists(of(pod).resolve(FILE_SYSTEMS))
-        || !Files.notExists(of(pod).resolve(DEVICES));
+        || !Files.notExists(podDirectory(pod).resolve(FILE_SYSTEMS))
+        || !Files.notExists(podDirectory(pod).resolve(DEVICES));
   }
 
   /**
@@ -93,11 +93,12 @@ public final class KubeletDirectory {
    * @param name the name of the PV, or of an inline volume
    */
   Optional<Location> find(Pod pod, Pod.Volume volume, String name) throws IOException {
-    Path directory = of(pod).resolve(FILE_SYSTEMS).resolve(name);
+    Path directory = podDirectory(pod).resolve(FILE_SYSTEMS).resolve(name);
     Path devices = root.resolve(PLUGIN).resolve("volumeDevices");
     boolean isDevice = Files.notExists(directory);
     if (isDevice
-        && Files.notExists(of(pod).resolve(DEVICES).resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+        && Files.notExists(
+            podDirectory(pod).resolve(DEVICES).resolve(name), LinkOption.NOFOLLOW_LINKS)) {
       if (found.containsEntry(pod.uid(), name)) {
         throw new IOException("the kubelet's directory of the volume is gone");
       }
@@ -132,10 +133,15 @@ public final class KubeletDirectory {
                 handle,
                 published.toString(),
                 volume.claimName().isEmpty() ? "" : staged.toString()),
-            of(pod).resolve("volume-subpaths").resolve(name)));
+            podDirectory(pod).resolve("volume-subpaths").resolve(name)));
   }
 
-  private Path of(Pod pod) {
+  /** Returns the directory from which the kubelet mounts the termination log of a container. */
+  public Path terminationLogs(Pod pod, String container) {
+    return podDirectory(pod).resolve("containers/" + container);
+  }
+
+  private Path podDirectory(Pod pod) {
     return root.resolve("pods").resolve(pod.uid());
   }
 }

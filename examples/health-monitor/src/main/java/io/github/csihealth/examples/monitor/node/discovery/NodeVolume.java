@@ -14,13 +14,17 @@ import java.util.Set;
  * A CSI volume that the kubelet has published for a pod.
  *
  * @param ofClaim the access that its PVC and PV specify
+ * @param path where it is mounted on the host
+ * @param uses its mounts in the containers that are running or will run
  */
 public record NodeVolume(
     Pod pod,
     Pod.Volume spec,
     PodMounts mounts,
     KubeletDirectory.Location location,
-    VolumeAccess ofClaim) {
+    VolumeAccess ofClaim,
+    Path path,
+    List<Use> uses) {
 
   /**
    * Drivers of object stores. Their mounts may name only a bucket, so the mount checks cannot
@@ -29,20 +33,29 @@ public record NodeVolume(
   private static final Set<String> OBJECT_STORE_DRIVERS =
       Set.of("gcsfuse.csi.storage.gke.io", "s3.csi.aws.com");
 
+  /** Derives the path from the location, and the uses from the pod's mounts. */
+  public NodeVolume(
+      Pod pod,
+      Pod.Volume spec,
+      PodMounts mounts,
+      KubeletDirectory.Location location,
+      VolumeAccess ofClaim) {
+    this(
+        pod,
+        spec,
+        mounts,
+        location,
+        ofClaim,
+        Path.of(location.published().publishPath()),
+        mounts.usesOf(spec.name()).toList());
+  }
+
   public String driver() {
     return location.driver();
   }
 
   public NodeHealthPoller.Volume published() {
     return location.published();
-  }
-
-  public Path path() {
-    return Path.of(published().publishPath());
-  }
-
-  public List<Use> uses() {
-    return mounts.usesOf(spec.name()).toList();
   }
 
   /** The mount on the host that a container gets when it starts. */

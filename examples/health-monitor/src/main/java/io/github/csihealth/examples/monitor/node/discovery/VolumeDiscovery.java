@@ -81,17 +81,18 @@ public final class VolumeDiscovery {
     if (mounts == null || !kubelet.mayHaveCsiVolumes(pod)) {
       return Optional.empty();
     }
-    ClaimCache.Entry claim =
-        volume.claimName().isEmpty() || exclusions.matches(pod.labels())
-            ? null
-            : claimOf(pod, volume);
-    if (exclusions.matches(pod.labels()) || (claim != null && exclusions.matches(claim.labels()))) {
+    boolean isExcluded = exclusions.matches(pod.labels());
+    ClaimCache.Entry claim = null;
+    if (!isExcluded && !volume.claimName().isEmpty()) {
+      claim = claimOf(pod, volume);
+      isExcluded = exclusions.matches(claim.labels());
+    }
+    if (isExcluded) {
       listener.excluded(pod, volume, "--exclude-label");
       return Optional.empty();
     }
-    KubeletDirectory.Location location =
-        locate(pod, volume, claim == null ? volume.name() : claim.volumeName(), mounts)
-            .orElse(null);
+    String name = claim == null ? volume.name() : claim.volumeName();
+    KubeletDirectory.Location location = locate(pod, volume, name, mounts).orElse(null);
     if (location == null) {
       return Optional.empty();
     }
