@@ -27,7 +27,7 @@ class AlertsRealTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"claims", "monitors", "writes", "node-volumes", "node-agents"})
-  void theyFireForAReasonOnly(String histories) throws Exception {
+  void alertsFireOnlyWhenTheirConditionHolds(String histories) throws Exception {
     assertPasses("src/test/resources/alerts/" + histories + ".yaml");
   }
 

@@ -142,7 +142,7 @@ class ChartRealTest {
   }
 
   @Test
-  void takesTheUsualValuesAndKeepsItsSelector() throws Exception {
+  void acceptsCommonValuesAndKeepsItsSelector() throws Exception {
     String digest = "sha256:" + "0".repeat(64);
     JsonNode byDefault = byKind(shell.run(TEMPLATE + IMAGE)).get("DaemonSet");
     JsonNode set =
@@ -178,7 +178,8 @@ class ChartRealTest {
   }
 
   @Test
-  void takesAStrategyVariablesContextsAndAPolicy(@TempDir Path folder) throws Exception {
+  void acceptsUpdateStrategyEnvSecurityContextsAndNetworkPolicy(@TempDir Path folder)
+      throws Exception {
     Path values =
         Files.writeString(
             folder.resolve("values.yaml"),
@@ -221,7 +222,7 @@ class ChartRealTest {
   }
 
   @Test
-  void aParentChartTurnsItOnAndOff(@TempDir Path parent) throws Exception {
+  void aParentChartEnablesAndDisablesTheAgent(@TempDir Path parent) throws Exception {
     Files.writeString(
         parent.resolve("Chart.yaml"),
         "{apiVersion: v2, name: platform, version: 1.0.0, dependencies: [{name: csi-health-node, version: '*', condition: csi-health-node.enabled}]}");

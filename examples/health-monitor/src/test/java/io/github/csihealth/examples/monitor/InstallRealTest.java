@@ -62,7 +62,7 @@ class InstallRealTest {
   }
 
   @Test
-  void namespaceAndPrefixOfAKustomizationCountAndOtherDeploymentsStayAsTheyAre() throws Exception {
+  void kustomizeNamespaceAndPrefixApplyAndOtherDeploymentsAreUnchanged() throws Exception {
     String manifests =
         driver("deployment").replaceAll(" *namespace: storage\n", "")
             + """
@@ -218,7 +218,7 @@ class InstallRealTest {
     "deployment, component, annotations, persistentvolumeclaims, patch",
     "deployment, component, secrets, secrets, get"
   })
-  void otherComponentsSetAVariableAndAddARight(
+  void optionalComponentsSetAVariableAndAddAPermission(
       String driver, String component, String other, String resource, String verb)
       throws Exception {
     build(driver(driver), "", component);

@@ -61,7 +61,7 @@ class PackageIT {
   }
 
   @Test
-  void itIncludesTheChart() throws IOException {
+  void thePackageIncludesTheChart() throws IOException {
     try (Stream<Path> files = Files.walk(Path.of("chart"))) {
       assertThat(files.filter(Files::isRegularFile))
           .isNotEmpty()
@@ -155,7 +155,7 @@ class PackageIT {
   }
 
   @Test
-  void itRunsWithoutAWarning() throws Exception {
+  void theDemoRunsWithoutAWarning() throws Exception {
     Program program = run(Map.of(), "demo");
     assertThat(program.err()).isEmpty();
     assertThat(program.code()).as(program.out()).isZero();
@@ -170,7 +170,7 @@ class PackageIT {
   }
 
   @Test
-  void aSignalEndsIt() throws Exception {
+  void sigtermStopsTheSidecar() throws Exception {
     String kubeconfig =
         """
         clusters: [{name: test, cluster: {server: "http://127.0.0.1:1"}}]
@@ -186,7 +186,7 @@ class PackageIT {
   }
 
   @Test
-  void itSaysWhichJavaItNeeds() throws Exception {
+  void theLauncherNamesTheRequiredJavaVersion() throws Exception {
     Path java = folder.resolve("bin/java");
     var environment = Map.of("JAVA_HOME", folder.toString());
     Program missing = run(environment, "demo");

@@ -117,7 +117,7 @@ class CommandLineTest {
   }
 
   @Test
-  void aFlagThatMeansNothingHereIsIgnoredWithAWarning() {
+  void anUnsupportedUpstreamFlagIsIgnoredWithAWarning() {
     Program program =
         run(socket, "--timeout=1ms", "-node-list-add-interval", "5m", "--automaxprocs");
     program.failed(Code.NO_DRIVER, socket);
@@ -139,7 +139,7 @@ class CommandLineTest {
   }
 
   @Test
-  void theLastErrorHasTheFormOfTheLog() throws IOException {
+  void theFatalErrorUsesTheLogFormat() throws IOException {
     Program program = run(socket, "--timeout=1ms", "--logging-format=json");
     assertThat(program.code()).isEqualTo(Code.NO_DRIVER.number);
     List<String> lines = program.err().lines().filter(line -> line.contains("ERROR")).toList();
@@ -174,12 +174,12 @@ class CommandLineTest {
   // ---- The driver
 
   @Test
-  void nobodyListens() {
+  void exitsIfNoDriverListens() {
     run(socket, "--timeout=300ms").failed(Code.NO_DRIVER, socket, "--csi-address");
   }
 
   @Test
-  void aSocketThatNeverAnswers() throws IOException {
+  void exitsIfTheSocketNeverResponds() throws IOException {
     try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       server.bind(UnixDomainSocketAddress.of(socket));
       run(socket, "--timeout=300ms").failed(Code.NOT_CSI, socket, "--csi-address");
@@ -187,14 +187,14 @@ class CommandLineTest {
   }
 
   @Test
-  void aGrpcServerThatIsNotADriver() throws IOException {
+  void exitsIfTheGrpcServerIsNotADriver() throws IOException {
     try (var server = UnixServer.builder(UnixEndpoint.parse(socket)).start()) {
       run(socket).failed(Code.NOT_CSI, socket, "UNIMPLEMENTED");
     }
   }
 
   @Test
-  void aDriverThatIsNotReadyOrDoesNotSayWhatItIs() {
+  void exitsIfTheDriverIsNotReadyOrGetPluginInfoFails() {
     try (FakeDriver driver = FakeDriver.start().ready(false)) {
       String address = driver.endpoint().toString();
       run(address, "--timeout=1s").failed(Code.NOT_READY, address, "1000 ms", "--timeout");
@@ -204,7 +204,7 @@ class CommandLineTest {
   }
 
   @Test
-  void aDriverWithoutHealthIsLeftAlone() {
+  void exitsWithoutPollingIfTheDriverLacksHealthCapabilities() {
     try (FakeDriver driver = FakeDriver.start()) {
       String address = driver.endpoint().toString();
       driver.controllerCapabilities(RPC.Type.CREATE_DELETE_VOLUME);
@@ -219,7 +219,7 @@ class CommandLineTest {
   // ---- The cluster
 
   @Test
-  void aKubeconfigThatDoesNotExist() {
+  void aMissingKubeconfigIsAUsageError() {
     Path none = folder.resolve("none");
     run(socket, "--kubeconfig=" + none).failed(Code.USAGE, none + " does not exist");
   }
@@ -243,7 +243,7 @@ class CommandLineTest {
   /** With one, the client would go to the cluster that it happens to be in. */
   @ParameterizedTest
   @CsvSource({"current-context: test, ''", "current-context: test, current-context: other"})
-  void aKubeconfigThatNamesNoServer(String part, String replacement) throws IOException {
+  void aKubeconfigWithoutAServerIsAUsageError(String part, String replacement) throws IOException {
     kubeconfig("http://127.0.0.1:1", "{}");
     String whole = Files.readString(folder.resolve("config"));
     run(socket, kubeconfig(whole.replace(part, replacement)))
@@ -274,7 +274,7 @@ class CommandLineTest {
 
   @ParameterizedTest
   @CsvSource({"400, USAGE", "401, NO_PERMISSION", "403, NO_PERMISSION", "404, NO_API_SERVER"})
-  void anApiServerThatRefuses(int status, Code code) throws IOException {
+  void aRejectedListDeterminesTheExitCode(int status, Code code) throws IOException {
     Fault fault = Fault.status(status, "Because").withMessage("the words\nof the server");
     try (FakeDriver driver = FakeDriver.start();
         InMemoryApiServer server = InMemoryApiServer.start()) {

@@ -81,7 +81,7 @@ class DeployFilesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("filesAndTheirMetrics")
-  void alertsAndDashboardUseMetricsAndLabelsThatThereAre(String file, Set<String> known)
+  void alertsAndDashboardUseOnlyExistingMetricsAndLabels(String file, Set<String> known)
       throws IOException {
     List<String> used =
         NAMES
@@ -114,7 +114,7 @@ class DeployFilesTest {
   }
 
   @Test
-  void theSidecarHasFlagsThatThereAre() throws IOException {
+  void theSidecarManifestUsesOnlyExistingFlags() throws IOException {
     Deployment sidecar =
         Serialization.unmarshal(
             Files.readString(Path.of("deploy/component/sidecar.yaml")), Deployment.class);
@@ -140,7 +140,7 @@ class DeployFilesTest {
   }
 
   @Test
-  void theVariablesOfTheSidecarHaveValuesThatCanBe() throws IOException {
+  void theSidecarManifestSetsValidVariables() throws IOException {
     String file = Files.readString(Path.of("deploy/sidecar/container.yaml"));
     Map<String, String> variables =
         Pattern.compile("name: (HEALTH_MONITOR_\\w+)\\s+value: \"?([^\\s\"]+)")
@@ -158,7 +158,7 @@ class DeployFilesTest {
         "secrets/kustomization.yaml",
         "sidecar/container.yaml"
       })
-  void componentsSetVariablesThatThereAre(String file) throws IOException {
+  void componentsSetOnlyExistingVariables(String file) throws IOException {
     Set<String> known =
         new CommandLine(RunCommand.class)
             .getCommandSpec().options().stream()

@@ -33,7 +33,7 @@ class GoFlagsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", "0", "0s", "15", "s", "-5s", "5 s", "5s ", "1d", "s5", "5sx", "1..5s"})
-  void everythingElseIsRefused(String text) {
+  void invalidDurationsAreRejected(String text) {
     assertThatThrownBy(() -> GoFlags.toDuration(text))
         .isInstanceOf(TypeConversionException.class)
         .hasMessageContaining("'" + text + "'");
@@ -46,7 +46,7 @@ class GoFlagsTest {
   }
 
   @Test
-  void truthHasManyForms() {
+  void booleansAreReadAsInGo() {
     assertThat(Stream.of("1", "t", "T", "true", "TRUE", "True").map(GoFlags::toBoolean))
         .containsOnly(true);
     assertThat(Stream.of("0", "f", "F", "false", "FALSE", "False").map(GoFlags::toBoolean))

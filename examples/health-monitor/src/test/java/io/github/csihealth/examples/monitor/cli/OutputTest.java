@@ -25,7 +25,7 @@ class OutputTest {
   }
 
   @Test
-  void theStoryGoesAsItShould() {
+  void theDemoShowsFaultsAndRecoveries() {
     Program program = LoggingProgram.run("demo");
     assertThat(program.code()).as(program.out()).isZero();
     assertThat(program.err()).isEmpty();
@@ -40,7 +40,7 @@ class OutputTest {
   }
 
   @Test
-  void theStoryGoesTheSameWayOnAClusterOfToday() {
+  void theDemoWorksWithoutTheFeatureGateAndWithAnOlderDriver() {
     Program program = LoggingProgram.run("demo", "--today");
     assertThat(program.code()).as(program.out()).isZero();
     assertThat(program.out())

@@ -10,7 +10,7 @@ class SecretNameTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "name", "/name", "namespace/", "a/b/c"})
-  void aNameHasANamespace(String text) {
+  void aNameThatIsNotNamespaceSlashNameIsRejected(String text) {
     assertThatThrownBy(() -> SecretName.parse(text)).isInstanceOf(TypeConversionException.class);
   }
 }

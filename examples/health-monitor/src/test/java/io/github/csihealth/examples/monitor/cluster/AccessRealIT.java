@@ -43,7 +43,7 @@ class AccessRealIT {
   private final RealCluster cluster = RealCluster.shared();
 
   @Test
-  void aConditionThatComesAndGoesMakesTwoEventsAndUsesAllRightsThatAreGranted() throws Exception {
+  void aFaultAndItsRecoveryEmitTwoEventsAndUseEveryGrantedPermission() throws Exception {
     try (var monitor = new Replica(cluster)) {
       monitor.bind("data");
       monitor.start("--leader-election", "--leader-election-namespace=" + DEPLOYED);
@@ -132,7 +132,7 @@ class AccessRealIT {
   }
 
   @Test
-  void withoutTheRightToWriteItEndsAndNamesTheRight() throws Exception {
+  void exitsAndNamesTheMissingWritePermission() throws Exception {
     var name = new ObjectMetaBuilder().withNamespace(DEPLOYED).withName("reader").build();
     ClusterRole role = object(ClusterRole.class);
     role.getRules().removeIf(rule -> rule.getVerbs().equals(List.of("patch")));
@@ -187,7 +187,7 @@ class AccessRealIT {
       """;
 
   @Test
-  void theRightsOfTheUpstreamSidecarAreEnoughWithOneMoreAndThoseForOneLease() throws Exception {
+  void upstreamRbacSufficesWithOneMorePermissionAndOneLease() throws Exception {
     cluster.admin.load(new ByteArrayInputStream(UPSTREAM.getBytes(UTF_8))).create();
     try (var monitor = new Replica(cluster)) {
       monitor.bind("data", entry(DEGRADED, "DiskSlow", "5 s"));
@@ -206,7 +206,7 @@ class AccessRealIT {
 
   /** Claims elsewhere are refused one by one. */
   @Test
-  void theRightToWriteMayBeForOneNamespace() throws Exception {
+  void theWritePermissionMayBeLimitedToOneNamespace() throws Exception {
     try (var monitor = new Replica(cluster)) {
       var name =
           new ObjectMetaBuilder().withNamespace(monitor.namespace).withName("writer").build();
@@ -248,7 +248,7 @@ class AccessRealIT {
   }
 
   @Test
-  void withATokenThatIsNotKnownItEnds() throws Exception {
+  void exitsOnAnUnknownToken() throws Exception {
     endsBecauseOf("unknown", "401 Unauthorized");
   }
 

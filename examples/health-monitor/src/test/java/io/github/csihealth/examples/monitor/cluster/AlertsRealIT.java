@@ -51,7 +51,7 @@ class AlertsRealIT {
 
   @ParameterizedTest(name = "honor_labels: {0}")
   @ValueSource(booleans = {true, false})
-  void peopleAreTold(boolean honorsLabels, @TempDir Path folder) throws Exception {
+  void alertsFireForUnhealthyPvcs(boolean honorsLabels, @TempDir Path folder) throws Exception {
     server.setVolumeHealthEnabled(false);
     for (String namespace : List.of("shop", "bank")) {
       server.boundClaim(namespace, "data-0", driver.name(), namespace);

@@ -101,7 +101,7 @@ class ClaimsRealIT {
   }
 
   @Test
-  void whatAnotherWriterMakesOfTheHealthIsPutRight() {
+  void healthThatAnotherWriterRemovesIsRestored() {
     monitor.bind("shared", SLOW);
     monitor.untilStored("shared", "Degraded/DiskSlow: 5 s");
     monitor
@@ -116,7 +116,7 @@ class ClaimsRealIT {
   }
 
   @Test
-  void aWriteDoesNotReachAClaimThatWasMadeAnewMeanwhile() throws Exception {
+  void aWriteDoesNotReachARecreatedClaim() throws Exception {
     var isMadeAnew = new CountDownLatch(1);
     monitor.bind("anew");
     monitor.api.divert(

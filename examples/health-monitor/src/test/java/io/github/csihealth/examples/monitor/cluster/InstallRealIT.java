@@ -138,7 +138,7 @@ class InstallRealIT {
   }
 
   @Test
-  void healthThatIsLeftCanBeCleared() throws Exception {
+  void theReadmeCommandsClearLeftoverHealth() throws Exception {
     try (var monitor = new Replica(cluster)) {
       monitor.bind("data", entry(DEGRADED, "DiskSlow", "5 s"));
       monitor.bind("healthy");

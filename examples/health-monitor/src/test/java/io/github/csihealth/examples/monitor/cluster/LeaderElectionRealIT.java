@@ -139,7 +139,7 @@ class LeaderElectionRealIT {
   }
 
   @Test
-  void afterATerminationAnotherOneLeadsAtOnce() throws Exception {
+  void aStandbyLeadsAtOnceAfterTheLeaderIsTerminated() throws Exception {
     leader.process().stop();
     // The last renewal gives the lease up. Otherwise it would last.
     assertThat(handover()).isLessThan(LEASE);
@@ -160,7 +160,7 @@ class LeaderElectionRealIT {
   }
 
   @Test
-  void aLeaderWhoseLeaseIsTakenAwayEnds() throws Exception {
+  void aLeaderExitsWhenItsLeaseIsTaken() throws Exception {
     long start = System.nanoTime();
     lease()
         .patch(

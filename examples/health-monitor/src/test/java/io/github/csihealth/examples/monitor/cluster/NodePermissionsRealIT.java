@@ -62,7 +62,8 @@ class NodePermissionsRealIT {
 
   @ParameterizedTest(name = "oldest: {0}")
   @ValueSource(booleans = {false, true})
-  void theAgentIsConfined(boolean isOldest, @TempDir Path folder) throws Exception {
+  void theAgentMayWriteOnlyHealthOfItsOwnNode(boolean isOldest, @TempDir Path folder)
+      throws Exception {
     cluster = isOldest ? RealCluster.withoutHealth(true) : new RealCluster();
     shell = new Shell(folder, cluster.server.kubeconfig());
     runReadme("helm install");

@@ -24,7 +24,7 @@ class ServerRestartRealIT {
 
   /** While the gate is closed, claims that hold health take changes of it. */
   @Test
-  void whatChangedMeanwhileIsWritten() throws Exception {
+  void healthThatChangesDuringARestartIsWritten() throws Exception {
     try (var monitor = new Replica(cluster)) {
       monitor.bind("holder", SLOW);
       monitor.start();

@@ -81,7 +81,7 @@ class StatusRealIT {
   }
 
   @Test
-  void whatKubectlPrintsIsRead(@TempDir Path folder) throws Exception {
+  void statusReadsKubectlOutput(@TempDir Path folder) throws Exception {
     String message =
         "${HOME}: 1e3 #\t\"\uD83D\uDCBE\"\n---\n==== START logs for \n" + "long ".repeat(50);
     storeInPod(new VolumeHealthCondition(VolumeHealthStatusType.DATA_LOSS, "No", message));

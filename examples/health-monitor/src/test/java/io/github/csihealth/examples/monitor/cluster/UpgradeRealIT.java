@@ -41,7 +41,8 @@ class UpgradeRealIT {
 
   @ParameterizedTest(name = "the oldest API server: {0}")
   @ValueSource(booleans = {true, false})
-  void aSickVolumeIsSeenAndItsHealthMovesToTheStatusInSilence(boolean isOldest) throws Exception {
+  void anUnhealthyVolumeAlertsAndItsHealthMovesToTheStatusSilently(boolean isOldest)
+      throws Exception {
     cluster = RealCluster.withoutHealth(isOldest);
     kubectl("apply", "-k", withAnnotations().toString());
     int metrics = Ports.free();

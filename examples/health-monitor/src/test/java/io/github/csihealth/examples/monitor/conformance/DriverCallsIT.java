@@ -51,7 +51,7 @@ class DriverCallsIT {
   }
 
   @Test
-  void aVolumeIsAskedForOnceAtATime() throws Exception {
+  void callsForOneVolumeDoNotOverlap() throws Exception {
     scene.getOnly();
     scene.bind("slow");
     var free = new Semaphore(1);

@@ -81,7 +81,7 @@ class DriverFaultsIT {
 
   @ParameterizedTest
   @FieldSource("faults")
-  void aFaultClearsNothingAndIsSoonForgotten(String fault) throws Exception {
+  void aDriverFaultClearsNothingAndPollingResumes(String fault) throws Exception {
     clearsNothing(() -> FAULTS.get(fault).accept(scene.driver), this::endFaults);
   }
 
@@ -129,7 +129,7 @@ class DriverFaultsIT {
   }
 
   @Test
-  void aCallThatIsImplementedAgainIsMadeAgain() throws Exception {
+  void pollingResumesAfterUnimplemented() throws Exception {
     scene.getOnly();
     scene.driver.fail(GET_VOLUME_HEALTH, Status.UNIMPLEMENTED);
     scene.awaitPolls(3);

@@ -66,7 +66,7 @@ class WritesIT {
 
   /** What another writer stored meanwhile is not overwritten with the old decision. */
   @Test
-  void aConflictIsPlannedAgain() throws Exception {
+  void aConflictingWriteIsRecomputed() throws Exception {
     Instant theirs = timeIn(Duration.ofHours(-1));
     Predicate<ApiRequest> overtaken =
         request -> {

@@ -75,7 +75,7 @@ class StoredAgentLeaseTest extends AgentFixture {
   }
 
   @Test
-  void statusShowsAllOfIt() throws IOException {
+  void statusShowsTheStoredFaultsAndExclusions() throws IOException {
     Path kubeconfig = Files.writeString(kubelet.resolve("kubeconfig"), server.kubeconfig());
     String table = Program.run("status", "--kubeconfig=" + kubeconfig).out().replaceAll(" +", " ");
 

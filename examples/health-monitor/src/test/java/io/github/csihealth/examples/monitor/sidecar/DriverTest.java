@@ -36,7 +36,7 @@ class DriverTest {
   }
 
   @Test
-  void isWaitedForHoweverLongItTakesToStart() {
+  void waitsIndefinitelyForAStartingDriver() {
     fake.stop();
     var driver =
         CompletableFuture.supplyAsync(
@@ -57,7 +57,7 @@ class DriverTest {
   }
 
   @Test
-  void isNotWaitedForAnyMoreWhenTheMonitorIsStopped() {
+  void anInterruptEndsTheWait() {
     fake.stop();
     Thread.currentThread().interrupt();
     assertThatThrownBy(() -> Driver.await(socket, SHORT, why -> {}))
@@ -65,7 +65,7 @@ class DriverTest {
   }
 
   @Test
-  void thatIsNoCsiDriverIsNotWaitedFor() {
+  void doesNotWaitForAServerThatIsNotADriver() {
     fake.fail(PROBE, Status.UNIMPLEMENTED);
     assertThatThrownBy(() -> Driver.await(socket, SHORT, why -> reason = why))
         .isInstanceOfSatisfying(
@@ -73,7 +73,7 @@ class DriverTest {
   }
 
   @Test
-  void thatAnswersNonsenseIsToldWithoutStackTrace() {
+  void aMalformedResponseIsReportedWithoutAStackTrace() {
     fake.fail(PROBE, DriverFault.garbage(0xff));
     assertThatThrownBy(() -> Driver.await(socket, SHORT, why -> reason = why))
         .isInstanceOf(ExitException.class)
@@ -83,7 +83,7 @@ class DriverTest {
 
   /** The CSI specification has two ways to say it. */
   @Test
-  void isNotReadyIfItsPreconditionsFail() throws Exception {
+  void failedPreconditionMeansNotReady() throws Exception {
     assertThat(Driver.await(socket, SHORT, why -> {}).name()).isEqualTo(fake.name());
     fake.fail(PROBE, Status.FAILED_PRECONDITION);
     assertThatThrownBy(() -> new Driver(socket, Duration.ofSeconds(1)))
@@ -92,7 +92,7 @@ class DriverTest {
   }
 
   @Test
-  void whoseSocketMayNotBeUsedIsToldWithWhatToDo() throws Exception {
+  void aSocketWithoutPermissionIsReportedWithTheFix() throws Exception {
     Path path = Path.of(fake.endpoint().path());
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("---------"));
     assumeThat(Files.isWritable(path)).as("this user may do everything").isFalse();

@@ -151,7 +151,7 @@ class SidecarTest {
   }
 
   @Test
-  void aRefusedReviewIsNoReasonToEnd() throws Exception {
+  void aRejectedAccessReviewDoesNotStopTheSidecar() throws Exception {
     server.failNext(
         1, ApiRequest.matching("create", ApiRequest.ANY, ""), Fault.status(403, "Forbidden"));
     start(server.url());

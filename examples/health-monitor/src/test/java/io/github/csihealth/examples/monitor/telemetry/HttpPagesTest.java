@@ -63,7 +63,7 @@ class HttpPagesTest {
   }
 
   @Test
-  void thePagesTellHowFarARunIs(@TempDir Path folder) throws Exception {
+  void probesAndMetricsFollowTheSidecarFromStartToStop(@TempDir Path folder) throws Exception {
     try (var server = InMemoryApiServer.start();
         var driver = FakeDriver.start().ready(false)) {
       server.boundClaim("shop", "data", driver.name(), "vol-1");

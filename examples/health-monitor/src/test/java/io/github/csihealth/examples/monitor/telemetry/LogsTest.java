@@ -59,7 +59,7 @@ class LogsTest {
   }
 
   @Test
-  void detailsAreLoggedFromFourOn() {
+  void verbosityFourEnablesDebugLogs() {
     assertThat(logged(3, Logs.Format.text)).doesNotContain("DEBUG");
     assertThat(logged(4, Logs.Format.text)).contains("DEBUG", "details");
   }

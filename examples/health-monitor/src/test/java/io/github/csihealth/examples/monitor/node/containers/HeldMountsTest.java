@@ -141,7 +141,7 @@ class HeldMountsTest {
   }
 
   @Test
-  void aRecreatedDirectoryIsAnotherOne() throws IOException {
+  void aRecreatedSourceDirectoryNeedsARestart() throws IOException {
     isVisible = false;
     start("");
     verdict("8:16 /volume ext4");

@@ -59,7 +59,7 @@ class VolumeAccessTest {
 
   @ParameterizedTest
   @CsvSource({"true, READ_ONLY", "false, AS_MOUNTED"})
-  void aCompletedContainerStillCounts(boolean isReadOnly, VolumeAccess expected)
+  void aVolumeThatOnlyACompletedContainerReadIsReadOnly(boolean isReadOnly, VolumeAccess expected)
       throws IOException {
     String json =
         """
