@@ -1,6 +1,8 @@
 package io.github.csihealth.examples.monitor.node;
 
 import io.github.csihealth.examples.monitor.base.LogThrottle;
+import io.github.csihealth.examples.monitor.base.Loggers;
+import io.github.csihealth.examples.monitor.node.discovery.VolumeDiscovery;
 import io.github.csihealth.examples.monitor.node.lease.AgentReason;
 import io.github.csihealth.examples.monitor.node.lease.NodeReport;
 import io.github.csihealth.model.Pod;
@@ -11,14 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Collects what one round checked and what it could not, for the log, the metrics and the Lease.
  */
-final class RoundResults {
+final class RoundResults implements VolumeDiscovery.Listener {
 
-  private static final Logger LOG = LoggerFactory.getLogger(VolumeChecks.class);
+  private static final Logger LOG = Loggers.forNodeAgent(VolumeChecks.class);
 
   private final NodeHealthController controller;
   private final LogThrottle reminder;
@@ -56,7 +57,13 @@ final class RoundResults {
     }
   }
 
-  void excluded(Pod pod, Pod.Volume volume, String flag) {
+  @Override
+  public void lookupFailed(Pod pod, Pod.Volume volume, List<VolumeHealthCondition> unknown) {
+    checked(new NodeMetrics.Volume(pod, volume, volume.inlineDriver(), unknown), unknown);
+  }
+
+  @Override
+  public void excluded(Pod pod, Pod.Volume volume, String flag) {
     report.add(
         pod,
         volume.name(),
