@@ -75,7 +75,7 @@ final class DemoCommand implements Callable<Integer> {
     Logs.silence();
     try (var fakeDriver = isToday ? FakeDriver.start().playVolumeConditions() : FakeDriver.start();
         var fakeServer = InMemoryApiServer.start();
-        var client = ApiConnection.client(Config.fromKubeconfig(fakeServer.kubeconfig()));
+        var connection = ApiConnection.open(Config.fromKubeconfig(fakeServer.kubeconfig()));
         var socket = UnixChannel.dial(fakeDriver.endpoint())) {
       driver = fakeDriver;
       server = fakeServer;
@@ -85,7 +85,7 @@ final class DemoCommand implements Callable<Integer> {
         server.boundClaim("shop", claim, driver.name(), "vol-" + claim);
       }
       try (var monitor =
-          HealthMonitor.builder(ApiConnection.api(client), new Driver(socket, PATIENCE).name())
+          HealthMonitor.builder(connection.api(), new Driver(socket, PATIENCE).name())
               .source(CsiSource.of(socket.channel()))
               .interval(BETWEEN_POLLS)
               .annotations(isToday)

@@ -1,7 +1,6 @@
 package io.github.csihealth.examples.monitor.cli;
 
 import com.google.common.base.Strings;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
@@ -152,8 +151,8 @@ final class NodeCommand implements Callable<Integer> {
     return 0;
   }
 
-  private ReportPublisher.Place leaseFor(KubernetesClient client) {
-    String namespace = ApiConnection.namespace(client, leaseNamespace);
+  private ReportPublisher.Place leaseFor(ApiConnection connection) {
+    String namespace = connection.leaseNamespace(leaseNamespace);
     // An owner must be in the same namespace.
     boolean isOwned = namespace.equals(System.getenv("POD_NAMESPACE"));
     return new ReportPublisher.Place(
@@ -165,8 +164,8 @@ final class NodeCommand implements Callable<Integer> {
   @SuppressWarnings("try") // The HTTP server only needs to stay open.
   private void run(NodeAgent.Settings settings) throws Exception {
     Path kubeconfig = kubeconfigFlag.path();
-    try (KubernetesClient client = ApiConnection.client(kubeconfig);
-        var agent = new NodeAgent(client, settings, Optional.of(leaseFor(client)));
+    try (ApiConnection connection = ApiConnection.open(kubeconfig);
+        var agent = new NodeAgent(connection, settings, Optional.of(leaseFor(connection)));
         var pages =
             httpEndpoint.isEmpty()
                 ? null

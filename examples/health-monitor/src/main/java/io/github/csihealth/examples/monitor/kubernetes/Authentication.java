@@ -3,7 +3,6 @@ package io.github.csihealth.examples.monitor.kubernetes;
 import com.google.common.base.CharMatcher;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.http.BasicBuilder;
-import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.Interceptor;
 import io.fabric8.kubernetes.client.http.Interceptor.RequestTags;
@@ -36,20 +35,12 @@ final class Authentication implements okhttp3.Interceptor, RequestTags {
   Authentication(Config config, ConnectionPool pool) {
     this.pool = pool;
     toServer = new StandardHttpRequest.Builder().uri(config.getMasterUrl()).build();
-    interceptors = interceptors(config);
+    interceptors =
+        new LinkedHashMap<>(
+            HttpClientUtils.createApplicableInterceptors(config, new OkHttpClientFactory()));
     if (config.getOauthTokenProvider() instanceof Credentials credentials) {
       interceptors.put(TokenRefreshInterceptor.NAME, credentials);
     }
-  }
-
-  /** Removes the interceptors from fabric8's client, so that they do not run twice. */
-  static void removeFrom(HttpClient.Builder builder, Config config) {
-    interceptors(config).keySet().forEach(name -> builder.addOrReplaceInterceptor(name, null));
-  }
-
-  private static Map<String, Interceptor> interceptors(Config config) {
-    return new LinkedHashMap<>(
-        HttpClientUtils.createApplicableInterceptors(config, new OkHttpClientFactory()));
   }
 
   /** Retries once after a 401, if the credentials may have changed. */

@@ -174,7 +174,6 @@ final class HttpProxy implements Interceptor {
     if (authorization != null) {
       builder.proxyAuthorization(authorization);
     }
-    builder.tag(this);
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.github.csihealth.examples.monitor.node;
 
 import com.google.common.base.Stopwatch;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.examples.monitor.base.ExitException;
@@ -71,7 +70,7 @@ public final class NodeAgent implements AutoCloseable {
     }
   }
 
-  private final KubernetesClient client;
+  private final ApiConnection connection;
   private final Settings settings;
   private final NodeHealthController controller;
   private final Dispatcher dispatcher;
@@ -88,13 +87,13 @@ public final class NodeAgent implements AutoCloseable {
   private volatile @Nullable Long roundStarted;
 
   /** An agent that publishes no {@link NodeReport}. */
-  public NodeAgent(KubernetesClient client, Settings settings) {
-    this(client, settings, Optional.empty());
+  public NodeAgent(ApiConnection connection, Settings settings) {
+    this(connection, settings, Optional.empty());
   }
 
   public NodeAgent(
-      KubernetesClient client, Settings settings, Optional<ReportPublisher.Place> lease) {
-    this.client = client;
+      ApiConnection connection, Settings settings, Optional<ReportPublisher.Place> lease) {
+    this.connection = connection;
     this.settings = settings;
     NodeHealthController.Builder options =
         NodeHealthController.builder(settings.node)
@@ -103,7 +102,7 @@ public final class NodeAgent implements AutoCloseable {
             .terminatingPods(true)
             .log(System.getLogger(NodeAgent.class.getName())::log);
     controller = (settings.annotates ? options.annotations() : options).build();
-    KubernetesApi api = ApiConnection.api(client);
+    KubernetesApi api = connection.api();
     dispatcher = new Dispatcher(controller, api);
     var mounts = new ConcurrentHashMap<String, PodMounts>();
     pods =
@@ -136,7 +135,7 @@ public final class NodeAgent implements AutoCloseable {
     try {
       pods.start();
     } catch (ApiException e) {
-      throw ApiConnection.failure(client, e, "deploy/node");
+      throw connection.failure(e, "deploy/node");
     }
     controller.loadEventHistory();
     dispatcher.start();

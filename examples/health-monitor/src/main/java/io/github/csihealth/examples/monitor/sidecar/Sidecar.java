@@ -1,7 +1,6 @@
 package io.github.csihealth.examples.monitor.sidecar;
 
 import com.google.common.base.Ascii;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.examples.monitor.base.ExitException;
@@ -108,7 +107,7 @@ public final class Sidecar {
   @SuppressWarnings("try") // The HTTP server only needs to stay open.
   public void run() throws Exception {
     Metrics metrics = flags.httpEndpoint.isEmpty() ? null : new Metrics();
-    try (KubernetesClient client = ApiConnection.client(flags.kubeconfig);
+    try (ApiConnection connection = ApiConnection.open(flags.kubeconfig);
         var pages =
             metrics == null
                 ? null
@@ -123,16 +122,14 @@ public final class Sidecar {
       LOG.info("driver {} is on {}", driver, flags.csiAddress);
       var failure = new CompletableFuture<MonitorException>();
       HealthMonitor.Builder options =
-          flags
-              .monitor(ApiConnection.api(client), driver, socket.channel())
-              .onFailure(failure::complete);
-      addLeases(options, ApiConnection.namespace(client, flags.leaseNamespace), driver);
+          flags.monitor(connection.api(), driver, socket.channel()).onFailure(failure::complete);
+      addLeases(options, connection.leaseNamespace(flags.leaseNamespace), driver);
       try (HealthMonitor running = options.start()) {
         if (metrics != null) {
           metrics.bindTo(running);
         }
         monitor = running;
-        throw exit(failure.get(), client);
+        throw exit(failure.get(), connection);
       }
     }
   }
@@ -224,11 +221,11 @@ public final class Sidecar {
     Runtime.getRuntime().halt(Code.LEASE_LOST.number);
   }
 
-  private ExitException exit(MonitorException failure, KubernetesClient client) {
+  private ExitException exit(MonitorException failure, ApiConnection connection) {
     if (failure.getCause() instanceof ApiException error) {
       return flags.claimSelector.isEmpty()
-          ? ApiConnection.failure(client, error)
-          : ApiConnection.selectorFailure(client, error, "--claim-selector");
+          ? connection.failure(error)
+          : connection.selectorFailure(error, "--claim-selector");
     }
     String problem = failure.problem();
     return switch (failure.reason()) {

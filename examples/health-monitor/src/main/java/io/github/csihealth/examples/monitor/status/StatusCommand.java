@@ -157,8 +157,8 @@ public final class StatusCommand implements Callable<Integer> {
       print(report, dump);
       return exitCode(report, dump, threshold);
     }
-    try (var client = ApiConnection.client(kubeconfig, connection);
-        var cluster = new ClusterSource(client, watch)) {
+    try (var apiServer = ApiConnection.open(kubeconfig, connection);
+        var cluster = new ClusterSource(apiServer, watch)) {
       cluster.load(scope);
       StatusReport printed = null;
       while (true) {

@@ -169,12 +169,12 @@ class ReleasedNamesTest {
     var metrics = new Metrics();
     try (var server = InMemoryApiServer.start();
         var driver = FakeDriver.start();
-        var client = ApiConnection.client(Config.fromKubeconfig(server.kubeconfig()))) {
+        var connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()))) {
       server.boundClaim("shop", "data", driver.name(), "vol-1");
       server.boundClaim("shop", "deleted", driver.name(), "vol-2");
       driver.setHealth("vol-1", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "Slow", ""));
       try (var monitor =
-          HealthMonitor.builder(ApiConnection.api(client), driver.name())
+          HealthMonitor.builder(connection.api(), driver.name())
               .source(
                   CsiSource.of(driver.channel())
                       .withPoller(poller -> poller.withCentralController(true)))

@@ -23,14 +23,14 @@ class DeadConnectionRealIT {
     var isLost = new AtomicBoolean();
     try (var relay = new Relay(config.getMasterUrl())) {
       config.setMasterUrl(relay.url() + "/");
-      try (var client = ApiConnection.client(config);
+      try (var connection = ApiConnection.open(config);
           var monitor =
-              HealthMonitor.builder(ApiConnection.api(client), "dead-connection.example.com")
+              HealthMonitor.builder(connection.api(), "dead-connection.example.com")
                   .source(() -> Map.of())
                   .leaderElection("default")
                   .onLeadershipLost(() -> isLost.set(true))
                   .start()) {
-        KubernetesApi api = ApiConnection.api(client);
+        KubernetesApi api = connection.api();
         eventually("it leads", () -> monitor.isLeader() && monitor.readiness().isOk());
         var list = api.stream("/api/v1/namespaces");
         list.body().close();

@@ -101,8 +101,8 @@ class ReleasedChartRealIT {
         "{\"driverName\": \"plain\", \"volumeHandle\": \"data\"}");
 
     var thread = Executors.newSingleThreadExecutor();
-    try (var client = ApiConnection.client(Config.fromKubeconfig(kubeconfigOfAgentOn(node)));
-        var agent = new NodeAgent(client, settingsFor(node))) {
+    try (var connection = ApiConnection.open(Config.fromKubeconfig(kubeconfigOfAgentOn(node)));
+        var agent = new NodeAgent(connection, settingsFor(node))) {
       var unused =
           thread.submit(
               () -> {

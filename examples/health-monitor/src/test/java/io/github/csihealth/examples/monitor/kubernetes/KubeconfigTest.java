@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -107,9 +108,15 @@ class KubeconfigTest {
             .formatted(cluster, user));
   }
 
-  private static void call(Path kubeconfig) throws ExitException {
-    try (var client = ApiConnection.client(kubeconfig)) {
-      assertThat(client.getKubernetesVersion().getMinor()).isEqualTo("37");
+  private static String minorVersion(ApiConnection connection) throws Exception {
+    ApiAnswer response = connection.api().send("GET", "/version", "", "");
+    assertThat(response.status()).isEqualTo(200);
+    return Kubeconfig.parse(response.body()).path("minor").asText();
+  }
+
+  private static void call(Path kubeconfig) throws Exception {
+    try (var connection = ApiConnection.open(kubeconfig)) {
+      assertThat(minorVersion(connection)).isEqualTo("37");
     }
   }
 
@@ -224,9 +231,9 @@ class KubeconfigTest {
     String url = "http://" + serve(HttpServer.create(free(), 0));
     isRejected = each -> !"Bearer two".equals(each.getRequestHeaders().getFirst("Authorization"));
     pluginReturns(Map.of("token", "one", "expirationTimestamp", "2999-01-01T00:00:00+01:00"));
-    try (var client = ApiConnection.client(kubeconfig("{server: '" + url + "'}", pluginUser()))) {
+    try (var connection = ApiConnection.open(kubeconfig("{server: '" + url + "'}", pluginUser()))) {
       pluginReturns(Map.of("token", "two"));
-      var api = ApiConnection.api(client);
+      var api = connection.api();
       var threads = Executors.newCachedThreadPool();
       Callable<Integer> put = () -> api.send("PUT", "/x", "a/b", "{}").status();
       var statuses = threads.invokeAll(Collections.nCopies(5, put));
@@ -244,10 +251,10 @@ class KubeconfigTest {
     String url = "http://" + serve(HttpServer.create(free(), 0));
     isRejected = each -> !"Bearer two".equals(each.getRequestHeaders().getFirst("Authorization"));
     Path file = Files.writeString(folder.resolve("token"), "one");
-    try (var client =
-        ApiConnection.client(kubeconfig("{server: '" + url + "'}", "{tokenFile: token}"))) {
+    try (var connection =
+        ApiConnection.open(kubeconfig("{server: '" + url + "'}", "{tokenFile: token}"))) {
       Files.writeString(file, "two");
-      assertThat(client.getKubernetesVersion().getMinor()).isEqualTo("37");
+      assertThat(minorVersion(connection)).isEqualTo("37");
     }
   }
 
@@ -258,11 +265,11 @@ class KubeconfigTest {
     String url = "https://" + serve(tlsServer(first, second));
     pluginReturns(certificateStatus(first));
     String cluster = "{server: '%s', insecure-skip-tls-verify: true}".formatted(url);
-    try (var client = ApiConnection.client(kubeconfig(cluster, pluginUser()))) {
-      assertThat(client.getKubernetesVersion().getMinor()).isEqualTo("37");
+    try (var connection = ApiConnection.open(kubeconfig(cluster, pluginUser()))) {
+      assertThat(minorVersion(connection)).isEqualTo("37");
       pluginReturns(certificateStatus(second));
       isRejected = exchange -> !clientKeyAlgorithm(exchange).equals("EC");
-      assertThat(client.getKubernetesVersion().getMinor()).isEqualTo("37");
+      assertThat(minorVersion(connection)).isEqualTo("37");
       assertThat(seen.get().containsKey("Authorization")).isFalse();
     }
   }
@@ -329,10 +336,10 @@ class KubeconfigTest {
   })
   void flagsSelectFromTheKubeconfig(String arguments, String path, String token, String namespace)
       throws Exception {
-    try (var client = ApiConnection.client(twoContexts("x"), flags(arguments))) {
-      client.getKubernetesVersion();
-      assertThat(client.getMasterUrl().getPath()).isEqualTo(path);
-      assertThat(client.getNamespace()).isEqualTo(namespace);
+    try (var connection = ApiConnection.open(twoContexts("x"), flags(arguments))) {
+      minorVersion(connection);
+      assertThat(URI.create(connection.server()).getPath()).isEqualTo(path);
+      assertThat(connection.leaseNamespace(null)).isEqualTo(namespace);
       assertThat(seen.get().get("Authorization")).containsExactly("Bearer " + token);
     }
   }
@@ -340,21 +347,21 @@ class KubeconfigTest {
   @Test
   void flagsImpersonate() throws Exception {
     Path file = twoContexts("x");
-    try (var client = ApiConnection.client(file, flags("--as=me --as-group=a --as-group=b"))) {
-      client.getKubernetesVersion();
+    try (var connection = ApiConnection.open(file, flags("--as=me --as-group=a --as-group=b"))) {
+      minorVersion(connection);
     }
     assertThat(seen.get().get("Impersonate-User")).containsExactly("me");
     assertThat(seen.get().get("Impersonate-Group")).containsExactly("a", "b");
-    assertThatThrownBy(() -> ApiConnection.client(file, flags("--as-group=a")))
+    assertThatThrownBy(() -> ApiConnection.open(file, flags("--as-group=a")))
         .hasMessage("--as-group requires --as");
   }
 
   @Test
   void aSwitchOfContextSendsNoOtherToken() throws Exception {
-    try (var client = ApiConnection.client(twoContexts("x"))) {
+    try (var connection = ApiConnection.open(twoContexts("x"))) {
       twoContexts("y");
       isRejected = exchange -> true;
-      assertThat(ApiConnection.api(client).send("GET", "/x", "", "").status()).isEqualTo(401);
+      assertThat(connection.api().send("GET", "/x", "", "").status()).isEqualTo(401);
       assertThat(seen.get().get("Authorization")).containsExactly("Bearer u");
     }
   }
@@ -364,14 +371,13 @@ class KubeconfigTest {
     var flags = new ConnectionFlags();
     flags.requestTimeout = new ConnectionFlags.RequestTimeout(Duration.ofMillis(100));
     try (var silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-        var client =
-            ApiConnection.client(
+        var connection =
+            ApiConnection.open(
                 kubeconfig("{server: 'http://127.0.0.1:" + silent.getLocalPort() + "'}", "{}"),
                 flags)) {
-      assertThat(client.getConfiguration().getRequestTimeout()).isEqualTo(100);
-      assertThat(ApiConnection.tag(client, ConnectionFlags.RequestTimeout.class))
-          .contains(flags.requestTimeout);
-      assertThatThrownBy(() -> ApiConnection.api(client).stream("/x"))
+      assertThatThrownBy(() -> connection.api().send("GET", "/x", "", ""))
+          .hasMessage("no response within 100 ms");
+      assertThatThrownBy(() -> connection.api().stream("/x"))
           .hasStackTraceContaining("TimeoutException");
     }
   }
@@ -381,18 +387,17 @@ class KubeconfigTest {
     var flags = new ConnectionFlags();
     flags.requestTimeout = new ConnectionFlags.RequestTimeout(Duration.ofMillis(100));
     Path file = kubeconfig("{}", "{exec: {command: sleep, args: ['600']}}");
-    assertThatThrownBy(() -> ApiConnection.client(file, flags))
+    assertThatThrownBy(() -> ApiConnection.open(file, flags))
         .hasMessageContaining("credential plugin 'sleep' timed out after 100 ms");
   }
 
   @ParameterizedTest
   @CsvSource({"400, check --selector", "403, rbac.yaml", "500, check --kubeconfig"})
   void onlyARejectedListBlamesTheSelector(int status, String hint) throws Exception {
-    try (var client = ApiConnection.client(twoContexts("x"))) {
+    try (var connection = ApiConnection.open(twoContexts("x"))) {
       var error = ApiException.of(new ApiAnswer(status, Map.of(), "{}"));
-      assertThat(ApiConnection.selectorFailure(client, error, "--selector"))
-          .hasMessageEndingWith(hint);
-      assertThat(ApiConnection.failure(client, error)).hasMessageNotContaining("selector");
+      assertThat(connection.selectorFailure(error, "--selector")).hasMessageEndingWith(hint);
+      assertThat(connection.failure(error)).hasMessageNotContaining("selector");
     }
   }
 
@@ -507,7 +512,7 @@ class KubeconfigTest {
           "{server: 'https://127.0.0.9:6443', proxy-url: 'http://127.0.0.1:%d'}"
               .formatted(proxy.getLocalPort());
       Path kubeconfig = kubeconfig(cluster, "{}");
-      assertThatThrownBy(() -> call(kubeconfig)).isInstanceOf(RuntimeException.class);
+      assertThatThrownBy(() -> call(kubeconfig)).isInstanceOf(IOException.class);
       assertThat(firstLine.join()).startsWith("CONNECT 127.0.0.9:64");
     }
   }
@@ -540,7 +545,7 @@ class KubeconfigTest {
       throws IOException {
     Path file = kubeconfig("{}", "{}");
     Files.writeString(file, Files.readString(file).replace(part, replacement));
-    assertThatThrownBy(() -> ApiConnection.client(file))
+    assertThatThrownBy(() -> ApiConnection.open(file))
         .isInstanceOfSatisfying(ExitException.class, exit -> assertThat(exit.code).isEqualTo(code))
         .hasMessageContaining(problem);
   }

@@ -95,8 +95,8 @@ class OidcLoginTest {
   }
 
   private String authorization(Path file) throws Exception {
-    try (var client = ApiConnection.client(file, new ConnectionFlags())) {
-      return ApiConnection.api(client).send("GET", "/api", "", "").body();
+    try (var connection = ApiConnection.open(file, new ConnectionFlags())) {
+      return connection.api().send("GET", "/api", "", "").body();
     }
   }
 

@@ -33,7 +33,7 @@ class AgentCoverageTest extends AgentFixture {
   void create() throws IOException {
     kubeconfig = Files.writeString(kubelet.resolve("kubeconfig"), server.kubeconfig());
     var lease = new ReportPublisher.Place("storage", "agent", "1");
-    agent = new NodeAgent(client, settings(Duration.ofMillis(100), false), Optional.of(lease));
+    agent = new NodeAgent(connection, settings(Duration.ofMillis(100), false), Optional.of(lease));
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.github.csihealth.examples.monitor.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.client.Config;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.examples.monitor.node.discovery.Exclusions;
@@ -33,7 +32,7 @@ abstract class AgentFixture {
   @AutoClose final FakeDriver driver = FakeDriver.start().named("polled");
 
   @AutoClose
-  final KubernetesClient client = ApiConnection.client(Config.fromKubeconfig(server.kubeconfig()));
+  final ApiConnection connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()));
 
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
   @TempDir Path kubelet;

@@ -35,7 +35,7 @@ class NodeAgentTest extends AgentFixture {
 
   @BeforeEach
   void create() {
-    agent = new NodeAgent(client, settings(Duration.ofMillis(50), true));
+    agent = new NodeAgent(connection, settings(Duration.ofMillis(50), true));
   }
 
   @Test

@@ -97,7 +97,7 @@ class StoredAgentLeaseTest extends AgentFixture {
             .setMessage("no path")
             .build());
     var place = new ReportPublisher.Place("storage", "next", "uid-next");
-    agent = new NodeAgent(client, settings(Duration.ofMillis(100), false), Optional.of(place));
+    agent = new NodeAgent(connection, settings(Duration.ofMillis(100), false), Optional.of(place));
     start();
     eventually(
         "the next agent has reported the backend and the volumes",

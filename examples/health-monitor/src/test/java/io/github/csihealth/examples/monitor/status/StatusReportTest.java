@@ -79,8 +79,8 @@ class StatusReportTest {
             Stream.of(statuses)
                 .map(status -> new VolumeHealthCondition(status, "DiskFault", "a disk has failed"))
                 .toList());
-    try (var client = ApiConnection.client(Config.fromKubeconfig(server.kubeconfig()))) {
-      var api = ApiConnection.api(client);
+    try (var connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()))) {
+      var api = connection.api();
       for (Instant now : List.of(end.minusSeconds(12), end.minusSeconds(6), end)) {
         controller.observeAll(
             server.list(CLAIMS).stream().map(Claim::parse).toList(),
@@ -189,8 +189,9 @@ class StatusReportTest {
 
     server.delete("leases", "storage", leaseName);
     server.delete("pods", "storage", "a");
-    try (var client = ApiConnection.client(Config.fromKubeconfig(server.kubeconfig()))) {
-      ApiConnection.api(client)
+    try (var connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()))) {
+      connection
+          .api()
           .send(
               "PATCH",
               "/api/v1/namespaces/shop/persistentvolumeclaims/orders/status?fieldManager=csi-external-health-monitor-controller",
@@ -332,8 +333,8 @@ class StatusReportTest {
   @Test
   void aWatchThatLosesItsConnectionDoesNotBlameTheSidecar() throws Exception {
     var scope = new Scope("", null, Set.of(), Set.of());
-    try (var client = ApiConnection.client(Config.fromKubeconfig(server.kubeconfig()));
-        var cluster = new ClusterSource(client, true)) {
+    try (var connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()));
+        var cluster = new ClusterSource(connection, true)) {
       cluster.load(scope);
       monitor("storage", Instant.now().minusSeconds(45));
       while (!StatusReport.of(cluster.snapshot(), scope).gaps().isEmpty()) {
@@ -377,8 +378,8 @@ class StatusReportTest {
     agent.observePod(pod);
     var full = VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "VolumeFull", "no space"));
     var tables = new ArrayList<String>();
-    try (var client = ApiConnection.client(Config.fromKubeconfig(server.kubeconfig()))) {
-      var api = ApiConnection.api(client);
+    try (var connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()))) {
+      var api = connection.api();
       for (VolumeHealthReport report : List.of(full, VolumeHealthReport.HEALTHY)) {
         Instant now = Instant.now().plusSeconds(60L * tables.size());
         agent.report(pod.at("/metadata/uid").asText(), "data", Map.of("mount", report), now);

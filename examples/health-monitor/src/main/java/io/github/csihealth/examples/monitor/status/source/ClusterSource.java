@@ -1,6 +1,5 @@
 package io.github.csihealth.examples.monitor.status.source;
 
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.examples.monitor.base.Errors;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
@@ -33,7 +32,7 @@ public final class ClusterSource implements AutoCloseable {
 
   private static final Duration WATCH_GRACE = Duration.ofSeconds(10);
 
-  private final KubernetesClient client;
+  private final ApiConnection connection;
   private final KubernetesApi api;
   private final boolean isWatching;
   private final Inventory objects = new Inventory();
@@ -49,9 +48,9 @@ public final class ClusterSource implements AutoCloseable {
   /** The time up to which the cached Leases are known to be current. */
   private Instant time = Instant.EPOCH;
 
-  public ClusterSource(KubernetesClient client, boolean isWatching) {
-    this.client = client;
-    api = ApiConnection.api(client);
+  public ClusterSource(ApiConnection connection, boolean isWatching) {
+    this.connection = connection;
+    api = connection.api();
     this.isWatching = isWatching;
   }
 
@@ -70,7 +69,7 @@ public final class ClusterSource implements AutoCloseable {
           Code.NO_PERMISSION,
           "cannot read health at %s: %s; check your credentials and RBAC%s"
               .formatted(
-                  client.getMasterUrl(),
+                  connection.server(),
                   String.join("; ", errors),
                   scope.namespace().isEmpty() ? ", or pass --namespace" : ""));
     }
@@ -89,7 +88,7 @@ public final class ClusterSource implements AutoCloseable {
       list(kind, namespace, "");
       kinds.add(kind);
     } catch (ApiException e) {
-      ExitException failure = ApiConnection.failure(client, e);
+      ExitException failure = connection.failure(e);
       if (!isRequired) {
         String where = kind == Kind.LEASE && !namespace.isEmpty() ? " in " + namespace : "";
         addGap(kind.resource() + where, kind.withoutIt, e);

@@ -84,7 +84,7 @@ class VolumeAccessTest {
       String mode, boolean isReadOnly, String option, int rejections, VolumeAccess expected)
       throws Exception {
     try (var server = InMemoryApiServer.start();
-        var client = ApiConnection.client(Config.fromKubeconfig(server.kubeconfig()))) {
+        var connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()))) {
       server.create(
           """
           {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "c"}, "spec": {"volumeName": "pv", "accessModes": ["%s"]}}
@@ -102,7 +102,7 @@ class VolumeAccessTest {
             Fault.status(403, "Forbidden"));
       }
       Pod pod = server.runPod("shop", "web", "node", "c");
-      var claims = new ClaimCache(ApiConnection.api(client));
+      var claims = new ClaimCache(connection.api());
       for (int round = 0; round < 2; round++) {
         claims.startRound(List.of(pod));
         assertThat(claims.accessOf(claims.get(pod, "c", entry -> false))).isEqualTo(expected);

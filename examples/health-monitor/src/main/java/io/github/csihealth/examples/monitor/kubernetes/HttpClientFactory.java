@@ -3,7 +3,9 @@ package io.github.csihealth.examples.monitor.kubernetes;
 import static java.util.concurrent.TimeUnit.MINUTES;
 
 import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
+import io.fabric8.kubernetes.client.okhttp.OkHttpClientImpl;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -14,8 +16,8 @@ import okhttp3.ConnectionPool;
 import okhttp3.ConnectionSpec;
 import okhttp3.OkHttpClient;
 
-/** Adjusts the HTTP client that fabric8 builds from a config. */
-final class Connections extends OkHttpClientFactory {
+/** Builds the HTTP client: fabric8 applies the TLS settings, and this class adds the rest. */
+final class HttpClientFactory extends OkHttpClientFactory {
 
   /** Exceeds the controller's concurrent requests, so that HTTP/1.1 needs no new handshakes. */
   private static final int MAX_IDLE = 32;
@@ -26,9 +28,32 @@ final class Connections extends OkHttpClientFactory {
   private final Config config;
   private final Optional<HttpProxy> proxy;
 
-  Connections(Config config, Optional<HttpProxy> proxy) {
+  private HttpClientFactory(Config config, Optional<HttpProxy> proxy) {
     this.config = config;
     this.proxy = proxy;
+  }
+
+  static OkHttpClientImpl create(Config config, Optional<HttpProxy> proxy) {
+    // A connection keeps its client certificate, and an HTTP/2 connection is never idle, so it
+    // would never be replaced.
+    config.setHttp2Disable(
+        config.isHttp2Disable() || Credentials.withCertificate(config).isPresent());
+    var factory = new HttpClientFactory(config, proxy);
+    if (config.getClientKeyAlgo() != null) {
+      return factory.build();
+    }
+    try {
+      return factory.build();
+    } catch (RuntimeException e) {
+      config.setClientKeyAlgo("EC"); // RSA was tried: a PKCS #8 header names no algorithm.
+      return factory.build();
+    }
+  }
+
+  private OkHttpClientImpl build() {
+    HttpClient.Builder builder = newBuilder(config);
+    proxy.ifPresent(selected -> selected.applyTo(builder));
+    return (OkHttpClientImpl) builder.build();
   }
 
   @Override

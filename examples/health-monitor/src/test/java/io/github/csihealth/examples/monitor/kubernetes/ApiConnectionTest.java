@@ -13,7 +13,6 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.runtime.KubernetesApi;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,30 +30,30 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
-class ClusterApiTest {
+class ApiConnectionTest {
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final ConfigBuilder config = new ConfigBuilder(Config.empty()).withRequestTimeout(60_000);
   private HttpServer server;
-  private KubernetesClient client;
+  private ApiConnection connection;
 
   private KubernetesApi serve(HttpHandler handler) throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", handler);
     server.setExecutor(threads);
     server.start();
-    client =
-        ApiConnection.client(
+    connection =
+        ApiConnection.open(
             config
                 .withMasterUrl("http://127.0.0.1:" + server.getAddress().getPort() + "/prefix")
                 .build());
-    return ApiConnection.api(client);
+    return connection.api();
   }
 
   @AfterEach
   void close() {
     server.stop(0);
-    client.close();
+    connection.close();
     threads.shutdownNow();
   }
 
@@ -92,7 +91,7 @@ class ClusterApiTest {
   }
 
   @Test
-  void rawAndTypedRequestsHaveEachHeaderOnce() throws Exception {
+  void aRequestHasEachHeaderOnce() throws Exception {
     config.withOauthToken("t").withImpersonateUsername("Zoë").withImpersonateGroups("a", "b");
     var received = new CopyOnWriteArrayList<Headers>();
     KubernetesApi api =
@@ -103,10 +102,9 @@ class ClusterApiTest {
               exchange.close();
             });
     api.send("GET", "/", "", "");
-    client.secrets().inNamespace("a").withName("b").get();
     assertThat(received)
-        .hasSize(2)
-        .allSatisfy(
+        .singleElement()
+        .satisfies(
             headers -> {
               assertThat(headers.get("Authorization")).containsExactly("Bearer t");
               assertThat(headers.get("Impersonate-Group")).containsExactly("a", "b");
