@@ -1,20 +1,37 @@
 package io.github.csihealth.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.stream.Collectors.toSet;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Streams;
+import com.google.common.graph.Traverser;
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.github.csihealth.ProjectFiles;
+import io.github.csihealth.architecture.PackageTable.Row;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Which packages may use which others and which libraries. */
+/** Which packages may use which others, as docs/architecture.md says, and which libraries. */
 class ArchitectureTest {
 
   private static final String MODEL = "io.github.csihealth.model..";
@@ -42,10 +59,23 @@ class ArchitectureTest {
 
   private static final Pattern TEST_CLASSES = Pattern.compile(".*(/test-classes/|-tests\\.jar!).*");
 
+  private static final String GENERATED = "/csi/v1/";
+
+  private static final List<String> MODULES =
+      List.of(
+          "csi-health-model",
+          "csi-health-reconcile",
+          "csi-health-proto",
+          "csi-health-runtime",
+          "csi-health-testkit",
+          "examples/health-monitor");
+
+  private static final Map<String, JavaClasses> CLASSES_BY_MODULE = new HashMap<>();
+
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(location -> !location.matches(TEST_CLASSES))
-          .withImportOption(location -> !location.contains("/csi/v1/")) // It is generated.
+          .withImportOption(location -> !location.contains(GENERATED))
           .importPackages("io.github.csihealth");
 
   @Test
@@ -101,51 +131,110 @@ class ArchitectureTest {
         .check(CLASSES);
   }
 
-  @Test
-  void theHealthMonitorHasNoPackageCycleAndUsesOnlyPublicApi() {
-    JavaClasses monitor =
-        new ClassFileImporter().importPath(ProjectFiles.classesOf("examples/health-monitor"));
-    slices().matching("..monitor.(*)..").should().beFreeOfCycles().check(monitor);
-    noClasses()
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage("io.github.csihealth..internal..")
-        .check(monitor);
+  static List<PackageTable> tables() throws IOException {
+    List<PackageTable> tables = PackageTable.readAll();
+    assertThat(tables).map(PackageTable::module).containsExactlyInAnyOrderElementsOf(MODULES);
+    return tables;
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "claims, write|events|queue",
-    "node, write|events|queue",
-    "write, queue",
-    "events, queue",
-    "replace, safety|queue",
-    "safety, none",
-    "queue, none"
-  })
-  void theInternalsOfTheEngineDependOneWay(String name, String allowed) {
-    String internal = "io.github.csihealth.reconcile.internal.";
-    String forbidden =
-        ".*\\.reconcile\\.(internal\\.(?!(%s|%s)\\.).*|\\w*(Controller|Writer|Guard|Ages))"
-            .formatted(name, allowed);
-    noClasses()
-        .that()
-        .resideInAPackage(internal + name)
-        .should()
-        .dependOnClassesThat()
-        .haveNameMatching(forbidden)
-        .check(CLASSES);
+  @MethodSource("tables")
+  void theTableOfAModuleNamesItsPackagesAndTheirClasses(PackageTable table) {
+    JavaClasses classes = classesOf(table.module());
+    assertThat(classes.stream().map(JavaClass::getPackageName).distinct())
+        .as("the packages, which docs/architecture.md must list")
+        .containsExactlyInAnyOrderElementsOf(table.packages());
+    for (Row row : table.rows()) {
+      assertThat(row.startWith()).allMatch(name -> classes.contain(row.name() + "." + name));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("tables")
+  void aPackageUsesWhatItsRowSaysAndOnlyPackagesBelowIt(PackageTable table) {
+    JavaClasses classes = classesOf(table.module());
+    List<String> packages = table.packages();
+    for (Row row : table.rows()) {
+      List<String> below = packages.subList(packages.indexOf(row.name()) + 1, packages.size());
+      assertThat(row.uses()).as("what %s may use", row.name()).isSubsetOf(below);
+      assertThat(usedBy(row.name(), classes).stream().map(JavaClass::getPackageName).distinct())
+          .as("what %s uses", row.name())
+          // The next test checks these.
+          .filteredOn(used -> below.contains(used) || !isInternal(row.name()) || isInternal(used))
+          .containsExactlyInAnyOrderElementsOf(row.uses());
+    }
+  }
+
+  /** Released values cannot move below the internal packages, so the rule applies to each class. */
+  @ParameterizedTest
+  @MethodSource("tables")
+  void anInternalPackageUsesNoTypeThatDependsOnIt(PackageTable table) {
+    JavaClasses classes = classesOf(table.module());
+    Traverser<JavaClass> dependencies = Traverser.forGraph(type -> usedBy(type, classes).toList());
+    for (String name : table.packages()) {
+      if (isInternal(name)) {
+        assertThat(usedBy(name, classes))
+            .as("types that %s uses, and that depend on it", name)
+            .filteredOn(
+                used ->
+                    Streams.stream(dependencies.breadthFirst(used))
+                        .anyMatch(type -> type.getPackageName().equals(name)))
+            .isEmpty();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("MODULES")
+  void noModuleUsesTheInternalsOfAnother(String module) {
+    JavaClasses classes = classesOf(module);
+    assertThat(classes.stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream()))
+        .filteredOn(use -> isInternal(use.getTargetClass().getPackageName()))
+        .allMatch(use -> classes.contain(use.getTargetClass().getBaseComponentType().getName()));
   }
 
   @Test
-  void onlyTheEngineUsesItsInternals() {
-    noClasses()
-        .that()
-        .resideOutsideOfPackage(RECONCILE)
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage("io.github.csihealth.reconcile.internal..")
-        .check(CLASSES);
+  void noPackageHasMoreThanTwentyFilesBesidesThePublicApi() throws IOException {
+    Multiset<Path> filesByFolder = HashMultiset.create();
+    for (Path file : ProjectFiles.under(ProjectFiles.ROOT)) {
+      if (file.toString().endsWith(".java") && !isPublicApi(file)) {
+        filesByFolder.add(file.getParent());
+      }
+    }
+    assertThat(filesByFolder.entrySet()).isNotEmpty().allMatch(folder -> folder.getCount() <= 20);
+  }
+
+  private static boolean isPublicApi(Path source) throws IOException {
+    return source.toString().matches(".*/csi-health-\\w+/src/main/(?!.*/internal/).*")
+        && Files.readString(source).contains("\npublic ");
+  }
+
+  private static boolean isInternal(String packageName) {
+    return packageName.matches("io\\.github\\.csihealth\\..*\\.internal(\\..*)?");
+  }
+
+  private static JavaClasses classesOf(String module) {
+    return CLASSES_BY_MODULE.computeIfAbsent(
+        module,
+        unused ->
+            new ClassFileImporter()
+                .withImportOption(location -> !location.contains(GENERATED))
+                .importPath(ProjectFiles.classesOf(module)));
+  }
+
+  /** The classes in other packages of the module that this package uses. */
+  private static Set<JavaClass> usedBy(String packageName, JavaClasses module) {
+    return module.stream()
+        .filter(type -> type.getPackageName().equals(packageName))
+        .flatMap(type -> usedBy(type, module))
+        .filter(used -> !used.getPackageName().equals(packageName))
+        .collect(toSet());
+  }
+
+  private static Stream<JavaClass> usedBy(JavaClass type, JavaClasses module) {
+    return type.getDirectDependenciesFromSelf().stream()
+        .map(use -> use.getTargetClass().getBaseComponentType())
+        .filter(used -> module.contain(used.getName()));
   }
 
   @Test

@@ -1,0 +1,67 @@
+package io.github.csihealth.architecture;
+
+import com.google.common.base.Splitter;
+import io.github.csihealth.ProjectFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The packages of one module, as a table in {@code docs/architecture.md} lists them. */
+record PackageTable(String module, List<Row> rows) {
+
+  /**
+   * One package. All package names are fully qualified.
+   *
+   * @param startWith the simple names of its main classes
+   * @param uses the packages of the same module that it uses
+   */
+  record Row(String name, List<String> startWith, List<String> uses) {}
+
+  /** The name of a module's top package in its table. */
+  private static final String TOP = ".";
+
+  private static final Pattern CAPTION =
+      Pattern.compile("Packages of `([\\w/-]+)`, under `([\\w.]+)`:");
+  private static final Pattern CODE = Pattern.compile("`([^`]+)`");
+
+  static List<PackageTable> readAll() throws IOException {
+    String page = Files.readString(ProjectFiles.ROOT.resolve("docs/architecture.md"));
+    List<String> paragraphs = Splitter.on("\n\n").splitToList(page);
+    var tables = new ArrayList<PackageTable>();
+    for (int i = 0; i < paragraphs.size(); i++) {
+      Matcher caption = CAPTION.matcher(paragraphs.get(i));
+      if (caption.find()) {
+        List<Row> rows =
+            paragraphs.get(i + 1).lines().skip(2).map(row -> row(caption.group(2), row)).toList();
+        tables.add(new PackageTable(caption.group(1), rows));
+      }
+    }
+    return tables;
+  }
+
+  private static Row row(String top, String line) {
+    List<String> cells = Splitter.on('|').omitEmptyStrings().splitToList(line);
+    return new Row(
+        packagesIn(top, cells.get(0)).get(0), codeIn(cells.get(2)), packagesIn(top, cells.get(3)));
+  }
+
+  private static List<String> packagesIn(String top, String cell) {
+    return codeIn(cell).stream().map(name -> name.equals(TOP) ? top : top + "." + name).toList();
+  }
+
+  private static List<String> codeIn(String cell) {
+    return CODE.matcher(cell).results().map(code -> code.group(1)).toList();
+  }
+
+  List<String> packages() {
+    return rows.stream().map(Row::name).toList();
+  }
+
+  @Override
+  public String toString() {
+    return module;
+  }
+}
