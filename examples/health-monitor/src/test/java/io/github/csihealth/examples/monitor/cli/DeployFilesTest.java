@@ -71,7 +71,7 @@ class DeployFilesTest {
   }
 
   private static Set<String> namesIn(String file) throws IOException {
-    String source = "src/main/java/io/github/csihealth/examples/monitor/telemetry";
+    String source = "src/main/java/io/github/csihealth/examples/monitor/node";
     return Pattern.compile("\"(\\w+)\"")
         .matcher(Files.readString(Path.of(source, file)))
         .results()
