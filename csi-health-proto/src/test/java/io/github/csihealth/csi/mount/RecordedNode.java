@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /**
- * A node whose sysfs was recorded by {@code tests/kernel/run --record}. The first
- * line of a recording describes the mount; the others are {@code DIRECTORY/}, {@code FILE = TEXT}
- * or {@code LINK -> TARGET}.
+ * A node whose sysfs was recorded by {@code tests/kernel/run --record}. The first line of a
+ * recording describes the mount; the others are {@code DIRECTORY/}, {@code FILE = TEXT} or {@code
+ * LINK -> TARGET}.
  */
 final class RecordedNode {
 
