@@ -111,6 +111,9 @@ public final class HealthMonitor implements AutoCloseable {
         new MonitorException(
             failure.reason(), failure.problem(), failure.getMessage(), failure.getCause());
     exception.setStackTrace(failure.getStackTrace());
+    for (Throwable suppressed : failure.getSuppressed()) {
+      exception.addSuppressed(suppressed);
+    }
     return exception;
   }
 
