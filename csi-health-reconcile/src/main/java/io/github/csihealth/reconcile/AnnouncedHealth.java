@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.reconcile.internal.events.HealthEvent;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
-import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -118,17 +118,14 @@ public record AnnouncedHealth(
   }
 
   private static @Nullable Instant timeOf(JsonNode event) {
-    try {
-      return Instant.parse(
-          firstText(
-              event,
-              "/series/lastObservedTime",
-              "/lastTimestamp",
-              "/deprecatedLastTimestamp",
-              "/eventTime"));
-    } catch (DateTimeException e) {
-      return null;
-    }
+    String text =
+        firstText(
+            event,
+            "/series/lastObservedTime",
+            "/lastTimestamp",
+            "/deprecatedLastTimestamp",
+            "/eventTime");
+    return ObjectFields.parseTime(text).orElse(null);
   }
 
   private static String firstText(JsonNode json, String... pointers) {

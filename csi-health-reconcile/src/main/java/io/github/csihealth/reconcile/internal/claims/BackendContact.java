@@ -2,7 +2,7 @@ package io.github.csihealth.reconcile.internal.claims;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.time.DateTimeException;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -24,11 +24,8 @@ public record BackendContact(Instant last, Instant gapEnd) {
   }
 
   private static Instant time(JsonNode lease, String annotation, Instant otherwise) {
-    try {
-      return Instant.parse(lease.at("/metadata/annotations").path(annotation).asText());
-    } catch (DateTimeException e) {
-      return otherwise;
-    }
+    String text = lease.at("/metadata/annotations").path(annotation).asText();
+    return ObjectFields.parseTime(text).orElse(otherwise);
   }
 
   /** A clock that was set back counts as a gap too. */

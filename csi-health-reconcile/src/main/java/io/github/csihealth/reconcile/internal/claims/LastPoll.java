@@ -2,7 +2,7 @@ package io.github.csihealth.reconcile.internal.claims;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.time.DateTimeException;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -18,13 +18,12 @@ public record LastPoll(Instant start, UncheckedVolumes unchecked) {
   /** Empty for the Lease of an older monitor, or a damaged one. */
   static Optional<LastPoll> read(JsonNode lease) {
     JsonNode annotations = lease.at("/metadata/annotations");
-    try {
-      Instant start = Instant.parse(annotations.path(START).asText());
-      return UncheckedVolumes.parse(annotations.path(UNCHECKED).asText())
-          .map(unchecked -> new LastPoll(start, unchecked));
-    } catch (DateTimeException e) {
+    Optional<Instant> start = ObjectFields.parseTime(annotations.path(START).asText());
+    if (start.isEmpty()) {
       return Optional.empty();
     }
+    return UncheckedVolumes.parse(annotations.path(UNCHECKED).asText())
+        .map(unchecked -> new LastPoll(start.get(), unchecked));
   }
 
   void writeTo(ObjectNode annotations) {

@@ -3,6 +3,7 @@ package io.github.csihealth.reconcile.internal.objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
 
 /** Reads the owner, creation, deletion and phase from the JSON of a Kubernetes object. */
@@ -60,10 +61,15 @@ public final class ObjectFields {
 
   /** {@link Instant#MAX} if the time is missing or unreadable, so that it is never in the past. */
   public static Instant time(JsonNode text) {
+    return parseTime(text.asText()).orElse(Instant.MAX);
+  }
+
+  /** Parses a timestamp; empty if the text is not one. */
+  public static Optional<Instant> parseTime(String text) {
     try {
-      return Instant.parse(text.asText());
+      return Optional.of(Instant.parse(text));
     } catch (DateTimeException e) {
-      return Instant.MAX;
+      return Optional.empty();
     }
   }
 }

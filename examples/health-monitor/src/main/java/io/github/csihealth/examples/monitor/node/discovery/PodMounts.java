@@ -6,7 +6,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import io.github.csihealth.csi.mount.VolumeAccess;
-import java.time.DateTimeException;
+import io.github.csihealth.examples.monitor.base.JsonFields;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -130,11 +130,7 @@ public record PodMounts(
   }
 
   private static Instant timeOf(JsonNode text) {
-    try {
-      return text.isTextual() ? Instant.parse(text.asText()) : Instant.EPOCH;
-    } catch (DateTimeException e) {
-      return Instant.EPOCH;
-    }
+    return JsonFields.parseTime(text.asText()).orElse(Instant.EPOCH);
   }
 
   private static void addUses(JsonNode spec, Container container, List<Use> uses) {

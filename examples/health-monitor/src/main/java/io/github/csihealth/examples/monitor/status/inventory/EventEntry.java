@@ -1,6 +1,7 @@
 package io.github.csihealth.examples.monitor.status.inventory;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.examples.monitor.base.JsonFields;
 import io.github.csihealth.reconcile.AnnouncedHealth;
 import java.util.Optional;
 import java.util.Set;

@@ -2,6 +2,7 @@ package io.github.csihealth.examples.monitor.status.inventory;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Comparators;
+import io.github.csihealth.examples.monitor.base.JsonFields;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;

@@ -3,6 +3,7 @@ package io.github.csihealth.examples.monitor.status.inventory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.collect.Streams;
+import io.github.csihealth.examples.monitor.base.JsonFields;
 import io.github.csihealth.examples.monitor.kubernetes.UpstreamSidecar;
 import io.github.csihealth.model.LabelSelector;
 import io.github.csihealth.model.Pod;

@@ -1,4 +1,4 @@
-package io.github.csihealth.examples.monitor.status.inventory;
+package io.github.csihealth.examples.monitor.base;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Longs;
@@ -8,12 +8,12 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Lenient parsers for fields that several kinds of objects have. */
-final class JsonFields {
+public final class JsonFields {
 
   private JsonFields() {}
 
   /** Parses a timestamp; empty if the text is not one. */
-  static Optional<Instant> parseTime(String text) {
+  public static Optional<Instant> parseTime(String text) {
     try {
       return Optional.of(Instant.parse(text));
     } catch (DateTimeException e) {
@@ -22,7 +22,7 @@ final class JsonFields {
   }
 
   /** Returns the {@code resourceVersion} of an object; 0 if it is absent or not a number. */
-  static long resourceVersionOf(JsonNode object) {
+  public static long resourceVersionOf(JsonNode object) {
     Long version = Longs.tryParse(object.at("/metadata/resourceVersion").asText());
     return Objects.requireNonNullElse(version, 0L);
   }
