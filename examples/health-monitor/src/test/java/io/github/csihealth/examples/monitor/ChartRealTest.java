@@ -28,10 +28,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
     named = KubeApiServer.ASSETS,
     matches = ".+",
     disabledReason = "it must name the folder that .ci/build-tools prints")
-@EnabledIfEnvironmentVariable(
-    named = "HELM",
-    matches = ".+",
-    disabledReason = "it must be the path that .ci/helm prints")
+@NeedsHelm
 class ChartRealTest {
 
   private static final String TEMPLATE =

@@ -164,10 +164,7 @@ class InstallRealTest {
   }
 
   @Test
-  @EnabledIfEnvironmentVariable(
-      named = "HELM",
-      matches = ".+",
-      disabledReason = "it must be the path that .ci/helm prints")
+  @NeedsHelm
   void helmAddsTheMonitorWithThePostRenderer() throws Exception {
     Path templates = Files.createDirectories(folder.resolve("chart/templates"));
     Files.writeString(templates.resolve("driver.yaml"), driver("older-chart"));

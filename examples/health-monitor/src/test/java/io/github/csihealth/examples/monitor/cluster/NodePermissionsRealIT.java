@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.github.csihealth.examples.monitor.NeedsHelm;
 import io.github.csihealth.examples.monitor.Shell;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import java.io.IOException;
@@ -39,10 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
     named = KubeApiServer.ASSETS,
     matches = ".+",
     disabledReason = "it must name the folder that .ci/build-tools prints")
-@EnabledIfEnvironmentVariable(
-    named = "HELM",
-    matches = ".+",
-    disabledReason = "it must be the path that .ci/helm prints")
+@NeedsHelm
 @Timeout(300)
 class NodePermissionsRealIT {
 

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.examples.monitor.Baselines;
+import io.github.csihealth.examples.monitor.NeedsHelm;
 import io.github.csihealth.examples.monitor.Shell;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.examples.monitor.node.NodeAgent;
@@ -34,10 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
     named = Baselines.VARIABLE,
     matches = ".+",
     disabledReason = "it must name the folder that .ci/released/build prints")
-@EnabledIfEnvironmentVariable(
-    named = "HELM",
-    matches = ".+",
-    disabledReason = "it must be the path that .ci/helm prints")
+@NeedsHelm
 class ReleasedChartRealIT {
 
   private static final String AGENT = "csi-health-node";
