@@ -44,15 +44,15 @@ public final class MonitorBenchmark {
   }
 
   private static Cost measure(List<String> command, int claims, Duration quiet) throws Exception {
-    try (var cluster = new SickCluster()) {
+    try (var cluster = new BenchmarkCluster()) {
       cluster.addClaims(claims);
       return measure(command, cluster, claims, quiet);
     }
   }
 
   @SuppressWarnings("try") // The watches are of use by being there.
-  private static Cost measure(List<String> command, SickCluster cluster, int claims, Duration quiet)
-      throws Exception {
+  private static Cost measure(
+      List<String> command, BenchmarkCluster cluster, int claims, Duration quiet) throws Exception {
     Set<String> written = ConcurrentHashMap.newKeySet();
     Set<String> announced = ConcurrentHashMap.newKeySet();
     ApiWrites before = ApiWrites.of(cluster.client);
@@ -60,7 +60,7 @@ public final class MonitorBenchmark {
             cluster
                 .client
                 .persistentVolumeClaims()
-                .inNamespace(SickCluster.NAMESPACE)
+                .inNamespace(BenchmarkCluster.NAMESPACE)
                 .watch(
                     watcher(
                         claim -> {
@@ -73,7 +73,7 @@ public final class MonitorBenchmark {
                 .client
                 .v1()
                 .events()
-                .inNamespace(SickCluster.NAMESPACE)
+                .inNamespace(BenchmarkCluster.NAMESPACE)
                 .withField("reason", "VolumeHealthAbnormal")
                 .watch(watcher(event -> announced.add(event.getInvolvedObject().getName())));
         var monitor = new MonitorProcess(command, cluster.driver, cluster.kubeconfig, -1)) {

@@ -41,12 +41,12 @@ public final class NodeAgentBenchmark {
     Path kubelet = Path.of(args[0]);
     List<String> command = MonitorProcess.monitor("node");
     var containers = new ArrayList<Process>();
-    try (var cluster = new SickCluster()) {
+    try (var cluster = new BenchmarkCluster()) {
       cluster.addClaims(VOLUMES);
       for (int pod = 0; pod < PODS; pod++) {
         List<String> volumes =
             IntStream.iterate(pod, i -> i < VOLUMES, i -> i + PODS)
-                .mapToObj(SickCluster::volume)
+                .mapToObj(BenchmarkCluster::volume)
                 .toList();
         String uid = addPod(cluster, "full", volumes);
         for (String volume : volumes) {
@@ -89,12 +89,12 @@ public final class NodeAgentBenchmark {
   }
 
   /** Returns the UID of a new Running pod. */
-  private static String addPod(SickCluster cluster, String node, List<String> volumes) {
+  private static String addPod(BenchmarkCluster cluster, String node, List<String> volumes) {
     var spec =
         new PodBuilder()
             .withNewMetadata()
             .withGenerateName("pod-")
-            .withNamespace(SickCluster.NAMESPACE)
+            .withNamespace(BenchmarkCluster.NAMESPACE)
             .endMetadata()
             .withNewSpec()
             .withNodeName(node)
@@ -181,7 +181,7 @@ public final class NodeAgentBenchmark {
       implements AutoCloseable {
 
     static Agent start(
-        List<String> command, SickCluster cluster, Path kubelet, String node, int volumes)
+        List<String> command, BenchmarkCluster cluster, Path kubelet, String node, int volumes)
         throws IOException {
       String endpoint;
       try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

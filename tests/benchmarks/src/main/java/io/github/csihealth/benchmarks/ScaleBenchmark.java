@@ -15,12 +15,12 @@ public final class ScaleBenchmark {
   private static final int NODES = 100;
   private static final int CYCLES = 60;
 
-  private final SickCluster cluster;
+  private final BenchmarkCluster cluster;
   private final MonitorProcess monitor;
   private final List<FakeKubelet> kubelets;
   private final ApiWrites atStart;
 
-  private ScaleBenchmark(SickCluster cluster, MonitorProcess monitor, ApiWrites atStart) {
+  private ScaleBenchmark(BenchmarkCluster cluster, MonitorProcess monitor, ApiWrites atStart) {
     this.atStart = atStart;
     this.cluster = cluster;
     this.monitor = monitor;
@@ -32,7 +32,7 @@ public final class ScaleBenchmark {
     int claims = args.length > 0 ? Integer.parseInt(args[0]) : 5000;
     int rate = args.length > 1 ? Integer.parseInt(args[1]) : 50;
     List<String> command = MonitorProcess.monitor();
-    try (var cluster = new SickCluster()) {
+    try (var cluster = new BenchmarkCluster()) {
       cluster.addClaims(claims);
       cluster.addPods(claims, NODES);
       ApiWrites atStart = ApiWrites.of(cluster.client);
@@ -48,7 +48,7 @@ public final class ScaleBenchmark {
         "writes to                claims  Events    pods  CSINodes  cycles     CPU   memory");
     measure("all volumes fail", () -> written(claims));
     measure("nothing changes", () -> cycles(CYCLES));
-    cluster.driver.healthy(SickCluster.volume(0));
+    cluster.driver.healthy(BenchmarkCluster.volume(0));
     measure("one volume recovers", () -> cycles(5));
     cluster.fail(0);
     measure("it fails again", () -> cycles(5));
@@ -62,7 +62,7 @@ public final class ScaleBenchmark {
     ApiWrites before = ApiWrites.of(cluster.client);
     int cycles = cycles();
     double cpu = monitor.cpuSeconds();
-    SickCluster.forEach(NODES, i -> kubelets.get(i).poll());
+    BenchmarkCluster.forEach(NODES, i -> kubelets.get(i).poll());
     phase.await();
     ApiWrites writes = ApiWrites.of(cluster.client).since(before);
     System.out.printf(

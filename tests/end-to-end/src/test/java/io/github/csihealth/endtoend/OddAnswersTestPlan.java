@@ -87,7 +87,8 @@ class OddAnswersTestPlan {
 
   @ParameterizedTest
   @MethodSource("volumeCases")
-  void ofAVolume(Case<NodeGetVolumeHealthResponse, VolumeHealthCondition> odd) {
+  void theKubeletStoresVolumeHealthAsTheFakeDoes(
+      Case<NodeGetVolumeHealthResponse, VolumeHealthCondition> odd) {
     compare(
         odd,
         CsiMethods.NODE_GET_VOLUME_HEALTH,
@@ -97,7 +98,8 @@ class OddAnswersTestPlan {
 
   @ParameterizedTest
   @MethodSource("storageCases")
-  void ofTheStorage(Case<NodeGetStorageHealthResponse, StorageHealthCondition> odd) {
+  void theKubeletStoresStorageHealthAsTheFakeDoes(
+      Case<NodeGetStorageHealthResponse, StorageHealthCondition> odd) {
     compare(
         odd,
         CsiMethods.NODE_GET_STORAGE_HEALTH,

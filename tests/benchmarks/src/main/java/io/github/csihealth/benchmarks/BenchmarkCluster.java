@@ -31,7 +31,7 @@ import java.util.function.IntConsumer;
  * A real API server with claims, each bound to a volume of its own name, and a driver that reports
  * all volumes as degraded. The programs of the API server are in the folder KUBEBUILDER_ASSETS.
  */
-final class SickCluster implements AutoCloseable {
+final class BenchmarkCluster implements AutoCloseable {
 
   static final String NAMESPACE = "benchmark";
 
@@ -43,7 +43,7 @@ final class SickCluster implements AutoCloseable {
   final Path kubeconfig = Files.createTempFile("kubeconfig", "");
   final KubernetesClient client;
 
-  SickCluster() throws Exception {
+  BenchmarkCluster() throws Exception {
     server.start(true);
     Files.writeString(kubeconfig, server.kubeconfig());
     Config config = Config.fromKubeconfig(kubeconfig.toFile());
