@@ -45,8 +45,9 @@ import org.jspecify.annotations.Nullable;
 public final class HealthMapping {
 
   /**
-   * Volumes on one sick backend often have the same report, and then share one object. A report has
-   * one place here, by its hash: drivers choose the texts, so a hash table could become slow.
+   * Volumes on one unhealthy backend often have the same report, and then share one object. A
+   * report has one place here, by its hash: drivers choose the texts, so a hash table could become
+   * slow.
    */
   private static final AtomicReferenceArray<@Nullable VolumeHealthReport> RECENT =
       new AtomicReferenceArray<>(256);

@@ -55,7 +55,7 @@ public final class ClaimHealthWriter {
 
   private static final Duration BETWEEN_SWEEPS = Duration.ofMinutes(1);
 
-  /** How metadata.managedFields names the health that somebody has written to the status. */
+  /** How metadata.managedFields names the health that a client has written to the status. */
   private static final String OWNED_HEALTH = "\"f:healthStatus\"";
 
   /** By PVC UID; only for some minutes after a write. */

@@ -105,7 +105,7 @@ final class ManualScheduler extends AbstractExecutorService implements Scheduled
         Duration.of(period, unit.toChronoUnit()));
   }
 
-  /** The same as at a fixed rate, since a task takes no time on the clock. */
+  /** Schedules the task at a fixed rate, since a task takes no time on the clock. */
   @Override
   public ScheduledFuture<?> scheduleWithFixedDelay(
       Runnable command, long initialDelay, long delay, TimeUnit unit) {

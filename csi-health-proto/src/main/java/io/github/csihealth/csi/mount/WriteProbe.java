@@ -69,7 +69,10 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
         : VolumeHealthReport.HEALTHY;
   }
 
-  /** The same for all pods and after a restart, but different for each client of a server. */
+  /**
+   * Names the probe file: alike for all pods and after a restart, but differently for each client
+   * of a server.
+   */
   static String name(Mount.Place place) throws IOException {
     String boot = Files.readAllLines(Path.of("/proc/sys/kernel/random/boot_id")).get(0);
     return ".csi-health-probe-" + Hashing.murmur3_128().hashUnencodedChars(boot + place);

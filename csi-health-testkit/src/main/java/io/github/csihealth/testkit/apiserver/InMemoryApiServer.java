@@ -571,7 +571,7 @@ public final class InMemoryApiServer implements AutoCloseable {
         });
   }
 
-  /** Runs a write that a test asks for. What a client gets as an error, the test gets as this. */
+  /** Runs a write for a test, and converts an error response to an exception. */
   private static <T> T run(Supplier<T> write) {
     try {
       return write.get();

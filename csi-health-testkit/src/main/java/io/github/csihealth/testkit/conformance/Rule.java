@@ -28,7 +28,7 @@ record Rule(String name, String source, boolean isRequired, Check check) {
         });
   }
 
-  /** The same rule, but a driver that breaks it is only warned. */
+  /** Returns a copy of this rule that only warns about a driver that breaks it. */
   Rule optional() {
     return new Rule(name, source, false, check);
   }
