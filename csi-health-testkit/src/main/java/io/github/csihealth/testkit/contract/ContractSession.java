@@ -125,9 +125,21 @@ final class ContractSession {
         reported.add(cause.rule());
         throw cause.toError();
       }
-      failures.add(cause);
+      failures.add(firstWithSameCrash(cause));
     }
     return failures;
+  }
+
+  /** A controller that keeps throwing has one bug, whichever rule is being tested at the time. */
+  private Failure firstWithSameCrash(Failure failure) {
+    return violationsOfEnabledRules()
+        .filter(earlier -> earlier.violation().isSameCrashAs(failure.violation()))
+        .findFirst()
+        .orElse(failure);
+  }
+
+  private Stream<Failure> violationsOfEnabledRules() {
+    return violated.values().stream().filter(failure -> options.rules.contains(failure.rule()));
   }
 
   private void assumeApplicable(ContractRule rule) {
@@ -165,10 +177,7 @@ final class ContractSession {
 
   synchronized void checkRandomHistories() throws Exception {
     // They would mostly find the same bug again, under whichever rule it breaks first.
-    violated.values().stream()
-        .filter(failure -> options.rules.contains(failure.rule()))
-        .findFirst()
-        .ifPresent(this::skipBecauseOf);
+    violationsOfEnabledRules().findFirst().ifPresent(this::skipBecauseOf);
     start();
     List<Kind> kinds = Stream.of(Kind.values()).filter(this::occursInRandomHistories).toList();
     int histories =

@@ -111,15 +111,24 @@ final class ControllerRunner {
     return controller == null ? "" : controller.lastWords();
   }
 
+  Optional<Throwable> crash() {
+    return controller == null ? Optional.empty() : controller.crash();
+  }
+
   /** Lets this many polls begin. */
   void polls(ContractRule rule, int count) throws Exception {
     for (int i = 0; i < count; i++) {
       poll(rule, timeout);
-      requirePoll(
-          rule,
-          "the controller has polled, but not again within %s. In real time, it should poll several times a second"
-              .formatted(timeout));
+      requirePoll(rule, describeSilence());
     }
+  }
+
+  private String describeSilence() {
+    if (isStepped()) {
+      return "the controller has polled, but its steps no longer call the driver or vendorHealth()";
+    }
+    return "the controller has polled, but not again within %s. In real time, it should poll several times a second"
+        .formatted(timeout);
   }
 
   /** Lets a few polls fail; fewer if the controller backs off. */

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,7 @@ public final class ControllerUnderTest {
 
   private @Nullable Path output;
   private String lastException = "";
+  private Supplier<Optional<Throwable>> crash = Optional::empty;
 
   private ControllerUnderTest(
       @Nullable Action poll, AutoCloseable resources, Callable<Optional<String>> exit) {
@@ -93,6 +95,7 @@ public final class ControllerUnderTest {
    */
   public static ControllerUnderTest loop(Action main) {
     var end = new AtomicReference<Optional<String>>(Optional.empty());
+    var thrown = new AtomicReference<Optional<Throwable>>(Optional.empty());
     var thread =
         new Thread(
             () -> {
@@ -100,21 +103,26 @@ public final class ControllerUnderTest {
                 main.run();
                 end.set(Optional.of("its loop returned"));
               } catch (Exception | Error e) {
+                thrown.set(Optional.of(e));
                 end.set(Optional.of("its loop threw " + e));
               }
             },
             "controller-under-test");
     thread.setDaemon(true);
     thread.start();
-    return new ControllerUnderTest(
-        null,
-        () -> {
-          thread.interrupt();
-          thread.join(TIME_TO_STOP.toMillis());
-          Preconditions.checkState(
-              !thread.isAlive(), "the controller's loop must exit when its thread is interrupted");
-        },
-        end::get);
+    var controller =
+        new ControllerUnderTest(
+            null,
+            () -> {
+              thread.interrupt();
+              thread.join(TIME_TO_STOP.toMillis());
+              Preconditions.checkState(
+                  !thread.isAlive(),
+                  "the controller's loop must exit when its thread is interrupted");
+            },
+            end::get);
+    controller.crash = thrown::get;
+    return controller;
   }
 
   /**
@@ -173,11 +181,18 @@ public final class ControllerUnderTest {
   void step() throws InterruptedException {
     try {
       Objects.requireNonNull(poll).run();
+      crash = Optional::empty;
     } catch (InterruptedException e) {
       throw e;
     } catch (Exception e) {
       lastException = "\nThe controller last threw " + e;
+      crash = () -> Optional.of(e);
     }
+  }
+
+  /** The exception that ended the controller's loop or its latest poll, if any. */
+  Optional<Throwable> crash() {
+    return crash.get();
   }
 
   Optional<String> exit() throws Exception {

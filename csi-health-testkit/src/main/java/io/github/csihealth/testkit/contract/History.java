@@ -138,6 +138,6 @@ record History(List<Step> steps) {
     for (int i = 0; i < steps.size(); i++) {
       text.append("\n  ").append(i + 1).append(". ").append(steps.get(i));
     }
-    return new AssertionError(text.toString());
+    return new AssertionError(text.toString(), violation.getCause());
   }
 }

@@ -102,6 +102,7 @@ final class HistoryPlayer {
   }
 
   private Violation withEvidence(Violation violation) throws IOException {
-    return violation.plus(environment.describeRejections() + controller.lastWords());
+    return violation.withEvidence(
+        environment.describeRejections() + controller.lastWords(), controller.crash());
   }
 }

@@ -1,5 +1,9 @@
 package io.github.csihealth.testkit.contract;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /** A broken rule. */
 final class Violation extends AssertionError {
   private static final long serialVersionUID = 1L;
@@ -37,7 +41,28 @@ final class Violation extends AssertionError {
     return symptom == Symptom.MISSING_WRITE;
   }
 
-  Violation plus(String evidence) {
-    return new Violation(rule, detail + evidence, symptom);
+  /** Returns a copy with more detail, whose cause is the controller's exception, if any. */
+  Violation withEvidence(String evidence, Optional<Throwable> crash) {
+    var violation = new Violation(rule, detail + evidence, symptom);
+    crash.ifPresent(violation::initCause);
+    return violation;
+  }
+
+  /** Whether the same exception, from the same code, kept the controller from working in both. */
+  boolean isSameCrashAs(Violation other) {
+    return describeCrash().isPresent() && describeCrash().equals(other.describeCrash());
+  }
+
+  private Optional<String> describeCrash() {
+    Throwable crash = getCause();
+    // An exception explains a write that is missing, but not one that is wrong.
+    if (crash == null || symptom == Symptom.WRONG_STATE) {
+      return Optional.empty();
+    }
+    List<StackTraceElement> controllerFrames =
+        Stream.of(crash.getStackTrace())
+            .takeWhile(frame -> !frame.getClassName().equals(ControllerUnderTest.class.getName()))
+            .toList();
+    return Optional.of(crash + " at " + controllerFrames);
   }
 }
