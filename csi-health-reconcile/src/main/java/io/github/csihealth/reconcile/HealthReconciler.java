@@ -83,7 +83,8 @@ public final class HealthReconciler {
    * @param now the time of the report
    * @param version the form to store. From v1.38 on, a healthy report gives {@code Healthy}, and an
    *     unknown one gives {@code Unknown} unless adverse conditions are stored. For v1.37 neither
-   *     is added, but a healthy report keeps a stored {@code Healthy}
+   *     is added, but a healthy report keeps a stored {@code Healthy}, and a wholly unknown one
+   *     keeps stored unknown conditions
    * @return the same instance as {@code stored} if there is nothing to write
    */
   public static VolumeHealthStatus reconcile(
