@@ -21,6 +21,7 @@ import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -173,6 +174,25 @@ class ReplacementEngineTest {
     assertThat(reconcile(DATA, request -> null).reason())
         .as("without a request")
         .isEqualTo(Reason.NOT_FAILED);
+  }
+
+  /** Admission webhooks learn of a dry run only from the URL. */
+  @Test
+  void aDeclinedReplacementSendsOnlyReadsAndDryRunsInTheUrl() {
+    engine = engine.beforeEachStep(step -> false);
+    var writes = new ArrayList<String>();
+    ReplacementStep step =
+        reconcile(
+            DATA,
+            request -> {
+              if (!request.method().equals("GET")) {
+                writes.add(request.path());
+              }
+              return api.send(request);
+            });
+
+    assertThat(step.kind()).isEqualTo(Kind.DECLINED);
+    assertThat(writes).containsExactly("/api/v1/namespaces/shop/pods/db-0/eviction?dryRun=All");
   }
 
   @Test

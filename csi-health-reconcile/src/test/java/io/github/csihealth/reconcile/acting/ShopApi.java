@@ -75,7 +75,8 @@ final class ShopApi implements RequestSender {
       }
       case "POST" -> {
         boolean isRunning = !stored.path("metadata").has("deletionTimestamp");
-        if (evictionStatus == 201 && isRunning && !request.body().contains("dryRun")) {
+        // An admission webhook may restart the pod unless the URL has the dry run.
+        if (evictionStatus == 201 && isRunning && !request.path().endsWith("?dryRun=All")) {
           shop.terminate(resource, name);
           writes.add("EVICT " + name);
         }

@@ -19,6 +19,7 @@ import java.util.function.Predicate;
  */
 public record ClusterRequests(String namespace, Function<Request, Response> sender) {
   private static final String VOLUMES = "/api/v1/persistentvolumes";
+  private static final String EVICTION_PERMISSION = "create on pods/eviction";
 
   /** A request that was rejected, or got no response. */
   static final class Failure extends RuntimeException {
@@ -89,16 +90,30 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
   }
 
   /** Evicts exactly this pod, with its own grace period. */
-  void evict(WorkloadPod pod, boolean isDryRun) {
+  void evict(WorkloadPod pod) {
+    send("POST", evictionPath(pod), eviction(pod).toString(), EVICTION_PERMISSION);
+  }
+
+  /**
+   * Checks that an eviction would succeed, and changes nothing. The API server reports a dry run to
+   * admission webhooks only if it is in the URL. The copy in the body is for whatever reads only
+   * the Eviction.
+   */
+  void dryRunEviction(WorkloadPod pod) {
+    ObjectNode eviction = eviction(pod);
+    eviction.withObject("/deleteOptions").putArray("dryRun").add("All");
+    send("POST", evictionPath(pod) + "?dryRun=All", eviction.toString(), EVICTION_PERMISSION);
+  }
+
+  private ObjectNode eviction(WorkloadPod pod) {
     ObjectNode eviction = object("policy/v1", "Eviction");
     eviction.putObject("metadata").put("namespace", namespace).put("name", pod.name());
-    ObjectNode options = eviction.putObject("deleteOptions");
-    options.putObject("preconditions").put("uid", pod.pod().uid());
-    if (isDryRun) {
-      options.putArray("dryRun").add("All");
-    }
-    String path = inNamespace("pods/" + escape(pod.name()) + "/eviction");
-    send("POST", path, eviction.toString(), "create on pods/eviction");
+    eviction.withObject("/deleteOptions/preconditions").put("uid", pod.pod().uid());
+    return eviction;
+  }
+
+  private String evictionPath(WorkloadPod pod) {
+    return inNamespace("pods/" + escape(pod.name()) + "/eviction");
   }
 
   private JsonNode get(String path, String permission) {

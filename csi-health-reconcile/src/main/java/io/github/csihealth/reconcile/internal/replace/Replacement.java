@@ -236,7 +236,7 @@ public record Replacement(
     WorkloadPod pod = pods.toEvict().get(0);
     try {
       String message = "Pod %s uses the PVC, and is evicted".formatted(pod.name());
-      return take(step(Kind.EVICTING_POD, message, volume), () -> api.evict(pod, false));
+      return take(step(Kind.EVICTING_POD, message, volume), () -> api.evict(pod));
     } catch (Failure e) {
       return blocked(
           rejection("The eviction of pod %s was rejected, and is retried".formatted(pod.name()), e),
@@ -316,7 +316,7 @@ public record Replacement(
   private Optional<Decision> objectionToEvictions(ClaimPods pods) {
     for (WorkloadPod pod : pods.toEvict()) {
       try {
-        api.evict(pod, true);
+        api.dryRunEviction(pod);
       } catch (Failure e) {
         return Optional.of(
             rejection(

@@ -169,7 +169,7 @@ class RemediatorTest {
         .or(ApiRequest.matching("create", "persistentvolumeclaims", ""))
         .or(ApiRequest.matching("update", "persistentvolumes", ""))
         .or(ApiRequest.matching("delete", ApiRequest.ANY, ""))
-        .or(EVICTION.and(eviction -> !eviction.body().contains("dryRun")))
+        .or(EVICTION.and(eviction -> !eviction.query().contains("dryRun=All")))
         .test(request);
   }
 
