@@ -69,6 +69,10 @@ abstract class ControllerFixture {
         .toList();
   }
 
+  static String ofOtherVolume(String object) {
+    return object.replace("orders", "media").replace("pv-1", "pv-2").replace("vol-1", "vol-2");
+  }
+
   static JsonNode json(String text) {
     try {
       return new JsonMapper().readTree(text);

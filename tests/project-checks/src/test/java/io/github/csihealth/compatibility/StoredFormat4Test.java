@@ -114,10 +114,6 @@ class StoredFormat4Test extends ControllerFixture {
     return view;
   }
 
-  private static String ofOtherVolume(String object) {
-    return object.replace("orders", "media").replace("pv-1", "pv-2").replace("vol-1", "vol-2");
-  }
-
   @ParameterizedTest
   @CsvSource({
     "PT1M, 2026-01-02T03:05:35Z, 2026-01-02T03:04:05Z",
