@@ -70,15 +70,13 @@
 
     <!-- What the published modules stand on. -->
     <grpc.version>1.83.1</grpc.version>
-    <!-- The newest generator whose Linux binary is served; it is older than the runtime by design. -->
-    <protoc-gen-grpc-java.version>1.83.0</protoc-gen-grpc-java.version>
     <!-- The line that grpc brings: code generated for it loads on every runtime from there on. -->
     <protobuf.version>3.25.9</protobuf.version>
     <jackson.version>2.23.0</jackson.version>
     <guava.version>33.8.0-jre</guava.version>
     <j2objc-annotations.version>3.1</j2objc-annotations.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
     <error-prone.version>2.42.0</error-prone.version>
@@ -90,14 +88,14 @@
     <fabric8.version>8.0.0</fabric8.version>
     <official-client.version>27.0.1</official-client.version>
     <micrometer.version>1.18.0</micrometer.version>
-    <okhttp.version>5.5.0</okhttp.version>
+    <okhttp.version>5.5.1</okhttp.version>
 
     <!-- What tests and the testkit stand on. -->
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <!-- 1.10 prints a notice into every user's test log. -->
     <jqwik.version>1.9.3</jqwik.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
 
     <!-- What only the examples stand on. -->
     <commons-compress.version>1.28.0</commons-compress.version>
@@ -547,7 +545,7 @@
                 </includeModules>
                 <accessModifier>protected</accessModifier>
                 <excludes>
-                  <!-- Not exported. -->
+                  <!-- Not API. -->
                   <exclude>io.github.csihealth.csi.internal</exclude>
                   <exclude>io.github.csihealth.csi.mount.internal</exclude>
                   <exclude>io.github.csihealth.reconcile.internal</exclude>
@@ -674,7 +672,7 @@
             <skipITs>${skipTests}</skipITs>
           </configuration>
         </plugin>
-        <!-- Mutation testing is no part of the build. .ci/nightly runs the command in CONTRIBUTING.md. -->
+        <!-- Mutation testing is no part of the build. ".ci/nightly mutations" runs it. -->
         <plugin>
           <groupId>org.pitest</groupId>
           <artifactId>pitest-maven</artifactId>

@@ -2,7 +2,8 @@
 version: 2
 updates:
   - package-ecosystem: maven
-    directory: /
+    # The templates and the tests that use them are not modules of the build.
+    directories: [/, /examples/standalone/*, /tests/consumers/on-a-cluster]
     schedule:
       interval: weekly
     groups:
@@ -12,6 +13,9 @@ updates:
       plugins:
         patterns: ["*-maven-plugin", "org.apache.maven.plugins:*"]
     ignore:
+      # .ci/release sets our own version.
+      - dependency-name: io.github.csihealth:*
+      - dependency-name: example:*
       # Code generated for 3.25 loads on every later runtime. The other way round it does not.
       - dependency-name: com.google.protobuf:*
         versions: [">=3.26"]
@@ -19,7 +23,7 @@ updates:
       - dependency-name: net.jqwik:*
         versions: [">=1.10"]
       # The testkit works with 5.11 and later, and with 6, because it is built with 5.
-      - dependency-name: org.junit:junit-bom
+      - dependency-name: org.junit*
         versions: [">=6"]
       # These need Java 21 to run, and the build works with 17.
       - dependency-name: com.google.errorprone:error_prone_core

@@ -22,11 +22,11 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- The version that fabric8 brings. Otherwise the testkit's would replace it, also at runtime. -->
+      <!-- One current Netty for fabric8 and the testkit. Otherwise the testkit's would win, also at runtime. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
-        <version>4.2.18.Final</version>
+        <version>4.2.22.Final</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -69,7 +69,7 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <version>5.14.4</version>
+      <version>5.14.5</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
