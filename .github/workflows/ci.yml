@@ -11,8 +11,29 @@ permissions:
   contents: read
 
 jobs:
+  # What a contributor runs. It needs neither root nor Go, and skips the tests on real servers.
+  verify:
+    name: verify on Java ${{ matrix.java }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        java: [17, 25]
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - run: mvn -B verify
+
   check:
     name: ${{ matrix.script }}
+    needs: verify
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 90 }}
     strategy:
