@@ -1,6 +1,9 @@
 package io.github.csihealth.model;
 
-/** An access mode of a PersistentVolume, which says how it may be mounted. */
+/**
+ * An access mode of a PersistentVolume, which says how it may be mounted. Later versions may add
+ * modes.
+ */
 public enum AccessMode {
   /** Read-write by a single node. */
   READ_WRITE_ONCE("ReadWriteOnce"),

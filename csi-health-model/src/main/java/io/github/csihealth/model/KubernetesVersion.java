@@ -2,7 +2,7 @@ package io.github.csihealth.model;
 
 /**
  * The Kubernetes versions whose health APIs differ. You need a version only to write health,
- * because the parsers read all of them.
+ * because the parsers read all of them. Later versions may add constants.
  */
 @Alpha("the health API is alpha in Kubernetes v1.37 and v1.38")
 public enum KubernetesVersion {

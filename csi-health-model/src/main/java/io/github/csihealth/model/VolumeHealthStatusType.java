@@ -2,7 +2,7 @@ package io.github.csihealth.model;
 
 /**
  * The severity of a volume's condition. The constants are ordered from most to least severe, with
- * {@link #UNKNOWN} last.
+ * {@link #UNKNOWN} last. Later versions may add statuses.
  */
 @Alpha("the list of statuses is alpha in Kubernetes v1.37 and CSI v1.14")
 public enum VolumeHealthStatusType {

@@ -2,7 +2,7 @@ package io.github.csihealth.model;
 
 /**
  * The volume mode of a PersistentVolume, which says whether it is used as a file system or as a
- * block device.
+ * block device. Later versions may add modes.
  */
 public enum VolumeMode {
   /** The volume is mounted as a file system. This is the default in Kubernetes. */

@@ -17,7 +17,7 @@ public final class ClusterSnapshot {
 
   /**
    * The kinds of Kubernetes object that a {@link ClusterView} and its decisions use, in the order
-   * in which to list them for a snapshot.
+   * in which to list them for a snapshot. Later versions may add kinds.
    */
   public enum Resource {
     /** The heartbeats: Leases with the label {@link Heartbeat#LABEL}. */

@@ -64,8 +64,8 @@
  *
  * <h2>Compatibility</h2>
  *
- * <p>Later versions may add constants to enums and components to records. Write a {@code default}
- * in each {@code switch} over an enum, and do not use record patterns.
+ * <p>Later versions may add components to records, so do not use record patterns. An enum gains
+ * constants only if its Javadoc says so; write a {@code default} in a {@code switch} over those.
  */
 @NullMarked
 package io.github.csihealth.reconcile;

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * The metrics of a {@link HealthMonitor}, with their Prometheus names. To expose them with
  * Micrometer, use {@link HealthMetrics}. With another library, use {@link HealthMonitor#metrics}
- * and {@link HealthMonitor#onObservation}.
+ * and {@link HealthMonitor#onObservation}. Later versions may add metrics.
  */
 public enum Metric {
   /** A gauge that is always 1, with the version as a label. */

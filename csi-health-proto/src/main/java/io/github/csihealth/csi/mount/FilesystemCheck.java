@@ -40,12 +40,11 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
   private static final boolean TABLE_SHOWS_SHUTDOWN =
       System.getProperty("os.version", "").matches("(6\\.(1[5-9]|[2-9]\\d)|[7-9]|\\d\\d)\\b.*");
 
-  /** A constant of {@link MountFault} would break the exhaustive switches of its users. */
   private static final VolumeHealthReport REPLACED =
       VolumeHealthReport.of(
           new VolumeHealthCondition(
               VolumeHealthStatusType.DEGRADED,
-              "MountSourceReplaced",
+              MountReasons.SOURCE_REPLACED,
               "the mounted file was replaced or deleted; the mount keeps its old content"));
 
   static int typeOf(Path path) throws IOException {

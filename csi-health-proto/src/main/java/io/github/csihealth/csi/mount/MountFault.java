@@ -9,10 +9,9 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
 
 /**
- * The conditions that {@link MountHealth} reports. Their reasons are stable, and later versions may
- * add constants. The reason {@code MountSourceReplaced}, for a bind-mounted file that was replaced
- * or deleted, has no constant. No condition has the status {@code DataLoss}, because a node cannot
- * know which data the backend still has.
+ * The conditions that {@link MountHealth} reports. Their reasons are stable. This enum never gains
+ * a constant, so further reasons are in {@link MountReasons}. No condition has the status {@code
+ * DataLoss}, because a node cannot know which data the backend still has.
  */
 public enum MountFault {
   /** The directory exists, but nothing is mounted on it, or only the node's staging directory. */

@@ -10,7 +10,8 @@
  *
  * <ul>
  *   <li>{@link io.github.csihealth.csi.mount.MountFault} lists the faults that the checks report,
- *       with their reasons.
+ *       with their reasons. {@link io.github.csihealth.csi.mount.MountReasons} has the reasons
+ *       without such a constant.
  *   <li>{@link io.github.csihealth.csi.mount.VolumeAccess} declares whether a volume should be
  *       writable.
  *   <li>{@link io.github.csihealth.csi.mount.MountInspection} and {@link

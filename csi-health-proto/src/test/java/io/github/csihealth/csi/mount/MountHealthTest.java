@@ -327,6 +327,9 @@ class MountHealthTest {
       String status = report.worst().map(VolumeHealthCondition::statusText).orElse("Unknown");
       assertThat(manual).contains("| `%s` | %s |".formatted(reason(report), status));
     }
+    assertThat(MountReasons.all())
+        .contains("MountMissing", "MountSourceReplaced")
+        .allMatch(reason -> manual.contains("| `" + reason + "` |"));
   }
 
   private String request(Object publishPath, Object stagingPath) {

@@ -5,6 +5,7 @@ import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -13,6 +14,23 @@ final class ApiList {
 
   private static final Pattern HEADER =
       Pattern.compile("(?<type>.+?)(?:\\((?<components>.*)\\))?(?: : (?<supertypes>.+))?");
+
+  /** The enums that may gain constants, as docs/compatibility.md promises. */
+  static final Set<String> OPEN_ENUMS =
+      Set.of(
+          "AccessMode",
+          "HealthPlace",
+          "KubernetesVersion",
+          "StorageHealthStatusType",
+          "VolumeHealthStatusType",
+          "VolumeMode",
+          "ClusterSnapshot.Resource",
+          "Decision.Reason",
+          "Plan.Reason",
+          "ReplacementStep.Kind",
+          "Metric",
+          "MonitorException.Reason",
+          "ContractRule");
 
   /** What callers rely on, by type. */
   private final SetMultimap<String, String> members = LinkedHashMultimap.create();
@@ -41,8 +59,17 @@ final class ApiList {
           .forEach(member -> changes.add(type + " has lost " + member));
       Sets.difference(after.abstractMethods.get(type), before.abstractMethods.get(type))
           .forEach(method -> changes.add(type + " has a new abstract method " + method));
+      if (isClosedEnum(type)) {
+        Sets.difference(after.members.get(type), before.members.get(type)).stream()
+            .filter(member -> member.matches("[A-Z][A-Z0-9_]*"))
+            .forEach(constant -> changes.add(type + " is closed, but has gained " + constant));
+      }
     }
     return changes;
+  }
+
+  private static boolean isClosedEnum(String type) {
+    return type.contains("enum ") && !OPEN_ENUMS.contains(type.replaceFirst("^[^A-Z]+", ""));
   }
 
   private String addType(String line) {

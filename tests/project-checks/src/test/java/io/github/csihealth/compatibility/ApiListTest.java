@@ -2,7 +2,12 @@ package io.github.csihealth.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.ProjectFiles;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,6 +25,12 @@ class ApiListTest {
         abstract Disk get()
         void close()
 
+      enum a.Side
+        LEFT
+
+      enum a.Plan.Reason
+        BUSY
+
       class a.Empty
       """;
 
@@ -35,6 +46,8 @@ class ApiListTest {
           Map<K, V>        | Closeable, Map<K, V>
           a.Empty          | a.Empty : Closeable
           abstract Disk    | Disk
+          BUSY             | BUSY;  LATE
+          LEFT             | LEFT;  static Side parse(String text)
           void close()     | void close();  void open()
           a.Empty          | a.Empty;interface a.New;  abstract void run()
           uid) : Map<K, V> | uid, int size) : Map<K, V>;  new Disk(String name, String uid)
@@ -50,6 +63,7 @@ class ApiListTest {
           """
           class a.Empty    | ''                  | a.Empty has lost its declaration
           interface        | sealed interface    | a.Source has lost its declaration
+          LEFT             | LEFT;  RIGHT        | a.Side is closed, but has gained RIGHT
           static Disk      | Disk                | lost static Disk parse(String)
           String json      | Path json           | lost static Disk parse(String)
           close()          | close() throws X    | lost void close()
@@ -60,6 +74,14 @@ class ApiListTest {
           """)
   void breakingChangesAreNamed(String before, String after, String message) {
     assertThat(changes(before, after)).anyMatch(change -> change.endsWith(message));
+  }
+
+  @Test
+  void theManualListsExactlyTheOpenEnums() throws IOException {
+    String manual = Files.readString(ProjectFiles.ROOT.resolve("docs/compatibility.md"));
+    String table = manual.substring(manual.indexOf("| Open enums |")).split("\n\n", 2)[0];
+    assertThat(Pattern.compile("`(.+?)`").matcher(table).results().map(name -> name.group(1)))
+        .containsExactlyInAnyOrderElementsOf(ApiList.OPEN_ENUMS);
   }
 
   /** A semicolon stands for a line break. */

@@ -8,6 +8,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import io.github.csihealth.csi.mount.MountEntry;
 import io.github.csihealth.csi.mount.MountFault;
+import io.github.csihealth.csi.mount.MountReasons;
 import io.github.csihealth.examples.monitor.node.discovery.NodeVolume;
 import io.github.csihealth.examples.monitor.node.discovery.PodMounts.Use;
 import io.github.csihealth.examples.monitor.node.lease.AgentReason;
@@ -41,9 +42,7 @@ public record PodView(
   /** The reasons that this class can report. */
   public static final Set<String> REASONS =
       Streams.concat(
-              Stream.of(MountFault.values()).map(MountFault::reason),
-              Stream.of("MountSourceReplaced"),
-              Stream.of(AgentReason.values()).map(AgentReason::reason))
+              MountReasons.all().stream(), Stream.of(AgentReason.values()).map(AgentReason::reason))
           .collect(ImmutableSet.toImmutableSet());
 
   private static final String LOST_WRITES =

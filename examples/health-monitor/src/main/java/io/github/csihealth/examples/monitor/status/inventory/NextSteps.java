@@ -2,6 +2,7 @@ package io.github.csihealth.examples.monitor.status.inventory;
 
 import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.csi.mount.MountFault;
+import io.github.csihealth.csi.mount.MountReasons;
 import io.github.csihealth.examples.monitor.node.lease.AgentReason;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -24,7 +25,7 @@ public final class NextSteps {
               AgentReason.UNMOUNT_STUCK.reason(),
               "Read the logs of the kubelet and the driver's node plugin, and restore the backend or unmount the volume by force.")
           .put(
-              "MountSourceReplaced",
+              MountReasons.SOURCE_REPLACED,
               "Restart the container if it needs the new content. A subPath never receives updates.")
           .put(
               "VolumeNotFound",
