@@ -70,6 +70,7 @@
 
     <!-- What the published modules stand on. -->
     <grpc.version>1.83.1</grpc.version>
+    <protoc-gen-grpc-java.version>${grpc.version}</protoc-gen-grpc-java.version>
     <!-- The line that grpc brings: code generated for it loads on every runtime from there on. -->
     <protobuf.version>3.25.9</protobuf.version>
     <jackson.version>2.23.0</jackson.version>

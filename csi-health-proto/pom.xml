@@ -90,7 +90,7 @@
             <binaryMavenPlugin>
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${grpc.version}</version>
+              <version>${protoc-gen-grpc-java.version}</version>
               <!-- No javax.annotation.Generated: it would be one more dependency. -->
               <options>@generated=omit</options>
             </binaryMavenPlugin>
