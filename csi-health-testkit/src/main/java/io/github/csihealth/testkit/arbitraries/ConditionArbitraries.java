@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.arbitraries;
 
+import com.google.common.collect.Lists;
 import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.StorageHealthCondition;
@@ -18,94 +19,131 @@ import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Generates conditions and lists of them. Values are valid or invalid by construction, so shrinking
  * cannot change that.
  *
- * @param templates conditions with a status and modes, but no texts
- * @param withEachStatus copies a condition once for each recognized status
- * @param unknown creates a condition with this unrecognized status
+ * @param templates conditions with a recognized status and modes, but no texts
+ * @param unknown creates a condition with this unrecognized status; {@code Unknown} if it is empty
+ * @param unknownTemplates conditions without texts that a driver may send, and that are not known
  */
 record ConditionArbitraries<C extends HealthCondition<C>>(
+    Class<C> type,
     TextLimit limits,
     Arbitrary<C> templates,
-    Function<C, List<C>> withEachStatus,
-    Function<String, C> unknown) {
+    Function<String, C> unknown,
+    List<C> unknownTemplates) {
 
   static final int MAX_SIZE = 16;
 
+  /** {@link ResponseArbitraries} sends a numeric status as that enum number. */
+  private static final List<String> UNRECOGNIZED = List.of("Melted", "0", "4", "-1");
+
   static ConditionArbitraries<VolumeHealthCondition> volume(TextLimit limits) {
-    var statuses =
-        List.of(
-            VolumeHealthStatusType.DEGRADED,
-            VolumeHealthStatusType.INACCESSIBLE,
-            VolumeHealthStatusType.DATA_LOSS);
-    return new ConditionArbitraries<VolumeHealthCondition>(
+    List<VolumeHealthCondition> templates =
+        Lists.reverse(known(VolumeHealthStatusType.UNKNOWN)).stream()
+            .map(status -> new VolumeHealthCondition(status, "", ""))
+            .toList();
+    Function<String, VolumeHealthCondition> unknown =
+        text -> new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "Unplugged", "", text);
+    return new ConditionArbitraries<>(
+        VolumeHealthCondition.class,
         limits,
-        Arbitraries.of(statuses).map(status -> new VolumeHealthCondition(status, "", "")),
-        c ->
-            statuses.stream()
-                .map(status -> new VolumeHealthCondition(status, c.reason(), c.message()))
-                .toList(),
-        text -> new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "Unplugged", "", text));
+        Arbitraries.of(templates),
+        unknown,
+        UNRECOGNIZED.stream().map(unknown).toList());
   }
 
   static ConditionArbitraries<StorageHealthCondition> storage(TextLimit limits) {
-    var statuses =
-        List.of(
-            StorageHealthStatusType.STORAGE_DEGRADED, StorageHealthStatusType.STORAGE_UNREACHABLE);
-    return new ConditionArbitraries<StorageHealthCondition>(
-        limits,
-        Arbitraries.of(statuses.stream().flatMap(status -> withModes(status, limits)).toList()),
-        c ->
-            statuses.stream()
-                .map(
-                    status ->
-                        new StorageHealthCondition(
-                            status, c.reason(), c.message(), c.accessMode(), c.volumeMode(), null))
-                .toList(),
+    List<StorageHealthCondition> templates =
+        Lists.reverse(known(StorageHealthStatusType.UNKNOWN)).stream()
+            .flatMap(status -> withModes(status, limits))
+            .toList();
+    Function<String, StorageHealthCondition> unknown =
         text ->
             new StorageHealthCondition(
-                StorageHealthStatusType.UNKNOWN, "Unplugged", "", null, null, null, text));
+                StorageHealthStatusType.UNKNOWN, "Unplugged", "", null, null, null, text);
+    // A known status with a newer mode is unknown too.
+    Stream<StorageHealthCondition> withUnknownParts =
+        Stream.of(
+            scoped(StorageHealthStatusType.UNKNOWN, AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK),
+            scoped(StorageHealthStatusType.STORAGE_DEGRADED, AccessMode.UNKNOWN, VolumeMode.BLOCK),
+            scoped(
+                StorageHealthStatusType.STORAGE_UNREACHABLE,
+                AccessMode.READ_WRITE_ONCE,
+                VolumeMode.UNKNOWN));
+    return new ConditionArbitraries<>(
+        StorageHealthCondition.class,
+        limits,
+        Arbitraries.of(templates),
+        unknown,
+        Stream.concat(UNRECOGNIZED.stream().limit(2).map(unknown), withUnknownParts).toList());
+  }
+
+  private static <E extends Enum<E>> List<E> known(E unknown) {
+    return List.copyOf(EnumSet.complementOf(EnumSet.of(unknown)));
   }
 
   /** Half have no modes. CSI has both modes or neither; Kubernetes also allows just one. */
   private static Stream<StorageHealthCondition> withModes(
       StorageHealthStatusType status, TextLimit limits) {
     var scoped = new ArrayList<StorageHealthCondition>();
-    for (AccessMode access : EnumSet.complementOf(EnumSet.of(AccessMode.UNKNOWN))) {
-      for (VolumeMode mode : List.of(VolumeMode.FILESYSTEM, VolumeMode.BLOCK)) {
-        scoped.add(new StorageHealthCondition(status, "", "", access, mode, null));
-      }
+    for (AccessMode access : known(AccessMode.UNKNOWN)) {
+      known(VolumeMode.UNKNOWN).forEach(mode -> scoped.add(scoped(status, access, mode)));
     }
     if (limits == TextLimit.KUBERNETES) {
-      scoped.add(
-          new StorageHealthCondition(status, "", "", AccessMode.READ_WRITE_MANY, null, null));
-      scoped.add(new StorageHealthCondition(status, "", "", null, VolumeMode.BLOCK, null));
+      known(AccessMode.UNKNOWN).forEach(access -> scoped.add(scoped(status, access, null)));
+      known(VolumeMode.UNKNOWN).forEach(mode -> scoped.add(scoped(status, null, mode)));
     }
-    return scoped.stream()
-        .flatMap(condition -> Stream.of(new StorageHealthCondition(status, "", ""), condition));
+    return scoped.stream().flatMap(condition -> Stream.of(scoped(status, null, null), condition));
+  }
+
+  private static StorageHealthCondition scoped(
+      StorageHealthStatusType status, @Nullable AccessMode access, @Nullable VolumeMode mode) {
+    return new StorageHealthCondition(status, "", "", access, mode, null);
   }
 
   Arbitrary<C> valid() {
-    return withTexts(limits.reasons(), limits.messages());
+    return withTexts(templates, limits.reasons(), limits.messages());
   }
 
   Arbitrary<C> invalid() {
     return Arbitraries.oneOf(
         List.of(
-            withTexts(limits.invalidReasons(), limits.messages()),
-            withTexts(limits.reasons(), limits.invalidMessages()),
-            unrecognized()));
+            withTexts(templates, limits.invalidReasons(), limits.messages()),
+            withTexts(templates, limits.reasons(), limits.invalidMessages()),
+            Arbitraries.of(UNRECOGNIZED).map(unknown)));
   }
 
-  /** {@link ResponseArbitraries} sends a numeric status as that enum number. */
-  Arbitrary<C> unrecognized() {
-    return Arbitraries.of("Melted", "0", "4", "-1").map(unknown);
+  /**
+   * The conditions of a wholly unknown report: those of a failed check, or one or two that a newer
+   * driver sends.
+   */
+  Arbitrary<List<C>> unknownLists() {
+    Arbitrary<C> newer =
+        withTexts(
+            Arbitraries.of(unknownTemplates),
+            Arbitraries.of("Unplugged", "Migrating"),
+            limits.messages());
+    return Arbitraries.frequencyOf(
+        Tuple.of(1, Arbitraries.just(List.of(unknown.apply("").with("HealthUnknown", "")))),
+        Tuple.of(2, newer.list().ofMinSize(1).ofMaxSize(2).map(ConditionArbitraries::distinct)));
   }
 
-  private Arbitrary<C> withTexts(Arbitrary<String> reasons, Arbitrary<String> messages) {
+  /** One or two conditions with the status {@code Unknown}, as Kubernetes v1.38 stores them. */
+  Arbitrary<List<C>> storedUnknownLists() {
+    Arbitrary<String> reasons = Arbitraries.of("HealthUnknown", "Unplugged", "Migrating");
+    return withTexts(Arbitraries.just(unknown.apply("")), reasons, limits.messages())
+        .list()
+        .ofMinSize(1)
+        .ofMaxSize(2)
+        .map(ConditionArbitraries::distinct);
+  }
+
+  private static <C extends HealthCondition<C>> Arbitrary<C> withTexts(
+      Arbitrary<C> templates, Arbitrary<String> reasons, Arbitrary<String> messages) {
     return Combinators.combine(templates, reasons, messages)
         .as((template, reason, message) -> template.with(reason, message))
         .withoutEdgeCases();
@@ -113,8 +151,12 @@ record ConditionArbitraries<C extends HealthCondition<C>>(
 
   Arbitrary<List<C>> lists() {
     Arbitrary<Integer> sizes =
-        Arbitraries.frequency(
-            Tuple.of(2, 0), Tuple.of(3, 1), Tuple.of(3, 2), Tuple.of(3, 3), Tuple.of(1, MAX_SIZE));
+        Arbitraries.frequencyOf(
+            Tuple.of(4, Arbitraries.just(0)),
+            Tuple.of(13, Arbitraries.of(1, 2, 3)),
+            Tuple.of(1, Arbitraries.integers().between(4, MAX_SIZE - 2)),
+            Tuple.of(2, Arbitraries.just(MAX_SIZE - 1)),
+            Tuple.of(3, Arbitraries.just(MAX_SIZE)));
     return Combinators.combine(sizes, few(3)).as(this::resize).withoutEdgeCases();
   }
 

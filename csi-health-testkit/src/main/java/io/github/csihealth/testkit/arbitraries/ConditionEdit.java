@@ -1,9 +1,13 @@
 package io.github.csihealth.testkit.arbitraries;
 
+import static io.github.csihealth.testkit.arbitraries.ConditionArbitraries.MAX_SIZE;
+
+import com.google.common.base.Ascii;
 import io.github.csihealth.model.HealthCondition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -14,81 +18,128 @@ import net.jqwik.api.Tuple;
  * independently.
  *
  * @param position selects the condition to change
+ * @param choice selects the new value of the field
  * @param other the condition to add, or the source of a new message
+ * @param unknown the conditions of a wholly unknown report
  */
 record ConditionEdit<C extends HealthCondition<C>>(
-    ConditionArbitraries<C> conditions, Kind kind, int position, C other, C unknown) {
+    Kind kind, ConditionField<C> field, int position, int choice, C other, List<C> unknown) {
 
+  /** An edit shrinks toward the first kind. */
   enum Kind {
-    EQUAL,
-    HEALTHY,
-    MESSAGE,
-    STATUS,
-    ADD,
-    REMOVE,
-    REORDER,
-    UNKNOWN
+    EQUAL(3),
+    HEALTHY(3),
+    REMOVE(3),
+    /** Its weight is per field. */
+    FIELD(3),
+    MESSAGE(2),
+    CASE_OF_REASON(2),
+    REORDER(3),
+    UNKNOWN(4),
+    ADD(5),
+    ADD_UNKNOWN(2),
+    ADD_AND_MESSAGE(2),
+    REPLACE_ALL(1),
+    ADD_BEYOND_THE_LIMIT(1);
+
+    private final int weight;
+
+    Kind(int weight) {
+      this.weight = weight;
+    }
   }
 
   static <C extends HealthCondition<C>> Arbitrary<ConditionEdit<C>> any(
       ConditionArbitraries<C> conditions) {
-    Arbitrary<Kind> kinds =
-        Arbitraries.frequency(
-            Tuple.of(2, Kind.EQUAL),
-            Tuple.of(2, Kind.HEALTHY),
-            Tuple.of(5, Kind.MESSAGE),
-            Tuple.of(3, Kind.STATUS),
-            Tuple.of(3, Kind.ADD),
-            Tuple.of(3, Kind.REMOVE),
-            Tuple.of(4, Kind.REORDER),
-            Tuple.of(2, Kind.UNKNOWN));
+    List<ConditionField<C>> fields = ConditionField.allOf(conditions.type());
+    var kinds = new ArrayList<Tuple.Tuple2<Integer, Kind>>();
+    for (Kind kind : Kind.values()) {
+      kinds.add(Tuple.of(kind == Kind.FIELD ? kind.weight * fields.size() : kind.weight, kind));
+    }
     return Combinators.combine(
-            kinds,
-            Arbitraries.integers().between(0, ConditionArbitraries.MAX_SIZE - 1),
+            Arbitraries.frequency(kinds),
+            Arbitraries.of(fields),
+            Arbitraries.integers().between(0, MAX_SIZE - 1),
+            Arbitraries.of(0, 1, 2, 3),
             conditions.valid(),
-            conditions.unrecognized())
-        .as(
-            (kind, position, other, unknown) ->
-                new ConditionEdit<C>(conditions, kind, position, other, unknown))
+            conditions.unknownLists())
+        .as(ConditionEdit<C>::new)
         .withoutEdgeCases();
   }
 
-  /** Changes the recognized conditions. They stay equal if the result would be invalid. */
+  /** Returns what a driver reports after these conditions were stored. No key occurs twice. */
   List<C> from(List<C> stored) {
     var next = new ArrayList<>(stored.stream().filter(C::isKnown).toList());
     if (kind == Kind.UNKNOWN) {
-      return List.of(unknown);
+      return unknown;
     }
     if (next.isEmpty()) {
-      return kind == Kind.EQUAL || kind == Kind.HEALTHY ? List.of() : List.of(other);
+      return switch (kind) {
+        case EQUAL, REORDER -> stored;
+        case HEALTHY, REMOVE -> List.of();
+        case ADD_UNKNOWN, MESSAGE -> unknown;
+        default -> List.of(other);
+      };
     }
     int index = position % next.size();
-    C old = next.get(index);
     switch (kind) {
+      case EQUAL, UNKNOWN -> {}
       case HEALTHY -> next.clear();
-      case MESSAGE -> next.set(index, old.with(old.reason(), messageOtherThan(old.message())));
-      case STATUS -> {
-        List<C> free =
-            conditions.withEachStatus().apply(old).stream().filter(c -> isNew(c, stored)).toList();
-        next.set(index, free.isEmpty() ? old : free.get(position % free.size()));
+      case REMOVE -> next.remove(index);
+      case FIELD -> replace(next, index, field.variantsOf(next.get(index)));
+      case MESSAGE -> edit(next, index, this::withOtherMessage);
+      case CASE_OF_REASON -> edit(next, index, ConditionEdit::withReasonInOtherCase);
+      case REORDER -> Collections.swap(next, index, (index + 1) % next.size());
+      case ADD -> add(next);
+      case ADD_UNKNOWN -> next.add(index, unknown.get(0).with("Unplugged", ""));
+      case ADD_AND_MESSAGE -> {
+        edit(next, index, this::withOtherMessage);
+        add(next);
       }
-      case ADD -> {
-        if (next.size() < ConditionArbitraries.MAX_SIZE && isNew(other, stored)) {
-          next.add(position % (next.size() + 1), other);
+      case REPLACE_ALL -> {
+        next.clear();
+        add(next);
+      }
+      case ADD_BEYOND_THE_LIMIT -> {
+        while (next.size() <= MAX_SIZE) {
+          add(next);
         }
       }
-      case REMOVE -> next.remove(index);
-      case REORDER -> Collections.swap(next, index, (index + 1) % next.size());
-      case EQUAL, UNKNOWN -> {}
     }
     return List.copyOf(next);
   }
 
-  private String messageOtherThan(String old) {
-    return other.message().equals(old) ? "rebuilding" : other.message();
+  private void edit(List<C> conditions, int index, UnaryOperator<C> change) {
+    replace(conditions, index, List.of(change.apply(conditions.get(index))));
   }
 
-  private boolean isNew(C condition, List<C> stored) {
-    return stored.stream().noneMatch(c -> c.compareTo(condition) == 0);
+  /** Replaces a condition with one of the candidates, unless each has the key of another. */
+  private void replace(List<C> conditions, int index, List<C> candidates) {
+    C old = conditions.remove(index);
+    List<C> free = candidates.stream().filter(each -> isNew(each, conditions)).toList();
+    conditions.add(index, free.isEmpty() ? old : free.get(choice % free.size()));
+  }
+
+  private void add(List<C> conditions) {
+    C added = other;
+    for (int i = 0; !isNew(added, conditions); i++) {
+      added = other.with("Disk" + i, other.message());
+    }
+    conditions.add(position % (conditions.size() + 1), added);
+  }
+
+  private C withOtherMessage(C condition) {
+    boolean isSame = other.message().equals(condition.message());
+    return condition.with(condition.reason(), isSame ? "rebuilding" : other.message());
+  }
+
+  private static <C extends HealthCondition<C>> C withReasonInOtherCase(C condition) {
+    String upper = Ascii.toUpperCase(condition.reason());
+    String reason = upper.equals(condition.reason()) ? Ascii.toLowerCase(upper) : upper;
+    return condition.with(reason, condition.message());
+  }
+
+  private boolean isNew(C condition, List<C> conditions) {
+    return conditions.stream().noneMatch(each -> each.compareTo(condition) == 0);
   }
 }

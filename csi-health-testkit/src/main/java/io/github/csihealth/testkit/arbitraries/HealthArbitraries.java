@@ -29,7 +29,7 @@ import net.jqwik.api.Tuple;
  * <pre>{@code
  * @Property
  * void repeatingAReportChangesNothing(
- *     @ForAll VolumeHealthStatus stored, @ForAll VolumeHealthReport report) {
+ *     @ForAll VolumeHealthStatus stored, @ForAll @WithFailedChecks VolumeHealthReport report) {
  *   Instant now = Instant.parse("2026-01-01T00:00:00Z");
  *   // Call your own reconciler here.
  *   VolumeHealthStatus once = HealthReconciler.reconcile(stored, report, now);
@@ -66,9 +66,14 @@ import net.jqwik.api.Tuple;
  * except that one in six reports and {@code VolumeHealth} messages is built from invalid
  * conditions. Valid values stay valid while they shrink, and invalid ones stay invalid.
  *
- * <p>Boundary cases, such as 16 conditions or texts at their size limit, are frequent. Transition
- * times are at most about a day before 2026-01-01T00:00:00Z, so use that time or a later one as the
- * current time.
+ * <p>A report is partly unknown only if you add {@link WithFailedChecks}. Use it wherever your code
+ * can get the reports of a poller or of {@link VolumeHealthReport#combine}.
+ *
+ * <p>Boundary cases, such as 16 conditions or texts at their size limit, are frequent. Every field
+ * that is optional in the API is sometimes missing, so a transition time can be null. Otherwise it
+ * is at most a day before 2026-01-01T00:00:00Z, so use that time or a later one as the current
+ * time. Generated JSON also varies as it does between writers, for example in the order of
+ * conditions.
  */
 public final class HealthArbitraries {
 
@@ -89,17 +94,26 @@ public final class HealthArbitraries {
    * stored status. With {@link Invalid}, the reported conditions are invalid and unrelated to it.
    *
    * @param stored the status that Kubernetes currently stores
-   * @param reported the reported conditions, in the driver's order
+   * @param reported the reported conditions, in the driver's order. There may be more than 16
+   * @param hasFailedCheck whether a further check has failed, so that the report is unknown, at
+   *     least in part. It is generated only for {@link WithFailedChecks}
    */
-  public record VolumeUpdate(VolumeHealthStatus stored, List<VolumeHealthCondition> reported) {
+  public record VolumeUpdate(
+      VolumeHealthStatus stored, List<VolumeHealthCondition> reported, boolean hasFailedCheck) {
 
     public VolumeUpdate {
       reported = List.copyOf(reported);
     }
 
-    /** Returns the reported conditions as a report, which sorts them. */
+    /** Creates an update in which no further check has failed. */
+    public VolumeUpdate(VolumeHealthStatus stored, List<VolumeHealthCondition> reported) {
+      this(stored, reported, false);
+    }
+
+    /** Returns the reported conditions, and any failed check, as a report, which sorts them. */
     public VolumeHealthReport report() {
-      return VolumeHealthReport.of(reported);
+      VolumeHealthReport report = VolumeHealthReport.of(reported);
+      return hasFailedCheck ? FailedChecks.addTo(report) : report;
     }
   }
 
@@ -109,17 +123,26 @@ public final class HealthArbitraries {
    * stored status. With {@link Invalid}, the reported conditions are invalid and unrelated to it.
    *
    * @param stored the status that Kubernetes currently stores
-   * @param reported the reported conditions, in the driver's order
+   * @param reported the reported conditions, in the driver's order. There may be more than 16
+   * @param hasFailedCheck whether a further check has failed, so that the report is unknown, at
+   *     least in part. It is generated only for {@link WithFailedChecks}
    */
-  public record StorageUpdate(StorageHealthStatus stored, List<StorageHealthCondition> reported) {
+  public record StorageUpdate(
+      StorageHealthStatus stored, List<StorageHealthCondition> reported, boolean hasFailedCheck) {
 
     public StorageUpdate {
       reported = List.copyOf(reported);
     }
 
-    /** Returns the reported conditions as a report, which sorts them. */
+    /** Creates an update in which no further check has failed. */
+    public StorageUpdate(StorageHealthStatus stored, List<StorageHealthCondition> reported) {
+      this(stored, reported, false);
+    }
+
+    /** Returns the reported conditions, and any failed check, as a report, which sorts them. */
     public StorageHealthReport report() {
-      return StorageHealthReport.of(reported);
+      StorageHealthReport report = StorageHealthReport.of(reported);
+      return hasFailedCheck ? FailedChecks.addTo(report) : report;
     }
   }
 
@@ -160,7 +183,7 @@ public final class HealthArbitraries {
   public static Arbitrary<VolumeHealthReport> volumeReports() {
     return Arbitraries.frequencyOf(
         Tuple.of(9, VOLUME.lists().map(VolumeHealthReport::of)),
-        Tuple.of(1, Arbitraries.just(VolumeHealthReport.UNKNOWN)));
+        Tuple.of(1, VOLUME.unknownLists().map(VolumeHealthReport::of)));
   }
 
   /**
@@ -198,10 +221,12 @@ public final class HealthArbitraries {
    *
    * <ul>
    *   <li>the recognized stored conditions, unchanged or reordered
-   *   <li>those conditions with one message or status changed, or with one condition added or
-   *       removed
-   *   <li>no conditions
-   *   <li>a single unrecognized condition
+   *   <li>those conditions with one field of one condition changed, or only the case of a reason
+   *   <li>those conditions with one removed, or one added, which may be unrecognized or come with a
+   *       new message of another
+   *   <li>those conditions and further ones, 17 in all
+   *   <li>no conditions, or a single unrelated one
+   *   <li>only unknown conditions: those of a failed check, of a newer driver, or the stored ones
    * </ul>
    */
   public static Arbitrary<List<VolumeHealthCondition>> conditionsNear(VolumeHealthStatus stored) {
@@ -223,6 +248,15 @@ public final class HealthArbitraries {
   public static Arbitrary<VolumeUpdate> volumeUpdates(Arbitrary<VolumeHealthStatus> statuses) {
     return Combinators.combine(statuses, VOLUME_STEPS)
         .as((stored, step) -> new VolumeUpdate(stored, step.from(stored.conditions())));
+  }
+
+  /**
+   * Generates the pairs of {@link #volumeUpdates}, and adds a failed check to one in three, as
+   * {@link WithFailedChecks} does.
+   */
+  public static Arbitrary<VolumeUpdate> volumeUpdatesWithFailedChecks(
+      Arbitrary<VolumeHealthStatus> statuses) {
+    return FailedChecks.sometimes(volumeUpdates(statuses), FailedChecks::addTo);
   }
 
   /** Generates adverse storage conditions that every API server accepts. */
@@ -260,7 +294,7 @@ public final class HealthArbitraries {
   public static Arbitrary<StorageHealthReport> storageReports() {
     return Arbitraries.frequencyOf(
         Tuple.of(9, STORAGE.lists().map(StorageHealthReport::of)),
-        Tuple.of(1, Arbitraries.just(StorageHealthReport.UNKNOWN)));
+        Tuple.of(1, STORAGE.unknownLists().map(StorageHealthReport::of)));
   }
 
   /**
@@ -293,16 +327,9 @@ public final class HealthArbitraries {
   }
 
   /**
-   * Generates lists of conditions that a driver might report after the given status. The conditions
-   * have no transition times. Each list is one of these:
-   *
-   * <ul>
-   *   <li>the recognized stored conditions, unchanged or reordered
-   *   <li>those conditions with one message or status changed, or with one condition added or
-   *       removed
-   *   <li>no conditions
-   *   <li>a single unrecognized condition
-   * </ul>
+   * Generates lists of conditions that a driver might report after the given status. They are those
+   * of {@link #conditionsNear(VolumeHealthStatus)}, and the fields that change include both modes.
+   * The conditions have no transition times.
    */
   public static Arbitrary<List<StorageHealthCondition>> conditionsNear(StorageHealthStatus stored) {
     return STORAGE_STEPS.map(step -> step.from(withoutTimes(stored)));
@@ -325,6 +352,15 @@ public final class HealthArbitraries {
         .as((stored, step) -> new StorageUpdate(stored, step.from(withoutTimes(stored))));
   }
 
+  /**
+   * Generates the pairs of {@link #storageUpdates}, and adds a failed check to one in three, as
+   * {@link WithFailedChecks} does.
+   */
+  public static Arbitrary<StorageUpdate> storageUpdatesWithFailedChecks(
+      Arbitrary<StorageHealthStatus> statuses) {
+    return FailedChecks.sometimes(storageUpdates(statuses), FailedChecks::addTo);
+  }
+
   /** Generates bound PersistentVolumeClaims (PVCs) whose health comes from the given generator. */
   public static Arbitrary<Claim> claims(Arbitrary<VolumeHealthStatus> statuses) {
     return claimJson(statuses).map(Claim::parse);
@@ -335,7 +371,7 @@ public final class HealthArbitraries {
    * or a Kubernetes client.
    */
   public static Arbitrary<String> claimJson(Arbitrary<VolumeHealthStatus> statuses) {
-    return Combinators.combine(nameSuffixes(), statuses).as(Manifests::claim);
+    return Combinators.combine(nameSuffixes(), statuses, JsonLayout.any()).as(Manifests::claim);
   }
 
   /**
@@ -354,8 +390,9 @@ public final class HealthArbitraries {
    */
   public static Arbitrary<String> podJson(
       Arbitrary<VolumeHealthStatus> statuses, KubernetesVersion version) {
-    return Combinators.combine(nameSuffixes(), statuses.list().ofMinSize(1).ofMaxSize(3))
-        .as((number, volumes) -> Manifests.pod(number, volumes, version));
+    return Combinators.combine(
+            nameSuffixes(), statuses.list().ofMinSize(1).ofMaxSize(3), JsonLayout.any())
+        .as((number, volumes, layout) -> Manifests.pod(number, volumes, version, layout));
   }
 
   /**
@@ -373,7 +410,8 @@ public final class HealthArbitraries {
    * @param statuses generates the storage health of each driver
    */
   public static Arbitrary<String> csiNodeJson(Arbitrary<StorageHealthStatus> statuses) {
-    return Combinators.combine(nameSuffixes(), statuses.list().ofMinSize(1).ofMaxSize(2))
+    return Combinators.combine(
+            nameSuffixes(), statuses.list().ofMinSize(1).ofMaxSize(2), JsonLayout.any())
         .as(Manifests::csiNode);
   }
 
@@ -472,7 +510,7 @@ public final class HealthArbitraries {
    */
   public static Arbitrary<NodeGetStorageHealthResponse> nodeStorageResponses(
       Arbitrary<List<StorageHealthCondition>> conditions) {
-    return conditions.map(ResponseArbitraries::storage);
+    return ResponseArbitraries.storage(conditions);
   }
 
   /**

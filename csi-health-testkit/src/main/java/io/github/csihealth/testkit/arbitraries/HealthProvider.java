@@ -126,6 +126,30 @@ public final class HealthProvider implements ArbitraryProvider {
   @Override
   public Set<Arbitrary<?>> provideFor(TypeUsage type, SubtypeProvider subtypes) {
     Choice choice = Objects.requireNonNull(choices.get(type.getRawType()));
-    return Set.of(type.isAnnotated(Invalid.class) ? choice.invalid() : choice.valid());
+    Arbitrary<?> values = type.isAnnotated(Invalid.class) ? choice.invalid() : choice.valid();
+    return Set.of(
+        type.isAnnotated(WithFailedChecks.class)
+            ? withFailedChecks(values, type.getRawType())
+            : values);
+  }
+
+  private static Arbitrary<?> withFailedChecks(Arbitrary<?> values, Class<?> type) {
+    if (type == VolumeHealthReport.class) {
+      return FailedChecks.sometimes(
+          values.map(VolumeHealthReport.class::cast), FailedChecks::addTo);
+    }
+    if (type == StorageHealthReport.class) {
+      return FailedChecks.sometimes(
+          values.map(StorageHealthReport.class::cast), FailedChecks::addTo);
+    }
+    if (type == VolumeUpdate.class) {
+      return FailedChecks.sometimes(values.map(VolumeUpdate.class::cast), FailedChecks::addTo);
+    }
+    if (type == StorageUpdate.class) {
+      return FailedChecks.sometimes(values.map(StorageUpdate.class::cast), FailedChecks::addTo);
+    }
+    throw new IllegalArgumentException(
+        "@WithFailedChecks applies to reports and updates; remove it from the parameter of type "
+            + type.getSimpleName());
   }
 }

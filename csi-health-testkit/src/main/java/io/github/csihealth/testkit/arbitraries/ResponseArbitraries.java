@@ -5,6 +5,8 @@ import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
+import io.github.csihealth.csi.v1.VolumeCapability;
+import io.github.csihealth.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.model.HealthCondition;
@@ -89,10 +91,42 @@ final class ResponseArbitraries {
                     page.getNextToken()));
   }
 
-  static NodeGetStorageHealthResponse storage(List<StorageHealthCondition> conditions) {
-    return NodeGetStorageHealthResponse.newBuilder()
-        .addAllBackendHealth(conditions.stream().flatMap(ResponseArbitraries::backends).toList())
-        .build();
+  static Arbitrary<NodeGetStorageHealthResponse> storage(
+      Arbitrary<List<StorageHealthCondition>> lists) {
+    return Combinators.combine(lists, Arbitraries.of(0, 1, 2))
+        .as(
+            (conditions, variant) ->
+                NodeGetStorageHealthResponse.newBuilder()
+                    .addAllBackendHealth(
+                        conditions.stream()
+                            .flatMap(ResponseArbitraries::backends)
+                            .map(backend -> withEquivalentCapability(backend, variant))
+                            .toList())
+                    .build());
+  }
+
+  /** Several CSI capabilities mean the same modes in Kubernetes. Variant 0 is the one we send. */
+  private static StorageBackendHealth withEquivalentCapability(
+      StorageBackendHealth backend, int variant) {
+    if (!backend.hasVolumeCapability() || variant == 0) {
+      return backend;
+    }
+    VolumeCapability.Builder capability = backend.getVolumeCapability().toBuilder();
+    Mode mode = capability.getAccessMode().getMode();
+    if (mode == Mode.SINGLE_NODE_WRITER) {
+      mode = variant == 1 ? Mode.SINGLE_NODE_READER_ONLY : Mode.SINGLE_NODE_MULTI_WRITER;
+    } else if (mode == Mode.MULTI_NODE_MULTI_WRITER) {
+      mode = Mode.MULTI_NODE_SINGLE_WRITER;
+    }
+    capability.getAccessModeBuilder().setMode(mode);
+    if (capability.hasMount() && variant == 1) {
+      capability
+          .getMountBuilder()
+          .setFsType("xfs")
+          .addMountFlags("noatime")
+          .setVolumeMountGroup("1000");
+    }
+    return backend.toBuilder().setVolumeCapability(capability).build();
   }
 
   private static VolumeHealthEntry entry(VolumeHealthCondition condition) {

@@ -8,7 +8,9 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -26,11 +28,17 @@ final class StatusArbitraries {
     if (version == KubernetesVersion.V1_37) {
       return conditions.lists();
     }
-    C unknown = conditions.unknown().apply("");
+    Arbitrary<List<C>> mixed =
+        Combinators.combine(conditions.storedUnknownLists(), conditions.lists())
+            .as(
+                (unknown, known) ->
+                    Stream.concat(unknown.stream(), known.stream())
+                        .limit(ConditionArbitraries.MAX_SIZE)
+                        .toList());
     return Arbitraries.frequencyOf(
-        Tuple.of(14, conditions.lists()),
-        Tuple.of(1, Arbitraries.just(List.of(unknown))),
-        Tuple.of(1, conditions.valid().map(known -> List.of(known, unknown))));
+        Tuple.of(15, conditions.lists()),
+        Tuple.of(1, conditions.storedUnknownLists()),
+        Tuple.of(2, mixed));
   }
 
   /** A status cannot hold duplicates. */
@@ -42,33 +50,47 @@ final class StatusArbitraries {
 
   static Arbitrary<VolumeHealthStatus> volume(
       Arbitrary<List<VolumeHealthCondition>> lists, KubernetesVersion version) {
-    return Combinators.combine(lists, times(), Arbitraries.of(false, true))
+    return Combinators.combine(
+            lists,
+            times(),
+            explicitHealth(version),
+            Arbitraries.frequency(Tuple.of(1, false), Tuple.of(2, true)))
         .as(
-            (list, time, hasRecovered) ->
-                list.isEmpty() && !hasRecovered
+            (list, time, isHealthy, isStored) ->
+                list.isEmpty() && !isStored
                     ? VolumeHealthStatus.ABSENT
-                    : new VolumeHealthStatus(list, time, version != KubernetesVersion.V1_37))
+                    : new VolumeHealthStatus(list, time.orElse(null), isHealthy))
         .withoutEdgeCases();
   }
 
-  /** The kubelet stores times and explicit health from v1.38 on. */
   static Arbitrary<StorageHealthStatus> storage(
       Arbitrary<List<StorageHealthCondition>> lists, KubernetesVersion version) {
-    return Combinators.combine(lists, times(), Arbitraries.of(false, true))
+    return Combinators.combine(
+            lists, times().list().ofMinSize(1).ofMaxSize(3), explicitHealth(version))
         .as(
-            (list, time, hasTimes) ->
-                hasTimes
-                    ? new StorageHealthStatus(
-                        IntStream.range(0, list.size())
-                            .mapToObj(i -> list.get(i).since(time.minusSeconds(i)))
-                            .toList(),
-                        version != KubernetesVersion.V1_37,
-                        time)
-                    : new StorageHealthStatus(list))
+            (list, times, isHealthy) ->
+                new StorageHealthStatus(
+                    IntStream.range(0, list.size())
+                        .mapToObj(i -> list.get(i).since(times.get(i % times.size()).orElse(null)))
+                        .toList(),
+                    isHealthy,
+                    times.get(0).orElse(null)))
         .withoutEdgeCases();
   }
 
-  private static Arbitrary<Instant> times() {
-    return Arbitraries.integers().between(0, 86_400).map(START::minusSeconds);
+  private static Arbitrary<Boolean> explicitHealth(KubernetesVersion version) {
+    return version == KubernetesVersion.V1_37
+        ? Arbitraries.just(false)
+        : Arbitraries.of(false, true);
+  }
+
+  /**
+   * Each time is optional in the API. A missing one is last, so that it does not look essential.
+   */
+  private static Arbitrary<Optional<Instant>> times() {
+    Arbitrary<Optional<Instant>> present =
+        Arbitraries.integers().between(0, 86_400).map(age -> Optional.of(START.minusSeconds(age)));
+    return Arbitraries.frequencyOf(
+        Tuple.of(3, present), Tuple.of(1, Arbitraries.just(Optional.empty())));
   }
 }

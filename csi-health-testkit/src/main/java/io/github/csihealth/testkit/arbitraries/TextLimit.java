@@ -24,6 +24,7 @@ enum TextLimit {
         Tuple.of(6, "PathsLost"),
         Tuple.of(6, "DiskSlow"),
         Tuple.of(1, "R"),
+        Tuple.of(1, "replicaDown"),
         Tuple.of(1, this == CSI ? "Raid5" : "raid:5,disk_"),
         Tuple.of(2, "R".repeat(reasonBytes)));
   }
@@ -34,6 +35,7 @@ enum TextLimit {
         Tuple.of(5, "1 of 3 replicas is down"),
         Tuple.of(5, "2 of 3 replicas are down"),
         Tuple.of(2, "\"sda\" für 5 s 💾"),
+        Tuple.of(1, " <path> & C:\\100%\n\tfailed "),
         Tuple.of(1, "m".repeat(messageBytes)),
         Tuple.of(1, "💾".repeat(messageBytes / 4)));
   }

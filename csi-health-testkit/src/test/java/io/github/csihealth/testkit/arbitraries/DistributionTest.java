@@ -1,41 +1,142 @@
 package io.github.csihealth.testkit.arbitraries;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import com.google.common.base.Ascii;
 import io.github.csihealth.csi.HealthMapping;
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
+import io.github.csihealth.csi.v1.VolumeCapability;
+import io.github.csihealth.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.model.Health;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthDiff;
+import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthReport;
+import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.arbitraries.HealthArbitraries.StorageUpdate;
+import io.github.csihealth.testkit.arbitraries.HealthArbitraries.VolumeUpdate;
+import java.lang.reflect.RecordComponent;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.providers.TypeUsage;
 import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 
-/** Boundary cases stay frequent. The seeds are fixed so that chance cannot fail a build. */
+/**
+ * Each kind of value stays frequent, as the table in docs/testing.md says. The seeds are fixed so
+ * that chance cannot fail a build.
+ */
 @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
 class DistributionTest {
 
-  @Property(tries = 500, seed = "1")
-  void volumeUpdatesCoverEachKindOfChange(@ForAll HealthArbitraries.VolumeUpdate update) {
-    coverStatus(update.stored());
-    coverSteps(
-        update.stored().conditions(), update.reported(), update.stored().diff(update.report()));
+  @Property(tries = 3000, seed = "1")
+  void volumeUpdatesCoverEachKindOfChange(@ForAll VolumeUpdate update) {
+    VolumeHealthStatus stored = update.stored();
+    coverStatus(stored);
+    often(10, "no time", !stored.isHealthy() && stored.lastTransitionTime() == null);
+    coverReport(stored, update.reported(), update.report());
+    coverEdits(
+        VolumeHealthCondition.class,
+        stored.conditions(),
+        update.reported(),
+        stored.diff(update.report()));
   }
 
-  @Property(tries = 500, seed = "1")
-  void storageUpdatesCoverEachKindOfChange(@ForAll HealthArbitraries.StorageUpdate update) {
-    var stored = update.stored().conditions().stream().map(c -> c.since(null)).toList();
+  @Property(tries = 3000, seed = "1")
+  void storageUpdatesCoverEachKindOfChange(@ForAll StorageUpdate update) {
+    var stored =
+        new StorageHealthStatus(
+            update.stored().conditions().stream().map(c -> c.since(null)).toList());
     coverStatus(update.stored());
-    coverSteps(stored, update.reported(), update.stored().diff(update.report()));
+    often(
+        10,
+        "no time",
+        update.stored().conditions().stream().anyMatch(c -> c.lastTransitionTime() == null));
+    coverReport(stored, update.reported(), update.report());
+    coverEdits(
+        StorageHealthCondition.class,
+        stored.conditions(),
+        update.reported(),
+        stored.diff(update.report()));
     often(
         2,
         "only modes differ",
-        stored.stream().anyMatch(c -> update.stored().get(c.status(), c.reason()).size() > 1));
+        stored.conditions().stream().anyMatch(c -> stored.get(c.status(), c.reason()).size() > 1));
+  }
+
+  @Property(tries = 500, seed = "1")
+  void theAnnotationAddsPartlyUnknownReports(
+      @ForAll @WithFailedChecks VolumeUpdate volume,
+      @ForAll @WithFailedChecks StorageUpdate storage,
+      @ForAll @WithFailedChecks VolumeHealthReport volumeReport,
+      @ForAll @WithFailedChecks StorageHealthReport storageReport) {
+    often(20, "volume update", isPartlyUnknown(volume.report()));
+    often(20, "storage update", isPartlyUnknown(storage.report()));
+    often(20, "volume report", isPartlyUnknown(volumeReport));
+    often(20, "storage report", isPartlyUnknown(storageReport));
+  }
+
+  @Property(tries = 500)
+  void noReportIsPartlyUnknownWithoutTheAnnotation(
+      @ForAll VolumeUpdate volume,
+      @ForAll StorageUpdate storage,
+      @ForAll VolumeHealthReport volumeReport,
+      @ForAll StorageHealthReport storageReport) {
+    assertThat(
+            List.<HealthReport<?>>of(
+                volume.report(), storage.report(), volumeReport, storageReport))
+        .noneMatch(DistributionTest::isPartlyUnknown);
+  }
+
+  @Example
+  void theAnnotationIsRejectedWhereItHasNoEffect() {
+    TypeUsage status =
+        TypeUsage.of(VolumeHealthStatus.class)
+            .withAnnotation(
+                Annotated.class
+                    .getRecordComponents()[0]
+                    .getAnnotatedType()
+                    .getAnnotation(WithFailedChecks.class));
+
+    assertThatThrownBy(() -> new HealthProvider().provideFor(status, type -> Set.of()))
+        .hasMessageContaining("remove it from the parameter of type VolumeHealthStatus");
+  }
+
+  private record Annotated(@WithFailedChecks VolumeHealthStatus status) {}
+
+  @Property(tries = 500, seed = "1")
+  void storageResponsesCoverEachCapability(@ForAll NodeGetStorageHealthResponse response) {
+    List<VolumeCapability> capabilities =
+        response.getBackendHealthList().stream()
+            .map(StorageBackendHealth::getVolumeCapability)
+            .toList();
+    for (Mode mode : EnumSet.complementOf(EnumSet.of(Mode.UNKNOWN, Mode.UNRECOGNIZED))) {
+      often(
+          2, mode.name(), capabilities.stream().anyMatch(c -> c.getAccessMode().getMode() == mode));
+    }
+    often(5, "block", capabilities.stream().anyMatch(VolumeCapability::hasBlock));
+    often(
+        5,
+        "mount options",
+        capabilities.stream().anyMatch(c -> c.getMount().getMountFlagsCount() > 0));
   }
 
   @Property(tries = 300, seed = "1")
@@ -61,7 +162,12 @@ class DistributionTest {
       often(3, state.name(), status.state() == state);
     }
     List<C> stored = status.conditions();
-    often(4, "16 conditions", stored.size() == 16);
+    often(10, "16 conditions", stored.size() == 16);
+    often(2, "4 to 14 conditions", stored.size() >= 4 && stored.size() <= 14);
+    often(
+        3,
+        "Unknown beside a fault",
+        status.state() == HealthState.UNHEALTHY && !stored.stream().allMatch(C::isKnown));
     often(5, "longest reason", stored.stream().anyMatch(c -> c.reason().length() == 256));
     often(
         5,
@@ -69,22 +175,70 @@ class DistributionTest {
         stored.stream().anyMatch(c -> c.message().getBytes(UTF_8).length == 1024));
   }
 
-  private static <C extends HealthCondition<C>> void coverSteps(
-      List<C> stored, List<C> next, HealthDiff<C> diff) {
+  private static <C extends HealthCondition<C>> void coverReport(
+      Health<C> stored, List<C> reported, HealthReport<C> report) {
+    boolean hasFault = stored.state() == HealthState.UNHEALTHY;
+    often(3, "recovered", hasFault && report.isHealthy());
+    often(
+        1,
+        "failed check",
+        hasFault && report.isUnknown() && reported.get(0).reason().equals("HealthUnknown"));
+    often(3, "wholly unknown", hasFault && report.isUnknown());
+    often(
+        2, "unknown beside known", !report.isUnknown() && !reported.stream().allMatch(C::isKnown));
+    often(2, "more than 16", reported.stream().filter(C::isKnown).count() > 16);
+    often(
+        0.5, "from 15 to 16", stored.conditions().size() == 15 && report.conditions().size() == 16);
+    often(
+        0.5, "from 16 to 15", stored.conditions().size() == 16 && report.conditions().size() == 15);
+    often(0.5, "from 16 to 17", stored.conditions().size() == 16 && reported.size() == 17);
+  }
+
+  private static <C extends HealthCondition<C>> void coverEdits(
+      Class<C> type, List<C> stored, List<C> next, HealthDiff<C> diff) {
     var sizes = List.of(diff.added().size(), diff.removed().size(), diff.changed().size());
     boolean isKnown = next.stream().allMatch(C::isKnown);
-    often(6, "equal", !stored.isEmpty() && stored.equals(next));
-    often(4, "reordered", isKnown && diff.isEmpty() && !stored.equals(next));
-    often(8, "message only", sizes.equals(List.of(0, 0, 1)));
-    often(5, "added", !stored.isEmpty() && sizes.equals(List.of(1, 0, 0)));
-    often(3, "removed", isKnown && !next.isEmpty() && sizes.equals(List.of(0, 1, 0)));
+    often(3, "equal", !stored.isEmpty() && stored.equals(next));
+    often(2, "reordered", isKnown && diff.isEmpty() && !stored.equals(next));
+    often(3, "added", !stored.isEmpty() && sizes.equals(List.of(1, 0, 0)));
+    often(2, "removed", isKnown && !next.isEmpty() && sizes.equals(List.of(0, 1, 0)));
+    often(2, "added, with a new message", sizes.equals(List.of(1, 0, 1)));
+
+    List<C> before = stored.stream().filter(c -> !next.contains(c)).toList();
+    List<C> after = next.stream().filter(c -> !stored.contains(c)).toList();
+    boolean isOneEdited = isKnown && before.size() == 1 && after.size() == 1;
+    List<String> edited =
+        isOneEdited ? differingFields(type, before.get(0), after.get(0)) : List.of();
+    for (RecordComponent field : reportedFields(type)) {
+      often(3, "only the " + field.getName(), edited.equals(List.of(field.getName())));
+    }
     often(
-        5,
-        "other status",
-        sizes.equals(List.of(1, 1, 0))
-            && diff.added().get(0).reason().equals(diff.removed().get(0).reason()));
-    often(5, "recovered", !stored.isEmpty() && next.isEmpty());
-    often(4, "unknown report", !stored.isEmpty() && !isKnown);
+        2,
+        "only the case of the reason",
+        edited.equals(List.of("reason"))
+            && Ascii.equalsIgnoreCase(before.get(0).reason(), after.get(0).reason()));
+  }
+
+  private static List<RecordComponent> reportedFields(Class<?> type) {
+    return Stream.of(type.getRecordComponents())
+        .filter(field -> !field.getName().matches("statusText|lastTransitionTime"))
+        .toList();
+  }
+
+  private static <C> List<String> differingFields(Class<C> type, C one, C other) {
+    return reportedFields(type).stream()
+        .filter(
+            field ->
+                assertDoesNotThrow(
+                    () ->
+                        !Objects.equals(
+                            field.getAccessor().invoke(one), field.getAccessor().invoke(other))))
+        .map(RecordComponent::getName)
+        .toList();
+  }
+
+  private static boolean isPartlyUnknown(HealthReport<?> report) {
+    return report.isUnknown() && !report.conditions().isEmpty();
   }
 
   private static void often(double percentage, String label, boolean occurs) {

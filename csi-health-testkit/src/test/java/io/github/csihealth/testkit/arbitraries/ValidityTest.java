@@ -33,13 +33,16 @@ import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
+import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
+import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -53,6 +56,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
 import net.jqwik.api.Shrinkable;
 
 /** Values are as valid or invalid as promised, also while they shrink. */
@@ -86,7 +90,8 @@ class ValidityTest {
       server.boundClaim("shop", "data", "disk.example.com", "vol-1");
       var near =
           volumeUpdates(volumeStatuses())
-              .map(update -> update.reported().stream().filter(c -> c.isKnown()).toList());
+              .map(
+                  update -> update.reported().stream().filter(c -> c.isKnown()).limit(16).toList());
       check(
           Arbitraries.oneOf(volumeConditionLists(), near),
           invalidVolumeConditionLists(),
@@ -116,6 +121,28 @@ class ValidityTest {
         nodeStorageResponses(),
         invalidNodeStorageResponses(),
         r -> isValid(HealthMapping.toReport(r)));
+  }
+
+  @Property
+  void eachLayoutOfJsonHasTheSameHealth(
+      @ForAll VolumeHealthStatus volume,
+      @ForAll StorageHealthStatus storage,
+      @ForAll("layouts") JsonLayout layout) {
+    Claim claim = Claim.parse(Manifests.claim(0, volume, layout));
+    Pod pod = Pod.parse(Manifests.pod(0, List.of(volume), KubernetesVersion.V1_38, layout));
+    CsiNode node = CsiNode.parse(Manifests.csiNode(0, List.of(storage), layout));
+
+    assertThat(claim.healthIn(HealthPlace.STATUS)).isEqualTo(volume);
+    assertThat(pod.volumeHealth().getOrDefault("data-0", VolumeHealthStatus.ABSENT))
+        .isEqualTo(volume);
+    assertThat(node.storageHealth().getOrDefault("disk-0.example.com", StorageHealthStatus.ABSENT))
+        .isEqualTo(storage);
+    assertThat(List.of(claim.problems(), pod.problems(), node.problems())).allMatch(List::isEmpty);
+  }
+
+  @Provide
+  Arbitrary<JsonLayout> layouts() {
+    return JsonLayout.any();
   }
 
   @Property(tries = 10)

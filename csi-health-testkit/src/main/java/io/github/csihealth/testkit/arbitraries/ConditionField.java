@@ -1,0 +1,79 @@
+package io.github.csihealth.testkit.arbitraries;
+
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A field of a condition that a driver sets. The fields and their values are read from the record
+ * type, so the generators cover a new field or enum constant without being changed.
+ */
+record ConditionField<C>(Class<C> type, RecordComponent component) {
+
+  /** The status text follows from the status, and only stored conditions have a time. */
+  private static final Set<String> NOT_REPORTED = Set.of("statusText", "lastTransitionTime");
+
+  /** Each is a valid reason and a valid message. */
+  private static final List<String> TEXTS = List.of("Rebuilding", "Rebuilding2", "PathsLost", "R");
+
+  static <C> List<ConditionField<C>> allOf(Class<C> type) {
+    return Stream.of(type.getRecordComponents())
+        .filter(component -> !NOT_REPORTED.contains(component.getName()))
+        .map(component -> new ConditionField<C>(type, component))
+        .toList();
+  }
+
+  /** Returns valid copies of the condition that differ from it in this field alone. */
+  List<C> variantsOf(C condition) {
+    var variants = new ArrayList<C>();
+    for (Object value : values()) {
+      if (!Objects.equals(value, read(component, condition))) {
+        variants.add(with(condition, value));
+      }
+    }
+    return variants;
+  }
+
+  private List<@Nullable Object> values() {
+    if (component.getType() == String.class) {
+      return new ArrayList<>(TEXTS);
+    }
+    var values = new ArrayList<@Nullable Object>();
+    for (Object constant : component.getType().getEnumConstants()) {
+      if (!constant.toString().equals("UNKNOWN")) {
+        values.add(constant);
+      }
+    }
+    // The other enums are optional. Their @Nullable need not be on the class path at runtime.
+    if (!component.getName().equals("status")) {
+      values.add(null);
+    }
+    return values;
+  }
+
+  private C with(C condition, @Nullable Object value) {
+    var types = new ArrayList<Class<?>>();
+    var arguments = new ArrayList<@Nullable Object>();
+    for (RecordComponent each : type.getRecordComponents()) {
+      types.add(each.getType());
+      arguments.add(each.getName().equals(component.getName()) ? value : read(each, condition));
+    }
+    try {
+      return type.getConstructor(types.toArray(Class<?>[]::new)).newInstance(arguments.toArray());
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("cannot copy " + condition, e);
+    }
+  }
+
+  private @Nullable Object read(RecordComponent field, C condition) {
+    try {
+      return field.getAccessor().invoke(condition);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("cannot read " + field, e);
+    }
+  }
+}

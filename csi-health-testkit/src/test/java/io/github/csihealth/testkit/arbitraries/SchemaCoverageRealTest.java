@@ -1,0 +1,158 @@
+package io.github.csihealth.testkit.arbitraries;
+
+import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.claimJson;
+import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.csiNodeJson;
+import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.podJson;
+import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.storageStatuses;
+import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.volumeStatuses;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Streams;
+import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.apiserver.Rest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.sessions.JqwikSession;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+
+/**
+ * A real API server stores the generated objects unchanged, and they use all that its OpenAPI
+ * schema allows in health: each field, each enum value, and the absence of each optional field.
+ */
+@EnabledIfEnvironmentVariable(
+    named = KubeApiServer.ASSETS,
+    matches = ".+",
+    disabledReason = "it must name a folder with kube-apiserver and etcd")
+class SchemaCoverageRealTest {
+  private static final int STORED_OBJECTS = 60;
+
+  private static KubeApiServer kube;
+  private static Rest rest;
+
+  private final KubernetesVersion version = KubeApiServer.version();
+  private JsonNode schemas;
+
+  @BeforeAll
+  static void start() throws Exception {
+    kube = new KubeApiServer();
+    rest = kube.start(true);
+    rest.post("/api/v1/namespaces", "{\"metadata\": {\"name\": \"shop\"}}");
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    kube.close();
+  }
+
+  @Test
+  void claims() {
+    List<JsonNode> claims = generate(claimJson(volumeStatuses(version)));
+    assertStoredUnchanged(Rest.CLAIMS, "healthStatus", claims);
+    assertCovers(
+        "api/v1", "io.k8s.api.core.v1.PersistentVolumeClaimStatus", "healthStatus", claims);
+  }
+
+  @Test
+  void pods() {
+    List<JsonNode> pods = generate(podJson(volumeStatuses(version), version));
+    String field = version == KubernetesVersion.V1_37 ? "volumeHealth" : "volumeStatuses";
+    assertStoredUnchanged("/api/v1/namespaces/shop/pods", field, pods);
+    assertCovers("api/v1", "io.k8s.api.core.v1.PodStatus", field, pods);
+  }
+
+  @Test
+  void csiNodes() {
+    List<JsonNode> nodes = generate(csiNodeJson(storageStatuses(version)));
+    assertStoredUnchanged("/apis/storage.k8s.io/v1/csinodes", "storageHealth", nodes);
+    assertCovers(
+        "apis/storage.k8s.io/v1", "io.k8s.api.storage.v1.CSINodeStatus", "storageHealth", nodes);
+  }
+
+  /** Returns as many objects as jqwik tries by default. */
+  private static List<JsonNode> generate(Arbitrary<String> objects) {
+    var generated = new ArrayList<JsonNode>();
+    JqwikSession.run(
+        () ->
+            objects.generator(1000).stream(new Random(1))
+                .limit(1000)
+                .forEach(json -> generated.add(Rest.json(json.value()))));
+    return generated;
+  }
+
+  private static void assertStoredUnchanged(
+      String collection, String field, List<JsonNode> objects) {
+    for (int i = 0; i < STORED_OBJECTS; i++) {
+      ObjectNode object = objects.get(i).deepCopy();
+      String name = "object-" + i;
+      object.withObject("/metadata").put("name", name).remove(List.of("uid", "resourceVersion"));
+      JsonNode status = object.remove("status");
+      Rest.Answer created = rest.post(collection, object.toString());
+      assertThat(created.code()).as(created.text()).isEqualTo(201);
+
+      Rest.Answer stored =
+          rest.patch(
+              collection + "/" + name + "/status", Rest.MERGE, "{\"status\": " + status + "}");
+      assertThat(stored.code()).as(stored.text()).isEqualTo(200);
+      assertThat(withoutNulls(stored.json().at("/status/" + field)))
+          .isEqualTo(withoutNulls(status.path(field).deepCopy()));
+    }
+  }
+
+  /** Go writes a time that is not set as null. */
+  private static JsonNode withoutNulls(JsonNode json) {
+    json.properties().removeIf(property -> property.getValue().isNull());
+    json.forEach(SchemaCoverageRealTest::withoutNulls);
+    return json;
+  }
+
+  private void assertCovers(String group, String type, String field, List<JsonNode> objects) {
+    schemas = rest.get("/openapi/v3/" + group).json().requiredAt("/components/schemas");
+    List<JsonNode> statuses = objects.stream().map(object -> object.path("status")).toList();
+    assertCoversField(schemas.required(type), field, statuses, field);
+  }
+
+  private void assertCoversField(
+      JsonNode parent, String field, List<JsonNode> objects, String path) {
+    List<JsonNode> values =
+        objects.stream()
+            .filter(object -> object.hasNonNull(field))
+            .map(object -> object.get(field))
+            .toList();
+    assertThat(values).as("values of " + path).isNotEmpty();
+    if (Streams.stream(parent.path("required")).noneMatch(name -> name.asText().equals(field))) {
+      assertThat(values.size()).as("objects with the optional " + path).isLessThan(objects.size());
+    }
+    assertCoversSchema(parent.get("properties").required(field), values, path);
+  }
+
+  private void assertCoversSchema(JsonNode schema, List<JsonNode> values, String path) {
+    String reference = schema.path("$ref").asText(schema.at("/allOf/0/$ref").asText());
+    if (!reference.isEmpty()) {
+      assertCoversSchema(schemas.required(reference.replaceFirst(".*/", "")), values, path);
+    }
+    if (schema.has("items")) {
+      assertCoversSchema(
+          schema.get("items"), values.stream().flatMap(Streams::stream).toList(), path + "[]");
+    }
+    if (schema.has("enum")) {
+      assertThat(values).as("values of " + path).containsAll(schema.get("enum"));
+    }
+    for (Map.Entry<String, JsonNode> property : schema.path("properties").properties()) {
+      // A pod's volumeStatuses also hold the state of mounts, which has a feature gate of its own.
+      boolean isHealth =
+          !path.equals("volumeStatuses[]") || property.getKey().matches("name|healthStatus");
+      if (isHealth) {
+        assertCoversField(schema, property.getKey(), values, path + "." + property.getKey());
+      }
+    }
+  }
+}

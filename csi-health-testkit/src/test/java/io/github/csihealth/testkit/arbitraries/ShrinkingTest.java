@@ -1,0 +1,79 @@
+package io.github.csihealth.testkit.arbitraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.Health;
+import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.HealthDiff;
+import io.github.csihealth.testkit.arbitraries.HealthArbitraries.StorageUpdate;
+import io.github.csihealth.testkit.arbitraries.HealthArbitraries.VolumeUpdate;
+import java.util.List;
+import net.jqwik.api.AfterFailureMode;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.PropertyDefaults;
+import net.jqwik.api.lifecycle.PerProperty;
+import net.jqwik.api.lifecycle.PropertyExecutionResult;
+
+/**
+ * Each property here is false, and passes if its counterexample has shrunk to one or two
+ * conditions.
+ */
+@PropertyDefaults(tries = 1000, afterFailure = AfterFailureMode.RANDOM_SEED)
+class ShrinkingTest {
+
+  public static class FailsWithASmallSample implements PerProperty.Lifecycle {
+    @Override
+    public void onSuccess() {
+      throw new AssertionError("no counterexample was generated");
+    }
+
+    @Override
+    public PropertyExecutionResult onFailure(PropertyExecutionResult result) {
+      Object sample = result.falsifiedParameters().orElseThrow().get(0);
+      List<List<?>> lists =
+          sample instanceof VolumeUpdate volume
+              ? List.of(volume.stored().conditions(), volume.reported())
+              : List.of(
+                  ((StorageUpdate) sample).stored().conditions(),
+                  ((StorageUpdate) sample).reported());
+      assertThat(lists).as("%s", sample).allMatch(conditions -> conditions.size() <= 2);
+      return result.mapToSuccessful();
+    }
+  }
+
+  @Property
+  @PerProperty(FailsWithASmallSample.class)
+  boolean noReasonChangesInCaseAlone(@ForAll VolumeUpdate update) {
+    return !changesOnlyTheCase(update.stored(), update.report());
+  }
+
+  @Property
+  @PerProperty(FailsWithASmallSample.class)
+  boolean noStorageReasonChangesInCaseAlone(@ForAll StorageUpdate update) {
+    return !changesOnlyTheCase(update.stored(), update.report());
+  }
+
+  @Property
+  @PerProperty(FailsWithASmallSample.class)
+  boolean noMessageChanges(@ForAll StorageUpdate update) {
+    return update.stored().diff(update.report()).changed().isEmpty();
+  }
+
+  @Property
+  @PerProperty(FailsWithASmallSample.class)
+  boolean aPartlyUnknownReportHasAllStoredFaults(@ForAll @WithFailedChecks VolumeUpdate update) {
+    return !update.hasFailedCheck()
+        || update.report().conditions().isEmpty()
+        || update.stored().diff(update.report()).removed().isEmpty();
+  }
+
+  private static <C extends HealthCondition<C>> boolean changesOnlyTheCase(
+      Health<C> stored, Health<C> report) {
+    HealthDiff<C> diff = stored.diff(report);
+    return diff.added().size() == 1
+        && diff.removed().size() == 1
+        && !diff.added().get(0).reason().equals(diff.removed().get(0).reason())
+        && diff.added().get(0).reason().equalsIgnoreCase(diff.removed().get(0).reason());
+  }
+}
