@@ -124,4 +124,59 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Measures the testkit by the mutants of HealthReconciler that it finds. ".ci/nightly mutations" runs it. -->
+      <id>testkit-mutations</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <crossModule>true</crossModule>
+              <targetClasses>io.github.csihealth.reconcile.HealthReconciler</targetClasses>
+              <mutators combine.self="override">
+                <mutator>ALL</mutator>
+              </mutators>
+              <jvmArgs combine.children="append">
+                <value>-Djqwik.shrinking.default=OFF</value>
+                <value>-Djqwik.database=</value>
+              </jvmArgs>
+              <timeoutConstant>60000</timeoutConstant>
+            </configuration>
+            <executions>
+              <execution>
+                <id>contract</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <targetTests>io.github.csihealth.testkit.contract.ReconcilerContractTest*</targetTests>
+                  <reportsDirectory>${project.build.directory}/pit-reports/contract</reportsDirectory>
+                  <!-- The contract has no storage health, and PIT cannot exclude overloads. .ci/nightly checks what is not reached. -->
+                  <mutationThreshold>0</mutationThreshold>
+                  <testStrengthThreshold>100</testStrengthThreshold>
+                </configuration>
+              </execution>
+              <execution>
+                <id>generators</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <targetTests>io.github.csihealth.testkit.arbitraries.ReconcilerPropertiesTest</targetTests>
+                  <reportsDirectory>${project.build.directory}/pit-reports/generators</reportsDirectory>
+                  <mutationThreshold>100</mutationThreshold>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

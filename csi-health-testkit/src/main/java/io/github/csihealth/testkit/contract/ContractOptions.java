@@ -24,6 +24,7 @@ public final class ContractOptions {
   Duration timeout = Duration.ofSeconds(15);
   @Nullable Integer histories;
   long seed = Long.getLong(History.SEED_PROPERTY, ThreadLocalRandom.current().nextInt(1_000_000));
+  boolean limitsConditions;
   int maxConditions = 3;
   List<VolumeHealthCondition> conditions =
       List.of(
@@ -98,7 +99,8 @@ public final class ContractOptions {
   /**
    * Limits the generated reports to what your vendor API can express.
    *
-   * @param perVolume the maximum number of conditions that a volume has at once; 3 by default
+   * @param perVolume the maximum number of conditions that a volume has at once. By default it is 3
+   *     for a controller, and 16 for a pure function
    * @param possible 2 to 16 distinct, valid conditions to choose from, as your controller stores
    *     them
    */
@@ -109,6 +111,7 @@ public final class ContractOptions {
         report.conditions().size() >= 2 && report.problems().isEmpty(),
         "pass 2 to 16 different valid conditions, not %s",
         report);
+    limitsConditions = true;
     maxConditions = perVolume;
     conditions = report.conditions();
     return this;

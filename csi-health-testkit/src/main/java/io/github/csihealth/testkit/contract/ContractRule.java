@@ -31,7 +31,8 @@ public enum ContractRule {
   ONLY_TRANSITIONS_MOVE_THE_TIME(Source.TYPES),
 
   /**
-   * A failed RPC, even in the middle of a paginated list, leaves the stored conditions in place.
+   * A failed RPC, even in the middle of a paginated list, leaves the stored conditions in place. A
+   * pure function gets such a failure as {@code VolumeHealthReport.UNKNOWN}.
    */
   FAILED_RPCS_CLEAR_NOTHING(Source.RECONCILIATION),
   /**
@@ -133,7 +134,8 @@ public enum ContractRule {
 
   /**
    * A PVC gets no health from a Bound PV whose {@code claimRef} has its name but another UID. The
-   * PV of a deleted PVC is in that state until Kubernetes releases it.
+   * PV of a deleted PVC is in that state until Kubernetes releases it, and a PVC that was restored
+   * from a backup can be Bound to such a PV.
    */
   BINDINGS_ARE_MATCHED_BY_UID("Kubernetes API, PersistentVolume spec.claimRef.uid"),
 
@@ -153,7 +155,40 @@ public enum ContractRule {
    * Optional: a Get response without {@code volume_health} is not treated as a recovery. CSI
    * requires that field, but does not specify how to handle its absence.
    */
-  EMPTY_RESPONSES_CLEAR_NOTHING(Source.SDK);
+  EMPTY_RESPONSES_CLEAR_NOTHING(Source.SDK),
+
+  /**
+   * Optional, and only for a {@link ReconcilerContract}: a partly unknown report adds its
+   * conditions to the stored faults, and the 16 most severe are kept. Enable it if your function
+   * gets the reports of a poller, or of {@link
+   * io.github.csihealth.model.VolumeHealthReport#combine}.
+   */
+  PARTLY_FAILED_CHECKS_ONLY_ADD(Source.SDK),
+
+  /**
+   * Optional, and only for a {@link ReconcilerContract}: a wholly unknown report leaves a status
+   * with a fault as it is. The KEP also allows an unrecognized status to replace the fault.
+   */
+  UNKNOWN_REPORTS_KEEP_FAULTS(Source.SDK),
+
+  /**
+   * Optional, and only for a {@link ReconcilerContract}: the function stores both {@code Healthy}
+   * and {@code Unknown}, as for Kubernetes v1.38, or neither, as for v1.37. Then it keeps those
+   * that are stored and still true. Either way, an unknown report removes {@code Healthy}.
+   */
+  HEALTHY_AND_UNKNOWN_MATCH_A_VERSION(Source.SDK),
+
+  /**
+   * Optional, and only for a {@link ReconcilerContract}: a status that changes to one without
+   * conditions also gets the current time.
+   */
+  RECOVERIES_MOVE_THE_TIME(Source.SDK),
+
+  /**
+   * Optional, and only for a {@link ReconcilerContract}: a transition keeps a stored time that is
+   * up to 5 minutes in the future, and resets one that is further ahead.
+   */
+  CLOCK_SKEW_IS_TOLERATED(Source.SDK);
 
   private static final class Source {
     static final String RECONCILIATION = "KEP-1432, Reconciliation contract";
@@ -177,6 +212,18 @@ public enum ContractRule {
   /** Returns whether the rule is checked only if you pass it to {@link ContractOptions#enable}. */
   public boolean isOptional() {
     return source.equals(Source.SDK);
+  }
+
+  boolean appliesToControllers() {
+    return switch (this) {
+      case PARTLY_FAILED_CHECKS_ONLY_ADD,
+          UNKNOWN_REPORTS_KEEP_FAULTS,
+          HEALTHY_AND_UNKNOWN_MATCH_A_VERSION,
+          RECOVERIES_MOVE_THE_TIME,
+          CLOCK_SKEW_IS_TOLERATED ->
+          false;
+      default -> true;
+    };
   }
 
   void require(boolean holds, Supplier<String> otherwise) {

@@ -63,6 +63,7 @@ public abstract class ControllerContract {
     session = tests;
     Stream<DynamicTest> rules =
         Stream.of(ContractRule.values())
+            .filter(ContractRule::appliesToControllers)
             .filter(rule -> !rule.isOptional() || options.rules.contains(rule))
             .map(rule -> dynamicTest(rule.name(), () -> tests.check(rule)));
     Stream<DynamicTest> random =

@@ -1,24 +1,11 @@
 package io.github.csihealth.testkit.contract;
 
-import static io.github.csihealth.testkit.contract.ContractRule.NEW_MESSAGES_ARE_STORED;
-import static io.github.csihealth.testkit.contract.ContractRule.ONLY_TRANSITIONS_MOVE_THE_TIME;
-import static io.github.csihealth.testkit.contract.ContractRule.RECOVERY_CLEARS_CONDITIONS;
-import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
-import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_REPLACE_CONDITIONS;
-import static io.github.csihealth.testkit.contract.ContractRule.TRANSITIONS_MOVE_THE_TIME;
-import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
-import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_IS_NOT_HEALTHY;
-import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_STATUSES_ARE_TOLERATED;
-
-import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.testkit.contract.Step.Kind;
+import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
+import io.github.csihealth.testkit.internal.reconciler.Reconciliation;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -36,31 +23,24 @@ import org.junit.jupiter.api.TestFactory;
  * }</pre>
  *
  * <p>Your class inherits one test for each {@link ContractRule} that applies to a pure function:
- * those about storing, replacing and clearing conditions, unchanged health, the transition time and
- * unknown statuses. It does not send the partly unknown reports of {@link
- * VolumeHealthReport#combine}. Each test runs 300 random histories by default. A history is a
- * sequence of reports: it starts from {@link VolumeHealthStatus#ABSENT}, and passes each result on
- * as the next stored status. A failure shows the shrunk history and the seed that reproduces it.
+ * those about storing, replacing and clearing conditions, unchanged health, the transition time,
+ * failed checks and unknown statuses. Six of them are optional, because they are choices of {@code
+ * HealthReconciler} and not of the KEP. The function gets the partly unknown reports of {@link
+ * VolumeHealthReport#combine} only if you enable {@link
+ * ContractRule#PARTLY_FAILED_CHECKS_ONLY_ADD}.
+ *
+ * <p>The contract passes each kind of status that an API server can hold: absent, {@code Healthy},
+ * {@code Unknown}, without a time, and with up to 16 conditions. It combines each with every report
+ * that is one edit away, from a fraction of a second to weeks later, and on a clock that is behind.
+ * Then it runs 300 random histories, which pass each result on as the next stored status. A failure
+ * shows the arguments and the result of the first call that broke the rule, and the smallest calls
+ * come first. If your function throws, the exception is the failure's cause.
  *
  * <p>The contract does not need jqwik. To write properties of your own, see {@link
  * io.github.csihealth.testkit.arbitraries.HealthArbitraries}. To test a whole controller, use
  * {@link ControllerContract}.
  */
 public abstract class ReconcilerContract {
-  static final List<ContractRule> RULES =
-      List.of(
-          REPORTS_ARE_STORED,
-          REPORTS_REPLACE_CONDITIONS,
-          RECOVERY_CLEARS_CONDITIONS,
-          UNCHANGED_HEALTH_IS_NOT_WRITTEN,
-          TRANSITIONS_MOVE_THE_TIME,
-          ONLY_TRANSITIONS_MOVE_THE_TIME,
-          NEW_MESSAGES_ARE_STORED,
-          UNKNOWN_IS_NOT_HEALTHY,
-          UNKNOWN_STATUSES_ARE_TOLERATED);
-
-  private static final int HISTORIES = 300;
-
   /** Creates the test. JUnit calls this through your subclass. */
   protected ReconcilerContract() {}
 
@@ -68,7 +48,8 @@ public abstract class ReconcilerContract {
    * Calls the function under test, which computes the next health of a PersistentVolumeClaim (PVC).
    *
    * @param stored the PVC's current health; {@link VolumeHealthStatus#ABSENT} if it has none
-   * @param report the driver's latest report, which may have unrecognized conditions
+   * @param report the driver's latest report, which may have unrecognized conditions. It is {@link
+   *     VolumeHealthReport#UNKNOWN} after a failed check
    * @param now the current time, to use as the transition time
    * @return the health to store, or a status equal to {@code stored} if there is nothing to write;
    *     never null
@@ -83,99 +64,34 @@ public abstract class ReconcilerContract {
    */
   protected void configure(ContractOptions options) {}
 
-  private ContractOptions contractOptions() {
-    ContractOptions options = new ContractOptions();
-    configure(options);
-    return options;
-  }
-
   @TestFactory
   final Stream<DynamicTest> contract() {
-    return RULES.stream()
-        .filter(contractOptions().rules::contains)
-        .map(rule -> DynamicTest.dynamicTest(rule.name(), () -> checkRule(rule)));
+    var options = new ContractOptions();
+    configure(options);
+    ReconcilerInputs inputs = inputsFor(options);
+    // Each test calls the function itself, so that coverage and mutation tools see what it checks.
+    return ReconcilerRules.ALL.stream()
+        .filter(options.rules::contains)
+        .map(
+            rule ->
+                DynamicTest.dynamicTest(
+                    rule.name(), () -> new ReconcilerTrial(this::call, rule).run(inputs, options)));
   }
 
-  final void checkRule(ContractRule rule) throws Exception {
-    ContractOptions options = contractOptions();
-    for (long seed = options.seed;
-        seed < options.seed + Objects.requireNonNullElse(options.histories, HISTORIES);
-        seed++) {
-      History history =
-          History.random(
-              seed, List.of(Kind.REPORT, Kind.UNKNOWN, Kind.MIXED), List.of("a"), options);
-      try {
-        play(history, rule);
-      } catch (Violation violation) {
-        throw history.shrink(violation, seed, smaller -> play(smaller, rule));
-      }
+  private static ReconcilerInputs inputsFor(ContractOptions options) {
+    boolean hasPartlyUnknownReports =
+        options.rules.contains(ContractRule.PARTLY_FAILED_CHECKS_ONLY_ADD);
+    if (options.limitsConditions) {
+      return new ReconcilerInputs(
+          options.conditions, options.maxConditions, hasPartlyUnknownReports);
     }
+    return new ReconcilerInputs(
+        ReconcilerInputs.defaultPool(), ReconcilerInputs.MAX_CONDITIONS, hasPartlyUnknownReports);
   }
 
-  private void play(History history, ContractRule tested) {
-    VolumeHealthStatus stored = VolumeHealthStatus.ABSENT;
-    Instant now = Instant.parse("2026-01-01T00:00:00Z");
-    for (Step step : history.steps()) {
-      now = now.plusMillis(600_250);
-      try {
-        stored = play(step, stored, now);
-      } catch (Violation violation) {
-        if (violation.rule == tested) {
-          throw violation;
-        }
-        // The test of that rule reports it. This one goes on from a valid status.
-        stored = new VolumeHealthStatus(step.report(), now);
-      }
-    }
-  }
-
-  private VolumeHealthStatus play(Step step, VolumeHealthStatus stored, Instant now) {
-    var conditions = new ArrayList<>(step.kind() == Kind.UNKNOWN ? List.of() : step.report());
-    if (step.kind() != Kind.REPORT) {
-      conditions.add(Step.UNKNOWN_CONDITION);
-    }
-    var report = VolumeHealthReport.of(conditions);
-    ContractRule rule =
-        report.isUnknown()
-            ? UNKNOWN_IS_NOT_HEALTHY
-            : step.kind() == Kind.MIXED
-                ? UNKNOWN_STATUSES_ARE_TOLERATED
-                : Laws.ruleFor(stored.conditions(), report.conditions());
-    VolumeHealthStatus next = call(rule, stored, report, now);
-    boolean isComplete = Laws.sameContent(next.conditions(), report.conditions());
-    boolean holds =
-        switch (rule) {
-          case UNKNOWN_IS_NOT_HEALTHY ->
-              !next.isReportedHealthy() && (stored.isHealthy() || !next.isHealthy());
-          case UNKNOWN_STATUSES_ARE_TOLERATED ->
-              Laws.keys(next.conditions()).containsAll(Laws.keys(report.conditions()));
-          // The first healthy report may be stored, to mark the volume as checked.
-          case UNCHANGED_HEALTH_IS_NOT_WRITTEN ->
-              next.equals(stored)
-                  || (stored.state() == HealthState.NOT_REPORTED
-                      && next.isHealthy()
-                      && call(rule, next, report, now.plusSeconds(60)).equals(next));
-          default ->
-              isComplete
-                  || (Laws.sameKeys(stored.conditions(), report.conditions())
-                      && next.conditions().equals(stored.conditions()));
-        };
-    Supplier<String> detail =
-        () -> "the report %s turned %s into %s".formatted(report, stored.toJson(), next.toJson());
-    rule.require(holds, detail);
-    Laws.checkTime(stored, next, now, now);
-    NEW_MESSAGES_ARE_STORED.require(isComplete || step.kind() != Kind.REPORT, detail);
-    return next;
-  }
-
-  private VolumeHealthStatus call(
-      ContractRule rule, VolumeHealthStatus stored, VolumeHealthReport report, Instant now) {
-    try {
-      return Objects.requireNonNull(
-          reconcile(stored, report, now),
-          "reconcile returned null; for no health, return VolumeHealthStatus.ABSENT");
-    } catch (RuntimeException e) {
-      throw new Violation(rule, e.toString());
-    }
+  private VolumeHealthStatus call(Reconciliation call) {
+    return Objects.requireNonNull(
+        reconcile(call.stored(), call.report(), call.now()),
+        "reconcile returned null; for no health, return VolumeHealthStatus.ABSENT");
   }
 }

@@ -104,7 +104,8 @@ final class Scenarios {
               List.of(fails, step(Kind.WATCH_ENDS, other), step(Kind.WATCH_EXPIRES, one));
           case ALL_API_PAGES_ARE_READ -> List.of(step(Kind.SHORT_PAGES, one));
           case FAILED_READS_ARE_RETRIED -> List.of(fails, step(Kind.READS_FAIL, other));
-          case BINDINGS_ARE_MATCHED_BY_UID -> List.of(fails, step(Kind.STALE_BINDING, none));
+          case BINDINGS_ARE_MATCHED_BY_UID ->
+              List.of(fails, step(Kind.STALE_BINDING, none), step(Kind.FOREIGN_BINDING, one));
           case ENDLESS_LISTS_ARE_ABANDONED ->
               List.of(fails, step(Kind.ENDLESS_LIST, one), step(Kind.REPORT, other));
           case HUNG_API_REQUESTS_TIME_OUT -> List.of(step(Kind.WRITE_HANGS, one));
@@ -114,6 +115,12 @@ final class Scenarios {
                   step(Kind.EMPTY_GET, one),
                   step(Kind.GET_ONLY, one),
                   step(Kind.EMPTY_GET, one));
+          case PARTLY_FAILED_CHECKS_ONLY_ADD,
+              UNKNOWN_REPORTS_KEEP_FAULTS,
+              HEALTHY_AND_UNKNOWN_MATCH_A_VERSION,
+              RECOVERIES_MOVE_THE_TIME,
+              CLOCK_SKEW_IS_TOLERATED ->
+              throw new IllegalArgumentException(rule + " does not apply to controllers");
         });
   }
 

@@ -152,7 +152,10 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
         STORED_HEALTH_IS_THE_BASELINE, "PVC %s appears with %s stored, but its volume is healthy"),
     GAP_NOT_FOUND(
         FAILED_RPCS_CLEAR_NOTHING,
-        "one complete list omits the unhealthy volumes, and Get returns NOT_FOUND; the next lists are normal");
+        "one complete list omits the unhealthy volumes, and Get returns NOT_FOUND; the next lists are normal"),
+    FOREIGN_BINDING(
+        BINDINGS_ARE_MATCHED_BY_UID,
+        "a Bound PVC appears whose Bound PV has its name but another UID in claimRef; that volume has %2$s");
 
     final ContractRule rule;
     private final String text;

@@ -121,6 +121,7 @@ final class StepPlayer {
       case SHORT_PAGES -> shortenPages();
       case READS_FAIL -> failReads();
       case STALE_BINDING -> recreateBesideBoundVolume();
+      case FOREIGN_BINDING -> showForeignBinding();
       case ENDLESS_LIST -> repeatTokens();
       case WRITE_HANGS -> hangWrite();
       case EMPTY_GET -> failPolls(Mode.EMPTY_GET);
@@ -147,6 +148,13 @@ final class StepPlayer {
     controller.polls(rule, 4);
     claims.check();
     predecessor.releaseVolume();
+  }
+
+  private void showForeignBinding() throws Exception {
+    TestClaim restored = claims.addWithForeignVolume(step.report());
+    controller.polls(rule, 4);
+    claims.check();
+    claims.remove(restored);
   }
 
   private void reportIn(Mode mode) {

@@ -92,6 +92,16 @@ final class TestClaims {
         .createBound("other." + environment.driverName(), VolumeHealthStatus.ABSENT);
   }
 
+  /** Adds a PVC as a restore from a backup leaves it: Bound to a PV that names its former UID. */
+  synchronized TestClaim addWithForeignVolume(List<VolumeHealthCondition> report) {
+    TestClaim former = unchecked("restored", handle("restored"));
+    former.createVolume(environment.driverName(), "Bound");
+    TestClaim restored = replace(former.name, former.handle);
+    restored.serve(report);
+    restored.create(former.volumeName(), "Bound", VolumeHealthStatus.ABSENT);
+    return restored;
+  }
+
   synchronized TestClaim recreatePending(String name) {
     TestClaim claim = replace(name, handle(name));
     claim.report(List.of());

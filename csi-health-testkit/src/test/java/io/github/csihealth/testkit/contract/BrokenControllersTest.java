@@ -153,6 +153,7 @@ class BrokenControllersTest {
     "ALWAYS_WRITES, CLEARS_AT_ONCE",
     "ALWAYS_WRITES, RESETS_TIME",
     "KEEPS_TIME, DROPS_UNKNOWN",
+    "JOINS_BY_NAME, JOINS_BY_VOLUME_NAME",
     "NEVER_CLEARS, GIVES_UP_ON_429"
   })
   void oneBugDoesNotHideAnother(Bug one, Bug other) throws Exception {
@@ -177,7 +178,6 @@ class BrokenControllersTest {
     "ALWAYS_WRITES, REPORTS_ARE_STORED",
     "ALWAYS_WRITES, ORDER_IS_NO_CHANGE",
     "JOINS_BY_NAME, FAILED_READS_ARE_RETRIED",
-    "JOINS_BY_NAME, BINDINGS_ARE_MATCHED_BY_UID",
     "CLEARS_AT_ONCE, FAILED_RPCS_CLEAR_NOTHING",
     "STOPS_AT_EMPTY_PAGE, FAILED_RPCS_CLEAR_NOTHING",
     "NEVER_CLEARS, FAILED_WRITES_ARE_RETRIED"
@@ -255,6 +255,7 @@ class BrokenControllersTest {
     options.enable(ContractRule.values());
     openWith();
     Stream.of(ContractRule.values())
+        .filter(ContractRule::appliesToControllers)
         .filter(rule -> Stream.of(Bug.values()).noneMatch(bug -> bug.rule == rule))
         .forEach(this::assertViolates);
   }

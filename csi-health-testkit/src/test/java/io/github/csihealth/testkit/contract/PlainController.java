@@ -127,6 +127,7 @@ final class PlainController implements AutoCloseable {
     JOINS_BOUND_PVS_BY_NAME(BINDINGS_ARE_MATCHED_BY_UID),
     /** Its PVs are those of the poll before, as if their informer lagged. */
     JOINS_LAGGING_PVS_BY_NAME(BINDINGS_ARE_MATCHED_BY_UID),
+    JOINS_BY_VOLUME_NAME(BINDINGS_ARE_MATCHED_BY_UID),
     FOLLOWS_A_TOKEN_FOR_EVER(ENDLESS_LISTS_ARE_ABANDONED),
     A_REPEATED_TOKEN_IS_THE_END(ENDLESS_LISTS_ARE_ABANDONED),
     WRITES_WITHOUT_TIMEOUT(HUNG_API_REQUESTS_TIME_OUT),
@@ -246,6 +247,12 @@ final class PlainController implements AutoCloseable {
     if (bugs.contains(Bug.JOINS_BOUND_PVS_BY_NAME)
         || bugs.contains(Bug.JOINS_LAGGING_PVS_BY_NAME)) {
       return hasItsName && volume.at("/status/phase").asText().equals("Bound");
+    }
+    if (bugs.contains(Bug.JOINS_BY_VOLUME_NAME)) {
+      return hasItsName
+          && claim.at("/spec/volumeName").equals(volume.at("/metadata/name"))
+          && claim.at("/status/phase").asText().equals("Bound")
+          && volume.at("/status/phase").asText().equals("Bound");
     }
     return reference.path("uid").equals(claim.at("/metadata/uid"));
   }
