@@ -433,6 +433,16 @@
       </build>
     </profile>
     <profile>
+      <!-- No version of the formatter runs on both Java 17 and 25. This is the oldest for 25, and CI checks with both. -->
+      <id>java-25</id>
+      <activation>
+        <jdk>[25,)</jdk>
+      </activation>
+      <properties>
+        <google-java-format.version>1.30.0</google-java-format.version>
+      </properties>
+    </profile>
+    <profile>
       <id>slow</id>
       <properties>
         <excludedGroups>nightly</excludedGroups>
