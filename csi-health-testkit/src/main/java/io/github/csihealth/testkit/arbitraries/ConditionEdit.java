@@ -28,17 +28,18 @@ record ConditionEdit<C extends HealthCondition<C>>(
   /** An edit shrinks toward the first kind. */
   enum Kind {
     EQUAL(3),
-    HEALTHY(3),
+    HEALTHY(4),
     REMOVE(3),
     /** Its weight is per field. */
-    FIELD(3),
-    MESSAGE(2),
-    CASE_OF_REASON(2),
+    FIELD(4),
+    MESSAGE(6),
+    CASE_OF_REASON(3),
+    END_OF_REASON(1),
     REORDER(3),
     UNKNOWN(4),
     ADD(5),
     ADD_UNKNOWN(2),
-    ADD_AND_MESSAGE(2),
+    ADD_AND_MESSAGE(3),
     REPLACE_ALL(1),
     ADD_BEYOND_THE_LIMIT(1);
 
@@ -69,6 +70,13 @@ record ConditionEdit<C extends HealthCondition<C>>(
 
   /** Returns what a driver reports after these conditions were stored. No key occurs twice. */
   List<C> from(List<C> stored) {
+    // As from the wire, no reason is the same object as a stored one.
+    return applyTo(stored).stream()
+        .map(each -> each.with(String.valueOf(each.reason().toCharArray()), each.message()))
+        .toList();
+  }
+
+  private List<C> applyTo(List<C> stored) {
     var next = new ArrayList<>(stored.stream().filter(C::isKnown).toList());
     if (kind == Kind.UNKNOWN) {
       return unknown;
@@ -89,6 +97,7 @@ record ConditionEdit<C extends HealthCondition<C>>(
       case FIELD -> replace(next, index, field.variantsOf(next.get(index)));
       case MESSAGE -> edit(next, index, this::withOtherMessage);
       case CASE_OF_REASON -> edit(next, index, ConditionEdit::withReasonInOtherCase);
+      case END_OF_REASON -> edit(next, index, ConditionEdit::withOtherEndOfReason);
       case REORDER -> Collections.swap(next, index, (index + 1) % next.size());
       case ADD -> add(next);
       case ADD_UNKNOWN -> next.add(index, unknown.get(0).with("Unplugged", ""));
@@ -106,7 +115,7 @@ record ConditionEdit<C extends HealthCondition<C>>(
         }
       }
     }
-    return List.copyOf(next);
+    return next;
   }
 
   private void edit(List<C> conditions, int index, UnaryOperator<C> change) {
@@ -129,14 +138,24 @@ record ConditionEdit<C extends HealthCondition<C>>(
   }
 
   private C withOtherMessage(C condition) {
-    boolean isSame = other.message().equals(condition.message());
-    return condition.with(condition.reason(), isSame ? "rebuilding" : other.message());
+    String message = choice == 3 ? inOtherCase(condition.message()) : other.message();
+    return condition.with(
+        condition.reason(), message.equals(condition.message()) ? "rebuilding" : message);
   }
 
   private static <C extends HealthCondition<C>> C withReasonInOtherCase(C condition) {
-    String upper = Ascii.toUpperCase(condition.reason());
-    String reason = upper.equals(condition.reason()) ? Ascii.toLowerCase(upper) : upper;
-    return condition.with(reason, condition.message());
+    return condition.with(inOtherCase(condition.reason()), condition.message());
+  }
+
+  private static String inOtherCase(String text) {
+    String upper = Ascii.toUpperCase(text);
+    return upper.equals(text) ? Ascii.toLowerCase(text) : upper;
+  }
+
+  private static <C extends HealthCondition<C>> C withOtherEndOfReason(C condition) {
+    String reason = condition.reason();
+    return condition.with(
+        reason.replaceFirst(".?$", reason.endsWith("X") ? "Y" : "X"), condition.message());
   }
 
   private boolean isNew(C condition, List<C> conditions) {

@@ -221,7 +221,8 @@ public final class HealthArbitraries {
    *
    * <ul>
    *   <li>the recognized stored conditions, unchanged or reordered
-   *   <li>those conditions with one field of one condition changed, or only the case of a reason
+   *   <li>those conditions with one field of one condition changed, or only the case or the end of
+   *       a reason
    *   <li>those conditions with one removed, or one added, which may be unrecognized or come with a
    *       new message of another
    *   <li>those conditions and further ones, 17 in all
@@ -248,15 +249,6 @@ public final class HealthArbitraries {
   public static Arbitrary<VolumeUpdate> volumeUpdates(Arbitrary<VolumeHealthStatus> statuses) {
     return Combinators.combine(statuses, VOLUME_STEPS)
         .as((stored, step) -> new VolumeUpdate(stored, step.from(stored.conditions())));
-  }
-
-  /**
-   * Generates the pairs of {@link #volumeUpdates}, and adds a failed check to one in three, as
-   * {@link WithFailedChecks} does.
-   */
-  public static Arbitrary<VolumeUpdate> volumeUpdatesWithFailedChecks(
-      Arbitrary<VolumeHealthStatus> statuses) {
-    return FailedChecks.sometimes(volumeUpdates(statuses), FailedChecks::addTo);
   }
 
   /** Generates adverse storage conditions that every API server accepts. */
@@ -350,15 +342,6 @@ public final class HealthArbitraries {
   public static Arbitrary<StorageUpdate> storageUpdates(Arbitrary<StorageHealthStatus> statuses) {
     return Combinators.combine(statuses, STORAGE_STEPS)
         .as((stored, step) -> new StorageUpdate(stored, step.from(withoutTimes(stored))));
-  }
-
-  /**
-   * Generates the pairs of {@link #storageUpdates}, and adds a failed check to one in three, as
-   * {@link WithFailedChecks} does.
-   */
-  public static Arbitrary<StorageUpdate> storageUpdatesWithFailedChecks(
-      Arbitrary<StorageHealthStatus> statuses) {
-    return FailedChecks.sometimes(storageUpdates(statuses), FailedChecks::addTo);
   }
 
   /** Generates bound PersistentVolumeClaims (PVCs) whose health comes from the given generator. */

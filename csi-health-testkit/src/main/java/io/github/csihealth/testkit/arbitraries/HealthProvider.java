@@ -51,6 +51,7 @@ import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
+import net.jqwik.api.configurators.ArbitraryConfigurator;
 import net.jqwik.api.providers.ArbitraryProvider;
 import net.jqwik.api.providers.TypeUsage;
 
@@ -58,7 +59,7 @@ import net.jqwik.api.providers.TypeUsage;
  * Resolves {@code @ForAll} parameters to the generators of {@link HealthArbitraries}. jqwik loads
  * this class as a service, so tests do not use it directly.
  */
-public final class HealthProvider implements ArbitraryProvider {
+public final class HealthProvider implements ArbitraryProvider, ArbitraryConfigurator {
 
   private record Choice(Arbitrary<?> valid, Arbitrary<?> invalid) {}
 
@@ -126,11 +127,17 @@ public final class HealthProvider implements ArbitraryProvider {
   @Override
   public Set<Arbitrary<?>> provideFor(TypeUsage type, SubtypeProvider subtypes) {
     Choice choice = Objects.requireNonNull(choices.get(type.getRawType()));
-    Arbitrary<?> values = type.isAnnotated(Invalid.class) ? choice.invalid() : choice.valid();
-    return Set.of(
-        type.isAnnotated(WithFailedChecks.class)
-            ? withFailedChecks(values, type.getRawType())
-            : values);
+    return Set.of(type.isAnnotated(Invalid.class) ? choice.invalid() : choice.valid());
+  }
+
+  /** Applies {@link WithFailedChecks}, also to the values of a {@code @Provide} method. */
+  @Override
+  @SuppressWarnings("unchecked") // Adding a failed check keeps the type.
+  public <T> Arbitrary<T> configure(Arbitrary<T> values, TypeUsage type) {
+    if (!type.isAnnotated(WithFailedChecks.class)) {
+      return values;
+    }
+    return (Arbitrary<T>) withFailedChecks(values, type.getRawType());
   }
 
   private static Arbitrary<?> withFailedChecks(Arbitrary<?> values, Class<?> type) {
@@ -149,7 +156,8 @@ public final class HealthProvider implements ArbitraryProvider {
       return FailedChecks.sometimes(values.map(StorageUpdate.class::cast), FailedChecks::addTo);
     }
     throw new IllegalArgumentException(
-        "@WithFailedChecks applies to reports and updates; remove it from the parameter of type "
-            + type.getSimpleName());
+        "@WithFailedChecks applies to reports and updates, not to "
+            + type.getSimpleName()
+            + ". Remove it, or move it to the type argument, as in List<@WithFailedChecks VolumeHealthReport>");
   }
 }

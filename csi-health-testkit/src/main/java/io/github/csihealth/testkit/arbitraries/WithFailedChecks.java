@@ -12,8 +12,9 @@ import java.lang.annotation.Target;
  * io.github.csihealth.model.VolumeHealthReport#combine combined} with a failed check, so it must
  * clear no stored fault.
  *
- * <p>It applies to the volume and storage reports and updates of {@link HealthArbitraries}. With
- * another of its types, the property fails with an {@link IllegalArgumentException}.
+ * <p>It applies to the volume and storage reports and updates of {@link HealthArbitraries}, also if
+ * they come from your own {@code @Provide} method. With any other type, the property fails with an
+ * {@link IllegalArgumentException}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

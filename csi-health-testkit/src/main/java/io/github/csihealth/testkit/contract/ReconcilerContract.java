@@ -92,6 +92,6 @@ public abstract class ReconcilerContract {
   private VolumeHealthStatus call(Reconciliation call) {
     return Objects.requireNonNull(
         reconcile(call.stored(), call.report(), call.now()),
-        "reconcile returned null; for no health, return VolumeHealthStatus.ABSENT");
+        "reconcile returned null; for a healthy volume, return a status without conditions");
   }
 }

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -176,7 +177,28 @@ final class ReconcilerRules {
     boolean lacksOnlyMessages = after.equals(before) && sameKeys(before, expected);
     broken.put(
         lacksOnlyMessages ? NEW_MESSAGES_ARE_STORED : mainRuleOf(call),
-        () -> "the conditions must be " + expected);
+        () -> describeDifference(after, expected));
+  }
+
+  private String describeDifference(
+      List<VolumeHealthCondition> actual, List<VolumeHealthCondition> expected) {
+    var text = new StringJoiner(", and ", "the result ", "");
+    List<VolumeHealthCondition> missing =
+        expected.stream().filter(each -> !actual.contains(each)).toList();
+    List<VolumeHealthCondition> surplus =
+        actual.stream().filter(each -> !expected.contains(each)).toList();
+    if (!missing.isEmpty()) {
+      text.add("lacks " + missing);
+    }
+    if (!surplus.isEmpty()) {
+      text.add("must not have " + surplus);
+    }
+    boolean isAtTheLimit =
+        call.isPartlyUnknown() && expected.size() == ReconcilerInputs.MAX_CONDITIONS;
+    return text
+        + (isAtTheLimit
+            ? ". Keep the first 16 in their natural order, as report.addedTo does"
+            : "");
   }
 
   private void checkUnknownReport() {

@@ -9,12 +9,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Calls a reconcile function with all inputs, until it violates a rule. */
 final class ReconcilerTrial {
   private static final int HISTORIES = 300;
   private static final int POLLS_PER_HISTORY = 8;
+  private static final Pattern LONG_TEXT = Pattern.compile("R{20,}|m{20,}");
 
   private final Function<Reconciliation, VolumeHealthStatus> function;
   private final ContractRule rule;
@@ -81,7 +83,14 @@ final class ReconcilerTrial {
   }
 
   private AssertionError failure(String detail, @Nullable Throwable cause) {
-    return new AssertionError(new Violation(rule, detail).getMessage(), cause);
+    return new AssertionError(new Violation(rule, abbreviate(detail)).getMessage(), cause);
+  }
+
+  /** Shortens the longest reasons and messages, which repeat one letter. */
+  private static String abbreviate(String text) {
+    return LONG_TEXT
+        .matcher(text)
+        .replaceAll(run -> "%s{%d times}".formatted(run.group().charAt(0), run.group().length()));
   }
 
   private static String describe(Reconciliation call) {

@@ -2,7 +2,6 @@ package io.github.csihealth.testkit.arbitraries;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.google.common.base.Ascii;
@@ -19,6 +18,7 @@ import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthDiff;
 import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatus;
@@ -31,12 +31,14 @@ import java.lang.reflect.RecordComponent;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
-import net.jqwik.api.Example;
+import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.providers.TypeUsage;
+import net.jqwik.api.Provide;
+import net.jqwik.api.constraints.Size;
+import net.jqwik.api.lifecycle.PerProperty;
+import net.jqwik.api.lifecycle.PropertyExecutionResult;
 import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 
@@ -106,21 +108,39 @@ class DistributionTest {
         .noneMatch(DistributionTest::isPartlyUnknown);
   }
 
-  @Example
-  void theAnnotationIsRejectedWhereItHasNoEffect() {
-    TypeUsage status =
-        TypeUsage.of(VolumeHealthStatus.class)
-            .withAnnotation(
-                Annotated.class
-                    .getRecordComponents()[0]
-                    .getAnnotatedType()
-                    .getAnnotation(WithFailedChecks.class));
-
-    assertThatThrownBy(() -> new HealthProvider().provideFor(status, type -> Set.of()))
-        .hasMessageContaining("remove it from the parameter of type VolumeHealthStatus");
+  @Property(tries = 200, seed = "1")
+  void theAnnotationAppliesToProvidedValuesAndToElements(
+      @ForAll("oldUpdates") @WithFailedChecks VolumeUpdate update,
+      @ForAll @Size(1) List<@WithFailedChecks VolumeHealthReport> reports) {
+    often(20, "provided", update.hasFailedCheck());
+    often(15, "element", isPartlyUnknown(reports.get(0)));
+    often(40, "not twice", !reports.get(0).isUnknown());
   }
 
-  private record Annotated(@WithFailedChecks VolumeHealthStatus status) {}
+  @Provide
+  Arbitrary<VolumeUpdate> oldUpdates() {
+    return HealthArbitraries.volumeUpdates(
+        HealthArbitraries.volumeStatuses(KubernetesVersion.V1_37));
+  }
+
+  @Property(tries = 1)
+  @PerProperty(IsRejected.class)
+  void theAnnotationIsRejectedWhereItHasNoEffect(
+      @ForAll @WithFailedChecks List<VolumeHealthReport> reports) {}
+
+  public static class IsRejected implements PerProperty.Lifecycle {
+    @Override
+    public void onSuccess() {
+      throw new AssertionError("the annotation was ignored");
+    }
+
+    @Override
+    public PropertyExecutionResult onFailure(PropertyExecutionResult result) {
+      assertThat(result.throwable().orElseThrow())
+          .hasMessageContaining("applies to reports and updates, not to List");
+      return result.mapToSuccessful();
+    }
+  }
 
   @Property(tries = 500, seed = "1")
   void storageResponsesCoverEachCapability(@ForAll NodeGetStorageHealthResponse response) {
@@ -203,6 +223,9 @@ class DistributionTest {
     often(3, "added", !stored.isEmpty() && sizes.equals(List.of(1, 0, 0)));
     often(2, "removed", isKnown && !next.isEmpty() && sizes.equals(List.of(0, 1, 0)));
     often(2, "added, with a new message", sizes.equals(List.of(1, 0, 1)));
+
+    assertThat(next)
+        .noneMatch(reported -> stored.stream().anyMatch(old -> old.reason() == reported.reason()));
 
     List<C> before = stored.stream().filter(c -> !next.contains(c)).toList();
     List<C> after = next.stream().filter(c -> !stored.contains(c)).toList();

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Streams;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.apiserver.Rest;
@@ -108,6 +109,7 @@ class SchemaCoverageRealTest {
   }
 
   /** Go writes a time that is not set as null. */
+  @CanIgnoreReturnValue
   private static JsonNode withoutNulls(JsonNode json) {
     json.properties().removeIf(property -> property.getValue().isNull());
     json.forEach(SchemaCoverageRealTest::withoutNulls);

@@ -63,7 +63,7 @@ class TestClusterTest {
     }
   }
 
-  @Property(tries = 1000)
+  @Property(tries = 1000, seed = "1")
   @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
   void interestingCasesOccurOften(@ForAll TestCluster cluster) {
     TestCluster.Volume volume = cluster.volumes().get(0);

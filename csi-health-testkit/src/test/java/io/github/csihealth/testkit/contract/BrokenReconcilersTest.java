@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -64,6 +65,10 @@ class BrokenReconcilersTest {
     KEYS_BY_STATUS(TRANSITIONS_MOVE_THE_TIME),
     KEYS_BY_REASON(TRANSITIONS_MOVE_THE_TIME),
     IGNORES_THE_CASE_OF_REASONS(TRANSITIONS_MOVE_THE_TIME),
+    KEYS_BY_THE_START_OF_REASONS(TRANSITIONS_MOVE_THE_TIME),
+    COMPARES_REASONS_BY_IDENTITY(UNCHANGED_HEALTH_IS_NOT_WRITTEN),
+    TRIMS_MESSAGES(REPORTS_ARE_STORED),
+    STORES_ONLY_ASCII(REPORTS_ARE_STORED),
     MOVES_THE_TIME_FOR_A_MESSAGE(ONLY_TRANSITIONS_MOVE_THE_TIME),
     STORES_A_FAILED_CHECK(FAILED_RPCS_CLEAR_NOTHING),
     EXPIRES_FAULTS_THAT_CANNOT_BE_CHECKED(FAILED_RPCS_CLEAR_NOTHING),
@@ -130,6 +135,19 @@ class BrokenReconcilersTest {
         case KEYS_BY_REASON -> keyedBy(VolumeHealthCondition::reason, stored, right);
         case IGNORES_THE_CASE_OF_REASONS ->
             keyedBy(each -> each.status() + Ascii.toLowerCase(each.reason()), stored, right);
+        case KEYS_BY_THE_START_OF_REASONS ->
+            keyedBy(each -> each.status() + Ascii.truncate(each.reason(), 63, ""), stored, right);
+        case COMPARES_REASONS_BY_IDENTITY ->
+            report.conditions().stream()
+                    .allMatch(
+                        each ->
+                            stored.conditions().stream()
+                                .anyMatch(old -> old.reason() == each.reason()))
+                ? right
+                : right.since(now);
+        case TRIMS_MESSAGES -> withMessages(String::strip, right);
+        case STORES_ONLY_ASCII ->
+            withMessages(message -> message.replaceAll("\\P{ASCII}", "?"), right);
         case MOVES_THE_TIME_FOR_A_MESSAGE ->
             change == HealthChange.MESSAGES ? right.since(now) : right;
         case STORES_A_FAILED_CHECK -> isUnknown ? storeUnknown(call) : explicit;
@@ -170,6 +188,15 @@ class BrokenReconcilersTest {
       boolean hasSameKeys = Laws.sameKeys(unknown, call.stored().conditions());
       return new VolumeHealthStatus(
           unknown, hasSameKeys ? call.stored().lastTransitionTime() : call.now());
+    }
+
+    private static VolumeHealthStatus withMessages(
+        UnaryOperator<String> change, VolumeHealthStatus status) {
+      return new VolumeHealthStatus(
+          status.conditions().stream()
+              .map(each -> each.with(each.reason(), change.apply(each.message())))
+              .toList(),
+          status.lastTransitionTime());
     }
 
     /** Keeps the time unless the set of these keys changes. */
@@ -246,6 +273,18 @@ class BrokenReconcilersTest {
               report: VolumeHealthReport.UNKNOWN, as after a failed check
               now:    2026-01-01T00:10:00.250Z
               result: [Unknown/HealthUnknown] since 2026-01-01T00:10:00Z""");
+  }
+
+  @Test
+  void aFailureAtTheLimitNamesTheDifferenceAndIsShort() {
+    Bug bug = Bug.A_PARTIAL_REPORT_EXCEEDS_THE_LIMIT;
+
+    assertThat(
+            failuresOf(bug::reconcile, options -> options.enable(bug.rule))
+                .get(bug.rule.name())
+                .getMessage())
+        .contains("the result must not have [Degraded/", "Keep the first 16")
+        .hasSizeLessThan(1800);
   }
 
   @Test

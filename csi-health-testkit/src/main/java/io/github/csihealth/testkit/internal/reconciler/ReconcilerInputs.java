@@ -80,16 +80,20 @@ public final class ReconcilerInputs {
     all = storedStatuses().stream().flatMap(stored -> after(stored).stream()).toList();
   }
 
-  /** Each status with reasons that differ in all letters, in case, or by a suffix. */
+  /**
+   * Each status with reasons that differ in all letters, in case or by a suffix, and two conditions
+   * with the longest texts, whose reasons differ only at the end.
+   */
   public static List<VolumeHealthCondition> defaultPool() {
     var pool = new ArrayList<VolumeHealthCondition>();
-    for (String reason :
-        List.of("Slow", "PathDown", "SLOW", "Slow2", "raid:5,disk_", "R".repeat(256))) {
+    for (String reason : List.of("Slow", "PathDown", "SLOW", "Slow2", "raid:5,disk_")) {
+      String message = reason.equals("Slow2") ? " \"sda\" für 5 s 💾\n" : "m1";
       for (VolumeHealthStatusType status : List.of(DEGRADED, INACCESSIBLE, DATA_LOSS)) {
-        pool.add(
-            new VolumeHealthCondition(
-                status, reason, reason.length() == 256 ? "m".repeat(1024) : "m1"));
+        pool.add(new VolumeHealthCondition(status, reason, message));
       }
+    }
+    for (String end : List.of("a", "b")) {
+      pool.add(new VolumeHealthCondition(DEGRADED, "R".repeat(255) + end, "m".repeat(1024)));
     }
     return pool;
   }
@@ -123,7 +127,10 @@ public final class ReconcilerInputs {
     lists.add(List.of(STORED_UNKNOWN));
     lists.add(List.of(UNRECOGNIZED));
     lists.add(List.of(pool.get(0), STORED_UNKNOWN));
-    for (int size : List.of(2, 3, 4, 8, maxSize - 1, maxSize)) {
+    if (maxSize > 1) {
+      pool.stream().skip(1).limit(3).forEach(other -> lists.add(List.of(pool.get(0), other)));
+    }
+    for (int size : List.of(3, 4, 8, maxSize - 1, maxSize)) {
       lists.add(pool.subList(0, Math.min(size, maxSize)));
     }
     var statuses =
@@ -163,7 +170,12 @@ public final class ReconcilerInputs {
   /**
    * The reports with these conditions: alone, beside an unrecognized one, or with a failed check.
    */
-  private List<VolumeHealthReport> reportsOf(List<VolumeHealthCondition> conditions) {
+  private List<VolumeHealthReport> reportsOf(List<VolumeHealthCondition> reported) {
+    // As from the wire, no reason is the same object as a stored one.
+    List<VolumeHealthCondition> conditions =
+        reported.stream()
+            .map(each -> each.with(String.valueOf(each.reason().toCharArray()), each.message()))
+            .toList();
     VolumeHealthReport report = VolumeHealthReport.of(conditions);
     var reports = Lists.newArrayList(report);
     if (!conditions.isEmpty()) {
@@ -185,7 +197,7 @@ public final class ReconcilerInputs {
     for (VolumeHealthCondition fault : faults) {
       List<VolumeHealthCondition> rest =
           faults.stream().filter(each -> !each.equals(fault)).toList();
-      for (String message : List.of("m2", "M1", "")) {
+      for (String message : List.of("m2", "M1", "m1 ", "")) {
         neighbors.add(plus(rest, fault.with(fault.reason(), message)));
       }
       neighbors.add(rest);
