@@ -4,6 +4,7 @@ import io.github.csihealth.csi.v1.ControllerGetCapabilitiesResponse;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerServiceCapability;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -14,6 +15,7 @@ import io.grpc.Status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
@@ -90,13 +92,17 @@ record HealthMethod(ServerMethodDefinition<?, ?> definition, int capability) {
             own.getServerCallHandler()
                 .startCall(
                     new SimpleForwardingServerCall<>(call) {
+                      // The driver may respond from a thread that has another context.
+                      private final Executor inContext =
+                          Context.current().fixedContextExecutor(Runnable::run);
                       private CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
 
                       @Override
                       public void sendMessage(A answer) {
                         sent =
-                            change
-                                .apply(ours.parseResponse(method.streamResponse(answer)))
+                            CompletableFuture.completedFuture(
+                                    ours.parseResponse(method.streamResponse(answer)))
+                                .thenComposeAsync(change, inContext)
                                 .thenAccept(
                                     changed ->
                                         super.sendMessage(

@@ -15,6 +15,7 @@ import io.github.csihealth.model.Alpha;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +45,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Set a {@link HealthSource} for each RPC that you support, and the driver advertises the
  * matching capabilities. If a source {@linkplain HealthSource#get throws}, the RPC fails; the
- * volume is never reported healthy. If a source exceeds its timeout, it is interrupted, and the RPC
- * fails with {@code DEADLINE_EXCEEDED}.
+ * volume is never reported healthy.
+ *
+ * <p>A source runs in the gRPC {@code Context} of the RPC that started it, without its deadline and
+ * cancellation, because equal requests share one call. If it exceeds its timeout, it is
+ * interrupted, the RPC fails with {@code DEADLINE_EXCEEDED}, and a later result is dropped.
+ *
+ * <p>A call that ignores the interrupt keeps its thread. Equal requests then fail for one timeout,
+ * and the next one calls the source again. That backoff doubles with each call that hangs, up to 64
+ * timeouts. A source gets at most 16 threads per volume, list or storage. All sources together get
+ * 1,000, and retries stop at 500. At such a limit, the RPC fails with {@code RESOURCE_EXHAUSTED}.
  *
  * <p>The secrets of a request are redacted from its response or error, and from the log. The logger
  * named after this class logs the exceptions that sources throw, and the changes that were needed
@@ -60,18 +70,13 @@ public final class HealthService {
   /** Shorter than callers usually wait, so that they learn what is wrong. */
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
-  private final Executor threads;
-  private final Duration timeout;
+  private final SourceThreads threads;
   private final ImmutableList<HealthMethod> methods;
   private final VolumeConditions conditions;
 
   private HealthService(
-      Executor threads,
-      Duration timeout,
-      ImmutableList<HealthMethod> methods,
-      VolumeConditions conditions) {
+      SourceThreads threads, ImmutableList<HealthMethod> methods, VolumeConditions conditions) {
     this.threads = threads;
-    this.timeout = timeout;
     this.methods = methods;
     this.conditions = conditions;
   }
@@ -94,7 +99,9 @@ public final class HealthService {
    */
   public static HealthService on(Executor threads, Duration timeout) {
     return new HealthService(
-        threads, timeout, ImmutableList.of(), new VolumeConditions(false, null, null, null));
+        new SourceThreads(threads, timeout),
+        ImmutableList.of(),
+        new VolumeConditions(false, null, null, null));
   }
 
   /**
@@ -126,7 +133,8 @@ public final class HealthService {
   public HealthService list(HealthSource<Map<String, VolumeHealthReport>> source) {
     var log = new ProblemLog("list");
     var calls =
-        calls("list", request -> new SafeReports(request, log).unhealthy(source.get(request)));
+        calls(
+            "list", source, (request, reports) -> new SafeReports(request, log).unhealthy(reports));
     return with(conditions.withList(calls))
         .with(
             ControllerGrpc.getControllerListVolumeHealthMethod(),
@@ -157,7 +165,7 @@ public final class HealthService {
   }
 
   private HealthService with(VolumeConditions changed) {
-    return new HealthService(threads, timeout, methods, changed);
+    return new HealthService(threads, methods, changed);
   }
 
   /**
@@ -187,8 +195,9 @@ public final class HealthService {
     var calls =
         calls(
             "storage",
-            request -> {
-              var safe = new SafeReports(request, log).storage(source.get(request));
+            source,
+            (request, report) -> {
+              var safe = new SafeReports(request, log).storage(report);
               return HealthMapping.toMessage(findings.continued("", safe));
             });
     return with(
@@ -197,8 +206,16 @@ public final class HealthService {
         call -> calls.get(HealthRequest.of(call)));
   }
 
-  private <T> SourceCalls<T> calls(String name, HealthSource<T> source) {
-    return new SourceCalls<>(source, threads, timeout, new ProblemLog(name));
+  /** The function turns the source's result into a response, unless the call has timed out. */
+  private <R, T> SourceCalls<T> calls(
+      String name, HealthSource<R> source, BiFunction<HealthRequest, R, T> finish) {
+    return new SourceCalls<>(
+        name,
+        request -> {
+          R result = source.get(request);
+          return () -> finish.apply(request, result);
+        },
+        threads);
   }
 
   private SourceCalls<Optional<VolumeHealth>> volumeCalls(
@@ -207,9 +224,9 @@ public final class HealthService {
     var findings = new LastFindings<VolumeHealthReport>(VolumeHealthReport::after);
     return calls(
         name,
-        request -> {
+        source,
+        (request, report) -> {
           Object volume = List.of(request.volumeId(), request.volumePublishPath());
-          Optional<VolumeHealthReport> report = source.get(request);
           if (report.isEmpty()) {
             findings.forget(volume);
           }
@@ -234,7 +251,6 @@ public final class HealthService {
             });
     return new HealthService(
         threads,
-        timeout,
         ImmutableList.<HealthMethod>builder()
             .addAll(methods)
             .add(new HealthMethod(ServerMethodDefinition.create(method, handler), capability))
@@ -259,6 +275,10 @@ public final class HealthService {
    * newer {@code csi.proto}. The driver's other RPCs are unchanged, except that its capabilities
    * now include health.
    *
+   * <p><b>Apply interceptors to the result, or to the whole server.</b> One that was applied to
+   * {@code driver}, for example for authentication, does not run for the added RPCs, because gRPC
+   * attaches it to each method. This method then logs a warning.
+   *
    * @param driver the Controller or Node service, as returned by {@code bindService()}
    * @throws IllegalArgumentException if no source is set for this service, if {@link #list} is set
    *     without {@link #volumes}, or if {@link #volumeConditions} is set and the Controller service
@@ -275,9 +295,22 @@ public final class HealthService {
         added.stream().noneMatch(method -> method.capability() == LIST_VOLUME_HEALTH_VALUE)
             || added.stream().anyMatch(method -> method.capability() == GET_VOLUME_HEALTH_VALUE),
         "list() needs volumes(): callers request each volume that a list omits");
+    if (driver.getMethods().stream().anyMatch(HealthService::isIntercepted)) {
+      System.getLogger(HealthService.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "the interceptors of "
+                  + service
+                  + " do not run for its health RPCs, because they were applied before addTo(). Apply them to its result, or to the server");
+    }
     ServerServiceDefinition all = HealthMethod.add(added, driver);
     return conditions.areOffered() && service.equals(ControllerGrpc.SERVICE_NAME)
         ? conditions.addTo(all)
         : all;
+  }
+
+  /** gRPC has no API for this, so it goes by the class that wraps the handler. */
+  private static boolean isIntercepted(ServerMethodDefinition<?, ?> method) {
+    return method.getServerCallHandler().getClass().getDeclaringClass() == ServerInterceptors.class;
   }
 }

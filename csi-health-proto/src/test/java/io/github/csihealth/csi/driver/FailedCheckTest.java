@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.MoreExecutors;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
@@ -43,6 +44,7 @@ class FailedCheckTest {
               .storage(request -> storage)
               .addTo(new NodeGrpc.NodeImplBase() {}.bindService()));
 
+  @CanIgnoreReturnValue
   private VolumeHealth respond(VolumeHealthReport report) {
     volume = report;
     var request = NodeGetVolumeHealthRequest.newBuilder().setVolumeId("v1");
@@ -51,6 +53,7 @@ class FailedCheckTest {
         .getVolumeHealth();
   }
 
+  @CanIgnoreReturnValue
   private StorageHealthReport respond(StorageHealthReport report) {
     storage = report;
     return HealthMapping.toReport(

@@ -3,7 +3,9 @@ package io.github.csihealth.csi.driver;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerGrpc;
@@ -24,6 +26,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -148,22 +151,24 @@ class HealthServiceTest {
   }
 
   @Test
-  void aVolumeThatHangsHoldsOneThread() {
+  @Timeout(60)
+  void aSourceIsCalledAgainAfterACallThatNeverEnds() {
     var calls = new AtomicInteger();
     var end = new CountDownLatch(1);
     HealthService health =
         HealthService.on(threads, Duration.ofMillis(50))
             .volumes(
                 request -> {
-                  calls.incrementAndGet();
-                  awaitWhateverHappens(end);
+                  if (calls.incrementAndGet() == 1) {
+                    awaitWhateverHappens(end);
+                  }
                   return HEALTHY;
                 });
     try (var driver = driver(health)) {
-      for (int i = 0; i < 3; i++) {
-        assertThatThrownBy(() -> get(driver, "vol-1")).hasMessageStartingWith("DEADLINE_EXCEEDED");
+      while (catchThrowable(() -> get(driver, "vol-1")) != null) {
+        assertThat(Thread.interrupted()).isFalse();
       }
-      assertThat(calls).hasValue(1);
+      assertThat(calls).hasValueGreaterThan(1);
     } finally {
       end.countDown();
     }
@@ -250,6 +255,7 @@ class HealthServiceTest {
     return new DriverServer(health.addTo(new ControllerGrpc.ControllerImplBase() {}.bindService()));
   }
 
+  @CanIgnoreReturnValue
   private static ControllerGetVolumeHealthResponse get(DriverServer driver, String volumeId) {
     return ControllerGrpc.newBlockingStub(driver.channel)
         .controllerGetVolumeHealth(

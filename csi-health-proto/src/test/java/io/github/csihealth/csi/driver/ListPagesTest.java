@@ -4,6 +4,7 @@ import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
@@ -128,6 +129,7 @@ class ListPagesTest {
     assertThatThrownBy(() -> page("", -1)).hasMessage("INVALID_ARGUMENT: max_entries is negative");
   }
 
+  @CanIgnoreReturnValue
   private ControllerListVolumeHealthResponse page(String token, int maxEntries) {
     return ControllerGrpc.newBlockingStub(driver.channel)
         .controllerListVolumeHealth(

@@ -6,6 +6,7 @@ import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import csi.v1.ControllerGrpc;
 import csi.v1.Csi;
 import csi.v1.Csi.ControllerServiceCapability.RPC.Type;
@@ -164,6 +165,7 @@ class VolumeConditionsTest {
         .toList();
   }
 
+  @CanIgnoreReturnValue
   private static Csi.VolumeCondition get(DriverServer driver, String volumeId) {
     var status =
         ControllerGrpc.newBlockingStub(driver.channel)

@@ -1,0 +1,79 @@
+package io.github.csihealth.csi.driver;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+
+/**
+ * The threads on which the sources of one {@link HealthService} run, and their limits. A call that
+ * ignores its interrupt keeps its thread, so without limits each retry could leak one.
+ */
+final class SourceThreads {
+  static final int MAX_PER_SUBJECT = 16;
+  static final int MAX_IN_ALL = 1000;
+
+  /** Retries stop here, so that hung volumes leave threads for those that work. */
+  static final int MAX_FOR_RETRIES = MAX_IN_ALL / 2;
+
+  /** What a call is about. The volume ID is empty for a list or the storage. */
+  record Subject(String source, String volumeId) {}
+
+  final Executor executor;
+  final Duration timeout;
+
+  /** Fails a future with a {@code TimeoutException} after a delay. */
+  final BiConsumer<CompletableFuture<?>, Duration> timer;
+
+  private final Multiset<Subject> running = HashMultiset.create();
+
+  SourceThreads(Executor executor, Duration timeout) {
+    this(executor, timeout, SourceThreads::failAfter);
+  }
+
+  SourceThreads(
+      Executor executor, Duration timeout, BiConsumer<CompletableFuture<?>, Duration> timer) {
+    this.executor = executor;
+    this.timeout = timeout;
+    this.timer = timer;
+  }
+
+  private static void failAfter(CompletableFuture<?> future, Duration delay) {
+    var unused = future.orTimeout(NANOSECONDS.convert(delay), NANOSECONDS);
+  }
+
+  /**
+   * Counts the current thread until {@link #release}.
+   *
+   * @throws StatusException {@code RESOURCE_EXHAUSTED} at a limit
+   */
+  synchronized void acquire(Subject subject) throws StatusException {
+    int ofSubject = running.count(subject);
+    if (ofSubject >= MAX_PER_SUBJECT) {
+      throw limitReached(MAX_PER_SUBJECT + " threads for this check");
+    }
+    int limit = ofSubject == 0 ? MAX_IN_ALL : MAX_FOR_RETRIES;
+    if (running.size() >= limit) {
+      throw limitReached(limit + " threads for all checks");
+    }
+    running.add(subject);
+  }
+
+  synchronized void release(Subject subject) {
+    running.remove(subject);
+  }
+
+  private static StatusException limitReached(String limit) {
+    return Status.RESOURCE_EXHAUSTED
+        .withDescription(
+            "earlier health checks still hang, and have reached the limit of %s. Restart the driver, and give its calls to the backend a timeout"
+                .formatted(limit))
+        .asException();
+  }
+}

@@ -1,0 +1,131 @@
+package io.github.csihealth.csi.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
+import io.github.csihealth.csi.v1.ControllerGetVolumeRequest;
+import io.github.csihealth.csi.v1.ControllerGetVolumeResponse;
+import io.github.csihealth.csi.v1.ControllerGrpc;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+
+@Isolated
+@Timeout(60)
+class InterceptorsTest {
+  private static final Context.Key<String> REQUEST_ID =
+      Context.keyWithDefault("request-id", "none");
+  private static final ControllerGetVolumeHealthRequest REQUEST =
+      ControllerGetVolumeHealthRequest.newBuilder().setVolumeId("vol-1").build();
+
+  private static final ServerInterceptor NUMBERING =
+      new ServerInterceptor() {
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+          return Contexts.interceptCall(
+              Context.current().withValue(REQUEST_ID, "request-1"), call, headers, next);
+        }
+      };
+
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final List<String> seen = new CopyOnWriteArrayList<>();
+
+  /** It responds from another thread, which has no context. */
+  private final ServerServiceDefinition controller =
+      new ControllerGrpc.ControllerImplBase() {
+        @Override
+        public void controllerGetVolume(
+            ControllerGetVolumeRequest request,
+            StreamObserver<ControllerGetVolumeResponse> observer) {
+          threads.execute(
+              () -> {
+                observer.onNext(ControllerGetVolumeResponse.getDefaultInstance());
+                observer.onCompleted();
+              });
+        }
+      }.bindService();
+
+  private final HealthService health =
+      HealthService.on(threads)
+          .volumes(
+              request -> {
+                seen.add(REQUEST_ID.get());
+                return Optional.of(VolumeHealthReport.HEALTHY);
+              });
+
+  @AfterEach
+  void stop() {
+    threads.shutdownNow();
+  }
+
+  @Test
+  void aSourceSeesTheContextOfAHealthRpcAndOfALegacyOne() {
+    try (var driver =
+        new DriverServer(
+            ServerInterceptors.intercept(health.volumeConditions().addTo(controller), NUMBERING))) {
+      var stub = ControllerGrpc.newBlockingStub(driver.channel);
+      stub.controllerGetVolumeHealth(REQUEST);
+      stub.controllerGetVolume(ControllerGetVolumeRequest.getDefaultInstance());
+    }
+
+    assertThat(seen).containsExactly("request-1", "request-1");
+  }
+
+  @Test
+  void aCallerThatCancelsDoesNotEndTheSharedCall() throws Exception {
+    var contextOfSource = new CompletableFuture<Context>();
+    var mayReturn = new CountDownLatch(1);
+    var calls =
+        new SourceCalls<String>(
+            "volumes",
+            request -> {
+              contextOfSource.complete(Context.current());
+              mayReturn.await();
+              return () -> "healthy";
+            },
+            new SourceThreads(threads, Duration.ofMinutes(1)));
+    HealthRequest request = HealthRequest.of(REQUEST);
+    Context.CancellableContext first = Context.current().withCancellation();
+    CompletableFuture<String> abandoned = first.call(() -> calls.get(request));
+    CompletableFuture<String> second = calls.get(request);
+
+    first.cancel(null);
+    abandoned.cancel(true);
+    assertThat(contextOfSource.get().isCancelled()).isFalse();
+    mayReturn.countDown();
+
+    assertThat(second.get()).isEqualTo("healthy");
+  }
+
+  @Test
+  void onlyAnInterceptorThatWouldBeSkippedIsLogged() {
+    try (var log = new DriverLog()) {
+      var unused = ServerInterceptors.intercept(health.addTo(controller), NUMBERING);
+      assertThat(log.lines).noneMatch(line -> line.contains("interceptors"));
+
+      unused = health.addTo(ServerInterceptors.intercept(controller, NUMBERING));
+      assertThat(log.lines)
+          .anyMatch(line -> line.contains("interceptors of csi.v1.Controller do not run"));
+    }
+  }
+}
