@@ -6,4 +6,6 @@ module example {
   requires io.github.csihealth.runtime;
   requires io.grpc;
   requires io.grpc.stub;
+  requires io.netty.codec.http2;
+  requires io.netty.handler.proxy;
 }
