@@ -10,6 +10,7 @@
  */
 module io.github.csihealth.model {
   requires static transitive org.jspecify;
+  requires static com.google.errorprone.annotations; // Comes with Guava.
   requires transitive com.fasterxml.jackson.databind;
   requires com.google.common;
 

@@ -11,6 +11,7 @@
  */
 module io.github.csihealth.reconcile {
   requires static transitive org.jspecify;
+  requires static com.google.errorprone.annotations; // Comes with Guava.
   requires transitive io.github.csihealth.model;
   requires com.fasterxml.jackson.databind;
   requires com.google.common;

@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
@@ -55,6 +57,17 @@ public record Claim(
   private static final String RESTORE_LABEL = "velero.io/restore-name";
 
   public Claim {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(name, "name");
+    requireNonNull(uid, "uid");
+    requireNonNull(resourceVersion, "resourceVersion");
+    requireNonNull(volumeName, "volumeName");
+    requireNonNull(health, "health");
+    requireNonNull(problems, "problems");
+    requireNonNull(healthByPlace, "healthByPlace");
+    requireNonNull(nodeHealth, "nodeHealth");
+    requireNonNull(annotations, "annotations");
+    requireNonNull(ownerPodUid, "ownerPodUid");
     problems = ImmutableList.copyOf(problems);
     healthByPlace = Maps.immutableEnumMap(healthByPlace);
     nodeHealth = ImmutableMap.copyOf(nodeHealth);
@@ -109,7 +122,9 @@ public record Claim(
         isBound,
         health,
         problems,
-        health.equals(VolumeHealthStatus.ABSENT) ? Map.of() : Map.of(HealthPlace.STATUS, health),
+        VolumeHealthStatus.ABSENT.equals(requireNonNull(health, "health"))
+            ? Map.of()
+            : Map.of(HealthPlace.STATUS, health),
         Map.of(),
         Map.of());
   }
@@ -127,6 +142,7 @@ public record Claim(
    * @throws IllegalArgumentException if the text is not JSON
    */
   public static Claim parse(String json) {
+    requireNonNull(json, "json");
     return fromTree(JsonText.read(json));
   }
 
@@ -135,6 +151,7 @@ public record Claim(
    * nor retained.
    */
   public static Claim fromTree(JsonNode json) {
+    requireNonNull(json, "json");
     return read(OBJECTS.only(json));
   }
 
@@ -145,6 +162,7 @@ public record Claim(
    * @throws IllegalArgumentException if the text is not JSON
    */
   public static List<Claim> parseList(String json) {
+    requireNonNull(json, "json");
     return OBJECTS.all(JsonText.read(json)).stream()
         .map(Claim::read)
         .collect(ImmutableList.toImmutableList());
@@ -209,6 +227,7 @@ public record Claim(
    * place has none.
    */
   public VolumeHealthStatus healthIn(HealthPlace place) {
+    requireNonNull(place, "place");
     return healthByPlace.getOrDefault(place, VolumeHealthStatus.ABSENT);
   }
 

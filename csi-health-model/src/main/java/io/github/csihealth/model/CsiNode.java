@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
@@ -32,6 +34,10 @@ public record CsiNode(
   private static final String UNREADABLE_NAME = "";
 
   public CsiNode {
+    requireNonNull(name, "name");
+    requireNonNull(drivers, "drivers");
+    requireNonNull(storageHealth, "storageHealth");
+    requireNonNull(problems, "problems");
     drivers = ImmutableSet.copyOf(drivers);
     storageHealth = ImmutableMap.copyOf(storageHealth);
     problems = ImmutableList.copyOf(problems);
@@ -44,6 +50,7 @@ public record CsiNode(
    * @throws IllegalArgumentException if the text is not JSON
    */
   public static CsiNode parse(String json) {
+    requireNonNull(json, "json");
     return read(OBJECTS.only(JsonText.read(json)));
   }
 
@@ -54,6 +61,7 @@ public record CsiNode(
    * @throws IllegalArgumentException if the text is not JSON
    */
   public static List<CsiNode> parseList(String json) {
+    requireNonNull(json, "json");
     return OBJECTS.all(JsonText.read(json)).stream()
         .map(CsiNode::read)
         .collect(ImmutableList.toImmutableList());

@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -49,6 +51,7 @@ public sealed interface Health<C extends HealthCondition<C>>
    * that {@code HealthReconciler.reconcile} returns for the report.
    */
   default HealthDiff<C> diff(Health<C> next) {
+    requireNonNull(next, "next");
     return HealthDiff.between(conditions(), next.conditions());
   }
 }

@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +36,8 @@ public final class HealthAnnotation {
    *     both are null, which makes a merge patch remove them
    */
   public static Map<String, @Nullable String> of(VolumeHealthStatus health, String claimUid) {
+    requireNonNull(health, "health");
+    requireNonNull(claimUid, "claimUid");
     boolean isHealthy = health.conditions().isEmpty();
     var annotations = new HashMap<String, @Nullable String>();
     annotations.put(HEALTH, isHealthy ? null : health.toJson());

@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * One problem of a volume or a storage backend.
  *
@@ -8,7 +10,9 @@ package io.github.csihealth.model;
  * status holds only one of them.
  *
  * <p>The natural order is by key: most severe first, then by reason. It ignores messages and times,
- * so it is not consistent with {@code equals}.
+ * so it is not consistent with {@code equals}. {@code Collections.max} therefore gives the mildest
+ * condition. Use {@link Health#worst}, or compare statuses with {@link
+ * VolumeHealthStatusType#isMoreSevereThan}.
  *
  * @param <C> the implementing type
  */
@@ -27,6 +31,8 @@ public sealed interface HealthCondition<C extends HealthCondition<C>> extends Co
    */
   boolean isKnown();
 
-  /** Returns a copy of this condition with another reason and message. */
-  C with(String reason, String message);
+  /**
+   * Returns a copy of this condition with another reason and message. A null message becomes empty.
+   */
+  C with(String reason, @Nullable String message);
 }

@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.ImmutableList;
 import java.util.List;
 
@@ -17,6 +19,9 @@ public record HealthDiff<C extends HealthCondition<C>>(
     List<C> added, List<C> removed, List<C> changed) {
 
   public HealthDiff {
+    requireNonNull(added, "added");
+    requireNonNull(removed, "removed");
+    requireNonNull(changed, "changed");
     added = ImmutableList.copyOf(added);
     removed = ImmutableList.copyOf(removed);
     changed = ImmutableList.copyOf(changed);

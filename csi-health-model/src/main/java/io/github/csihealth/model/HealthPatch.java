@@ -1,6 +1,7 @@
 package io.github.csihealth.model;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -34,6 +35,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record HealthPatch(String path, String body) {
 
+  public HealthPatch {
+    requireNonNull(path, "path");
+    requireNonNull(body, "body");
+  }
+
   /** Returns the value for the Content-Type header, {@code application/merge-patch+json}. */
   public String contentType() {
     return "application/merge-patch+json";
@@ -50,6 +56,9 @@ public record HealthPatch(String path, String body) {
    */
   public static HealthPatch ofClaim(
       Claim claim, VolumeHealthStatus health, KubernetesVersion version) {
+    requireNonNull(claim, "claim");
+    requireNonNull(health, "health");
+    requireNonNull(version, "version");
     var patch = JsonNodeFactory.instance.objectNode();
     patch.putObject("metadata").put("uid", claim.uid());
     patch
@@ -71,6 +80,10 @@ public record HealthPatch(String path, String body) {
    */
   public static HealthPatch ofPod(
       String podJson, String volumeName, VolumeHealthStatus health, KubernetesVersion version) {
+    requireNonNull(podJson, "podJson");
+    requireNonNull(volumeName, "volumeName");
+    requireNonNull(health, "health");
+    requireNonNull(version, "version");
     JsonPart pod = read("Pod", podJson);
     JsonPart metadata = pod.object("metadata");
     return new HealthPatch(
@@ -94,6 +107,10 @@ public record HealthPatch(String path, String body) {
    */
   public static HealthPatch ofCsiNode(
       String csiNodeJson, String driver, StorageHealthStatus health, KubernetesVersion version) {
+    requireNonNull(csiNodeJson, "csiNodeJson");
+    requireNonNull(driver, "driver");
+    requireNonNull(health, "health");
+    requireNonNull(version, "version");
     JsonPart node = read("CSINode", csiNodeJson);
     return new HealthPatch(
         "/apis/storage.k8s.io/v1/csinodes/" + node.object("metadata").text("name") + "/status",

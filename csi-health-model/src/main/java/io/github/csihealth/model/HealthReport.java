@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
@@ -120,6 +122,7 @@ public abstract sealed class HealthReport<C extends HealthCondition<C>> implemen
    * status to store.
    */
   public final List<C> addedTo(List<C> stored) {
+    requireNonNull(stored, "stored");
     return ReportedConditions.valid(
         MapList.of(ImmutableList.copyOf(Iterables.concat(conditions, stored))), new ArrayList<>());
   }

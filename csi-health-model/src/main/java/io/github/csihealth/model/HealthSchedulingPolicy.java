@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import java.util.Collections;
@@ -40,6 +42,8 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
       @Nullable VolumeMode volumeMode) {
 
     public Rule {
+      requireNonNull(status, "status");
+      requireNonNull(accessModes, "accessModes");
       accessModes = ImmutableSet.copyOf(accessModes);
     }
 
@@ -76,6 +80,9 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
   }
 
   public HealthSchedulingPolicy {
+    requireNonNull(driver, "driver");
+    requireNonNull(rules, "rules");
+    requireNonNull(problems, "problems");
     rules = ImmutableList.copyOf(rules);
     problems = ImmutableList.copyOf(problems);
   }
@@ -88,6 +95,7 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
    *     that dependency is missing
    */
   public static HealthSchedulingPolicy parse(String csiDriverJson) {
+    requireNonNull(csiDriverJson, "csiDriverJson");
     JsonPart driver = new ObjectsOfKind("CSIDriver").only(JsonText.readJsonOrYaml(csiDriverJson));
     JsonPart policy = driver.object("spec").object("healthSchedulingPolicy");
     policy.expectOnly("rules");
@@ -104,6 +112,8 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
    * updates its stored health then.
    */
   public boolean avoids(CsiNode node, PersistentVolume volume) {
+    requireNonNull(node, "node");
+    requireNonNull(volume, "volume");
     return !driver.isEmpty()
         && volume.driver().equals(driver)
         && node.drivers().contains(driver)

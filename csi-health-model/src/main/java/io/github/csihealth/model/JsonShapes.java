@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ final class JsonShapes {
 
     static final VolumeCondition HEALTHY = new VolumeCondition("Healthy", "VolumeHealthy", "");
 
+    @CanIgnoreReturnValue
     ObjectNode write(ArrayNode list) {
       ObjectNode json = list.addObject().put("status", status).put("reason", reason);
       return message.isEmpty() ? json : json.put("message", message);

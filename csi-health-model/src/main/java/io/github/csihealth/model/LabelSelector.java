@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.primitives.Longs;
@@ -40,6 +42,7 @@ public final class LabelSelector {
    *     an empty term, or an invalid label key or value
    */
   public static LabelSelector parse(String text) {
+    requireNonNull(text, "text");
     List<String> terms = text.isBlank() ? List.of() : TERMS.splitToList(text);
     check(!terms.contains(""), text, "remove the comma before or after the empty term");
     return new LabelSelector(terms.stream().map(LabelSelector::term).toList());
@@ -49,6 +52,7 @@ public final class LabelSelector {
    * Returns whether the labels, such as {@link Pod#labels}, satisfy every term of this selector.
    */
   public boolean matches(Map<String, String> labels) {
+    requireNonNull(labels, "labels");
     return terms.stream().allMatch(term -> term.test(labels));
   }
 

@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
@@ -32,6 +34,13 @@ public record PersistentVolume(
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("PersistentVolume");
 
   public PersistentVolume {
+    requireNonNull(name, "name");
+    requireNonNull(driver, "driver");
+    requireNonNull(volumeHandle, "volumeHandle");
+    requireNonNull(claimUid, "claimUid");
+    requireNonNull(accessModes, "accessModes");
+    requireNonNull(volumeMode, "volumeMode");
+    requireNonNull(problems, "problems");
     accessModes = ImmutableSet.copyOf(accessModes);
     problems = ImmutableList.copyOf(problems);
   }
@@ -55,6 +64,7 @@ public record PersistentVolume(
    * @throws IllegalArgumentException if the text is not JSON
    */
   public static PersistentVolume parse(String json) {
+    requireNonNull(json, "json");
     return fromTree(JsonText.read(json));
   }
 
@@ -63,6 +73,7 @@ public record PersistentVolume(
    * nor retained.
    */
   public static PersistentVolume fromTree(JsonNode json) {
+    requireNonNull(json, "json");
     return read(OBJECTS.only(json));
   }
 
@@ -73,6 +84,7 @@ public record PersistentVolume(
    * @throws IllegalArgumentException if the text is not JSON
    */
   public static List<PersistentVolume> parseList(String json) {
+    requireNonNull(json, "json");
     return OBJECTS.all(JsonText.read(json)).stream()
         .map(PersistentVolume::read)
         .collect(ImmutableList.toImmutableList());
@@ -100,6 +112,7 @@ public record PersistentVolume(
    * PV.
    */
   public boolean isBoundTo(Claim claim) {
+    requireNonNull(claim, "claim");
     return isBound
         && claim.isBound()
         && !claim.uid().isEmpty()

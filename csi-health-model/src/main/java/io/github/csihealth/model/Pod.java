@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
@@ -44,6 +46,12 @@ public record Pod(
    */
   public record Volume(String name, String claimName, boolean isEphemeral, String inlineDriver) {
 
+    public Volume {
+      requireNonNull(name, "name");
+      requireNonNull(claimName, "claimName");
+      requireNonNull(inlineDriver, "inlineDriver");
+    }
+
     private static Volume read(JsonPart json, String pod) {
       String name = json.text("name");
       boolean isEphemeral = json.has("ephemeral");
@@ -58,6 +66,15 @@ public record Pod(
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("Pod");
 
   public Pod {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(name, "name");
+    requireNonNull(uid, "uid");
+    requireNonNull(volumeHealth, "volumeHealth");
+    requireNonNull(problems, "problems");
+    requireNonNull(nodeName, "nodeName");
+    requireNonNull(volumes, "volumes");
+    requireNonNull(annotatedHealth, "annotatedHealth");
+    requireNonNull(labels, "labels");
     volumeHealth = ImmutableMap.copyOf(volumeHealth);
     problems = ImmutableList.copyOf(problems);
     volumes = ImmutableList.copyOf(volumes);
@@ -95,6 +112,7 @@ public record Pod(
    * @throws IllegalArgumentException if the text is not JSON
    */
   public static Pod parse(String json) {
+    requireNonNull(json, "json");
     return fromTree(JsonText.read(json));
   }
 
@@ -103,6 +121,7 @@ public record Pod(
    * nor retained.
    */
   public static Pod fromTree(JsonNode json) {
+    requireNonNull(json, "json");
     return read(OBJECTS.only(json));
   }
 
@@ -113,6 +132,7 @@ public record Pod(
    * @throws IllegalArgumentException if the text is not JSON
    */
   public static List<Pod> parseList(String json) {
+    requireNonNull(json, "json");
     return OBJECTS.all(JsonText.read(json)).stream()
         .map(Pod::read)
         .collect(ImmutableList.toImmutableList());
@@ -167,6 +187,7 @@ public record Pod(
    * @param json the pod as the API server returned it
    */
   public static boolean hasMountedVolumes(JsonNode json) {
+    requireNonNull(json, "json");
     return hasMountedVolumes(OBJECTS.only(json));
   }
 

@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableMap;
@@ -35,6 +37,7 @@ public final class PodHealthAnnotation {
    * @param health the health of each volume, by its name in the pod
    */
   public static Map<String, VolumeHealthStatus> storable(Map<String, VolumeHealthStatus> health) {
+    requireNonNull(health, "health");
     Map<String, VolumeHealthStatus> unhealthy =
         Maps.filterValues(health, status -> !status.isHealthy());
     return ImmutableMap.copyOf(
@@ -50,6 +53,8 @@ public final class PodHealthAnnotation {
    * @param health the health of all of the pod's volumes, by their names in the pod
    */
   public static HealthPatch patch(Pod pod, Map<String, VolumeHealthStatus> health) {
+    requireNonNull(pod, "pod");
+    requireNonNull(health, "health");
     Map<String, VolumeHealthStatus> stored = storable(health);
     ObjectNode patch = JsonNodeFactory.instance.objectNode();
     patch

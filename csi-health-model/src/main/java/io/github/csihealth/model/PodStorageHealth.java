@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.common.collect.Comparators;
@@ -98,12 +100,21 @@ public record PodStorageHealth(
       @Nullable Instant since,
       @Nullable Instant lastChecked) {
 
+    public Finding {
+      requireNonNull(volume, "volume");
+      requireNonNull(claimName, "claimName");
+      requireNonNull(source, "source");
+      requireNonNull(severity, "severity");
+      requireNonNull(condition, "condition");
+    }
+
     /**
      * Returns how long the condition is known to have held: from {@link #since} until {@code now},
      * or until {@link #lastChecked} if that is earlier. The result is empty if no time is stored,
      * and never negative.
      */
     public Optional<Duration> age(Instant now) {
+      requireNonNull(now, "now");
       Instant end = lastChecked == null ? now : Comparators.min(lastChecked, now);
       return Optional.ofNullable(since)
           .map(start -> Comparators.max(Duration.between(start, end), Duration.ZERO));
@@ -169,6 +180,8 @@ public record PodStorageHealth(
   }
 
   public PodStorageHealth {
+    requireNonNull(podUid, "podUid");
+    requireNonNull(findings, "findings");
     findings = ImmutableList.sortedCopyOf(WORST_FIRST, findings);
     isReportedHealthy &= findings.isEmpty();
     healthySince = findings.isEmpty() ? healthySince : null;
@@ -190,6 +203,9 @@ public record PodStorageHealth(
       Collection<Claim> claims,
       Collection<PersistentVolume> volumes,
       @Nullable CsiNode csiNode) {
+    requireNonNull(pod, "pod");
+    requireNonNull(claims, "claims");
+    requireNonNull(volumes, "volumes");
     return new PodStorageJoin(pod, name -> claims, name -> volumes, csiNode).result();
   }
 
@@ -204,6 +220,10 @@ public record PodStorageHealth(
       Collection<Claim> claims,
       Collection<PersistentVolume> volumes,
       Collection<CsiNode> csiNodes) {
+    requireNonNull(pods, "pods");
+    requireNonNull(claims, "claims");
+    requireNonNull(volumes, "volumes");
+    requireNonNull(csiNodes, "csiNodes");
     var claimsByName = Multimaps.index(claims, claim -> claim.namespace() + "/" + claim.name());
     var volumesByName = Multimaps.index(volumes, PersistentVolume::name);
     var nodesByName = Multimaps.index(csiNodes, CsiNode::name);
@@ -246,6 +266,7 @@ public record PodStorageHealth(
 
   /** Returns whether any finding has exactly this severity. */
   public boolean has(VolumeHealthStatusType severity) {
+    requireNonNull(severity, "severity");
     return findings.stream().anyMatch(finding -> finding.severity == severity);
   }
 

@@ -1,5 +1,8 @@
 package io.github.csihealth.model;
 
+import com.google.common.base.Strings;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A standard Kubernetes condition, {@code metav1.Condition}, for the status of your own resource.
  * {@link WorkloadHealth#toCondition} creates one. Jackson and fabric8's CRD generator give it the
@@ -17,4 +20,24 @@ public record StatusCondition(
     long observedGeneration,
     String lastTransitionTime,
     String reason,
-    String message) {}
+    String message) {
+
+  /**
+   * Creates a condition. Null becomes empty, because a mapper passes it for a field that is not
+   * stored.
+   */
+  public StatusCondition(
+      @Nullable String type,
+      @Nullable String status,
+      long observedGeneration,
+      @Nullable String lastTransitionTime,
+      @Nullable String reason,
+      @Nullable String message) {
+    this.type = Strings.nullToEmpty(type);
+    this.status = Strings.nullToEmpty(status);
+    this.observedGeneration = observedGeneration;
+    this.lastTransitionTime = Strings.nullToEmpty(lastTransitionTime);
+    this.reason = Strings.nullToEmpty(reason);
+    this.message = Strings.nullToEmpty(message);
+  }
+}

@@ -50,15 +50,25 @@ public record StorageHealthCondition(
           .thenComparing(StorageHealthCondition::accessMode, nullsFirst(naturalOrder()))
           .thenComparing(StorageHealthCondition::volumeMode, nullsFirst(naturalOrder()));
 
-  public StorageHealthCondition {
-    requireNonNull(status, "status");
-    requireNonNull(reason, "reason");
-    message = Strings.nullToEmpty(message);
-    statusText =
+  public StorageHealthCondition(
+      StorageHealthStatusType status,
+      String reason,
+      @Nullable String message,
+      @Nullable AccessMode accessMode,
+      @Nullable VolumeMode volumeMode,
+      @Nullable Instant lastTransitionTime,
+      String statusText) {
+    requireNonNull(statusText, "statusText");
+    this.status = requireNonNull(status, "status");
+    this.reason = requireNonNull(reason, "reason");
+    this.message = Strings.nullToEmpty(message);
+    this.accessMode = accessMode;
+    this.volumeMode = volumeMode;
+    this.statusText =
         status == StorageHealthStatusType.UNKNOWN && !statusText.isEmpty()
             ? statusText
             : status.value();
-    lastTransitionTime =
+    this.lastTransitionTime =
         lastTransitionTime == null ? null : lastTransitionTime.truncatedTo(ChronoUnit.SECONDS);
   }
 
@@ -115,7 +125,7 @@ public record StorageHealthCondition(
   }
 
   @Override
-  public StorageHealthCondition with(String reason, String message) {
+  public StorageHealthCondition with(String reason, @Nullable String message) {
     return new StorageHealthCondition(
         status, reason, message, accessMode, volumeMode, lastTransitionTime, statusText);
   }
@@ -128,6 +138,7 @@ public record StorageHealthCondition(
 
   @Override
   public int compareTo(StorageHealthCondition other) {
+    requireNonNull(other, "other");
     return BY_SEVERITY.compare(this, other);
   }
 

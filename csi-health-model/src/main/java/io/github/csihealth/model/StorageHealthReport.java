@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
@@ -40,6 +42,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
    * known conditions, those are ignored.
    */
   public static StorageHealthReport of(StorageHealthCondition... conditions) {
+    requireNonNull(conditions, "conditions");
     return of(List.of(conditions));
   }
 
@@ -49,6 +52,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
    * known conditions, those are ignored.
    */
   public static StorageHealthReport of(List<StorageHealthCondition> conditions) {
+    requireNonNull(conditions, "conditions");
     return new StorageHealthReport(conditions);
   }
 
@@ -61,6 +65,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
    *     list gives {@link #UNKNOWN}
    */
   public static StorageHealthReport combine(List<StorageHealthReport> checks) {
+    requireNonNull(checks, "checks");
     return checks.isEmpty()
         ? UNKNOWN
         : HealthReport.<StorageHealthCondition, StorageHealthReport>combine(
@@ -73,6 +78,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
    * earlier conditions.
    */
   public StorageHealthReport after(StorageHealthReport earlier) {
+    requireNonNull(earlier, "earlier");
     return isUnknown()
         ? combine(List.of(of(addedTo(earlier.conditions())), of(unknownConditions())))
         : this;
@@ -82,6 +88,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
    * Returns whether any of the {@link #conditions} or {@link #unknownConditions} has this status.
    */
   public boolean has(StorageHealthStatusType status) {
+    requireNonNull(status, "status");
     return all().stream().anyMatch(condition -> condition.status() == status);
   }
 

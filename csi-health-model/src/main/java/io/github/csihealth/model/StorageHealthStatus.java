@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -38,6 +40,7 @@ public record StorageHealthStatus(
   public static final StorageHealthStatus ABSENT = new StorageHealthStatus(List.of());
 
   public StorageHealthStatus {
+    requireNonNull(conditions, "conditions");
     conditions = MapList.of(conditions);
     isReportedHealthy &= conditions.isEmpty();
     healthySince =
@@ -79,6 +82,7 @@ public record StorageHealthStatus(
 
   /** Returns whether any condition has this status. */
   public boolean has(StorageHealthStatusType status) {
+    requireNonNull(status, "status");
     return conditions.stream().anyMatch(condition -> condition.status() == status);
   }
 
@@ -87,6 +91,8 @@ public record StorageHealthStatus(
    * access mode and volume mode.
    */
   public List<StorageHealthCondition> get(StorageHealthStatusType status, String reason) {
+    requireNonNull(status, "status");
+    requireNonNull(reason, "reason");
     return conditions.stream()
         .filter(condition -> condition.status() == status && condition.reason().equals(reason))
         .toList();
@@ -97,6 +103,7 @@ public record StorageHealthStatus(
    * The condition is not validated, and no transition time is set.
    */
   public StorageHealthStatus with(StorageHealthCondition condition) {
+    requireNonNull(condition, "condition");
     return new StorageHealthStatus(MapList.with(conditions, condition));
   }
 
@@ -104,6 +111,8 @@ public record StorageHealthStatus(
    * Returns a copy without the conditions that have this status and reason, whatever their modes.
    */
   public StorageHealthStatus without(StorageHealthStatusType status, String reason) {
+    requireNonNull(status, "status");
+    requireNonNull(reason, "reason");
     var rest = new ArrayList<>(conditions);
     return rest.removeAll(get(status, reason)) ? new StorageHealthStatus(rest) : this;
   }
@@ -113,6 +122,7 @@ public record StorageHealthStatus(
    * a CSINode, use {@link HealthPatch#ofCsiNode}, which keeps the entries of other drivers.
    */
   public String toJson(String driverName) {
+    requireNonNull(driverName, "driverName");
     return toTree(driverName).toString();
   }
 

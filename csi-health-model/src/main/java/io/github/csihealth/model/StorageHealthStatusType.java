@@ -1,5 +1,9 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+
 /**
  * The severity of a storage backend's condition. The constants are ordered from most to least
  * severe, with {@link #UNKNOWN} last. Later versions may add statuses.
@@ -7,15 +11,18 @@ package io.github.csihealth.model;
 @Alpha("the list of statuses is alpha in Kubernetes v1.37 and CSI v1.14")
 public enum StorageHealthStatusType {
   /** The node cannot reach the backend. */
+  @JsonAlias("StorageUnreachable")
   STORAGE_UNREACHABLE("StorageUnreachable"),
 
   /** The backend works, but slower or with less redundancy than it should. */
+  @JsonAlias("StorageDegraded")
   STORAGE_DEGRADED("StorageDegraded"),
 
   /**
    * The health could not be determined, or has a status that this version of the library does not
    * recognize. It never counts as healthy.
    */
+  @JsonAlias("StorageHealthUnknown")
   UNKNOWN("StorageHealthUnknown");
 
   private final String value;
@@ -39,5 +46,21 @@ public enum StorageHealthStatusType {
   /** Returns the name in the Kubernetes API, such as {@code StorageDegraded}. */
   public String value() {
     return value;
+  }
+
+  /**
+   * Returns the constant with this {@linkplain #value name in the Kubernetes API}, such as {@code
+   * StorageDegraded}. Jackson reads that name too.
+   *
+   * @throws IllegalArgumentException if no constant has that name
+   */
+  public static StorageHealthStatusType parse(String value) {
+    return EnumValues.parse(value, values(), StorageHealthStatusType::value, "status");
+  }
+
+  /** Returns whether this status is worse than the other. {@link #UNKNOWN} is the mildest. */
+  public boolean isMoreSevereThan(StorageHealthStatusType other) {
+    requireNonNull(other, "other");
+    return compareTo(other) < 0;
   }
 }

@@ -25,11 +25,13 @@ public record VolumeHealthCondition(
     VolumeHealthStatusType status, String reason, String message, String statusText)
     implements HealthCondition<VolumeHealthCondition> {
 
-  public VolumeHealthCondition {
-    requireNonNull(status, "status");
-    requireNonNull(reason, "reason");
-    message = Strings.nullToEmpty(message);
-    statusText =
+  public VolumeHealthCondition(
+      VolumeHealthStatusType status, String reason, @Nullable String message, String statusText) {
+    requireNonNull(statusText, "statusText");
+    this.status = requireNonNull(status, "status");
+    this.reason = requireNonNull(reason, "reason");
+    this.message = Strings.nullToEmpty(message);
+    this.statusText =
         status == VolumeHealthStatusType.UNKNOWN && !statusText.isEmpty()
             ? statusText
             : status.value();
@@ -67,12 +69,13 @@ public record VolumeHealthCondition(
   }
 
   @Override
-  public VolumeHealthCondition with(String reason, String message) {
+  public VolumeHealthCondition with(String reason, @Nullable String message) {
     return new VolumeHealthCondition(status, reason, message, statusText);
   }
 
   @Override
   public int compareTo(VolumeHealthCondition other) {
+    requireNonNull(other, "other");
     int bySeverity = status.compareTo(other.status);
     int byReason = bySeverity == 0 ? reason.compareTo(other.reason) : bySeverity;
     return byReason == 0 ? statusText.compareTo(other.statusText) : byReason;

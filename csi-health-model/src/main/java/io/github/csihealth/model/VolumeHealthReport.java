@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
@@ -52,6 +54,7 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
    * conditions, those are ignored.
    */
   public static VolumeHealthReport of(VolumeHealthCondition... conditions) {
+    requireNonNull(conditions, "conditions");
     return of(List.of(conditions));
   }
 
@@ -61,6 +64,7 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
    * conditions, those are ignored.
    */
   public static VolumeHealthReport of(List<VolumeHealthCondition> conditions) {
+    requireNonNull(conditions, "conditions");
     return conditions.isEmpty() ? HEALTHY : new VolumeHealthReport(conditions);
   }
 
@@ -73,6 +77,7 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
    * that it found earlier.
    */
   public VolumeHealthReport plus(VolumeHealthReport other) {
+    requireNonNull(other, "other");
     return new VolumeHealthReport(this, other);
   }
 
@@ -85,6 +90,7 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
    *     list gives {@link #UNKNOWN}
    */
   public static VolumeHealthReport combine(List<VolumeHealthReport> checks) {
+    requireNonNull(checks, "checks");
     return checks.isEmpty()
         ? UNKNOWN
         : HealthReport.<VolumeHealthCondition, VolumeHealthReport>combine(
@@ -97,6 +103,7 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
    * earlier conditions.
    */
   public VolumeHealthReport after(VolumeHealthReport earlier) {
+    requireNonNull(earlier, "earlier");
     return isUnknown()
         ? combine(List.of(of(addedTo(earlier.conditions())), of(unknownConditions())))
         : this;
@@ -106,6 +113,7 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
    * Returns whether any of the {@link #conditions} or {@link #unknownConditions} has this status.
    */
   public boolean has(VolumeHealthStatusType status) {
+    requireNonNull(status, "status");
     return all().stream().anyMatch(condition -> condition.status() == status);
   }
 

@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -41,6 +43,7 @@ public record VolumeHealthStatus(
   public static final VolumeHealthStatus ABSENT = new VolumeHealthStatus(List.of(), null);
 
   public VolumeHealthStatus {
+    requireNonNull(conditions, "conditions");
     conditions = MapList.of(conditions);
     isReportedHealthy &= conditions.isEmpty();
     lastTransitionTime =
@@ -84,6 +87,7 @@ public record VolumeHealthStatus(
 
   /** Returns whether any condition has this status. */
   public boolean has(VolumeHealthStatusType status) {
+    requireNonNull(status, "status");
     return conditions.stream().anyMatch(condition -> condition.status() == status);
   }
 
@@ -92,6 +96,8 @@ public record VolumeHealthStatus(
    * unrecognized status.
    */
   public Optional<VolumeHealthCondition> get(VolumeHealthStatusType status, String reason) {
+    requireNonNull(status, "status");
+    requireNonNull(reason, "reason");
     return conditions.stream()
         .filter(condition -> condition.status() == status && condition.reason().equals(reason))
         .findFirst();
@@ -102,6 +108,7 @@ public record VolumeHealthStatus(
    * transition time is unchanged; set it with {@link #since}.
    */
   public VolumeHealthStatus with(VolumeHealthCondition condition) {
+    requireNonNull(condition, "condition");
     return new VolumeHealthStatus(MapList.with(conditions, condition), lastTransitionTime);
   }
 
@@ -110,6 +117,8 @@ public record VolumeHealthStatus(
    * unchanged; set it with {@link #since}.
    */
   public VolumeHealthStatus without(VolumeHealthStatusType status, String reason) {
+    requireNonNull(status, "status");
+    requireNonNull(reason, "reason");
     return get(status, reason)
         .map(
             found -> new VolumeHealthStatus(MapList.without(conditions, found), lastTransitionTime))
@@ -157,6 +166,8 @@ public record VolumeHealthStatus(
    * keeps the entries of other volumes.
    */
   public String toJson(String volumeName, KubernetesVersion version) {
+    requireNonNull(volumeName, "volumeName");
+    requireNonNull(version, "version");
     return toTree(volumeName, version).toString();
   }
 

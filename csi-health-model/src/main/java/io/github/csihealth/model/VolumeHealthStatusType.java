@@ -1,5 +1,9 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+
 /**
  * The severity of a volume's condition. The constants are ordered from most to least severe, with
  * {@link #UNKNOWN} last. Later versions may add statuses.
@@ -7,18 +11,22 @@ package io.github.csihealth.model;
 @Alpha("the list of statuses is alpha in Kubernetes v1.37 and CSI v1.14")
 public enum VolumeHealthStatusType {
   /** Data on the volume is lost. */
+  @JsonAlias("DataLoss")
   DATA_LOSS("DataLoss"),
 
   /** The volume's data cannot be read or written now. */
+  @JsonAlias("Inaccessible")
   INACCESSIBLE("Inaccessible"),
 
   /** The volume works, but slower or with less redundancy than it should. */
+  @JsonAlias("Degraded")
   DEGRADED("Degraded"),
 
   /**
    * The health could not be determined, or has a status that this version of the library does not
    * recognize. It never counts as healthy.
    */
+  @JsonAlias("Unknown")
   UNKNOWN("Unknown");
 
   private final String value;
@@ -30,5 +38,21 @@ public enum VolumeHealthStatusType {
   /** Returns the name in the Kubernetes API, such as {@code DataLoss}. */
   public String value() {
     return value;
+  }
+
+  /**
+   * Returns the constant with this {@linkplain #value name in the Kubernetes API}, such as {@code
+   * DataLoss}. Jackson reads that name too.
+   *
+   * @throws IllegalArgumentException if no constant has that name
+   */
+  public static VolumeHealthStatusType parse(String value) {
+    return EnumValues.parse(value, values(), VolumeHealthStatusType::value, "status");
+  }
+
+  /** Returns whether this status is worse than the other. {@link #UNKNOWN} is the mildest. */
+  public boolean isMoreSevereThan(VolumeHealthStatusType other) {
+    requireNonNull(other, "other");
+    return compareTo(other) < 0;
   }
 }

@@ -1,5 +1,6 @@
 package io.github.csihealth.model;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.ImmutableSortedMap;
@@ -46,6 +47,8 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
   }
 
   public WorkloadHealth {
+    requireNonNull(pods, "pods");
+    requireNonNull(observedAt, "observedAt");
     pods = ImmutableSortedMap.copyOf(pods);
   }
 
@@ -103,6 +106,7 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
    */
   public StatusCondition toCondition(
       String type, long generation, @Nullable StatusCondition previous) {
+    requireNonNull(type, "type");
     String status =
         switch (state()) {
           case UNHEALTHY -> "False";
@@ -113,7 +117,7 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
     String time =
         previous != null
                 && status.equals(previous.status())
-                && previous.lastTransitionTime() != null
+                && !previous.lastTransitionTime().isEmpty()
             ? previous.lastTransitionTime()
             : transition.truncatedTo(ChronoUnit.SECONDS).toString();
     return new StatusCondition(type, status, generation, time, reason(), message());

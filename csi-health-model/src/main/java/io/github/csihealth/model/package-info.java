@@ -60,7 +60,9 @@
  * <p>Later versions may add components to records, so do not use record patterns. An enum gains
  * constants only if its Javadoc says so; write a {@code default} in a {@code switch} over those.
  */
+@CheckReturnValue
 @NullMarked
 package io.github.csihealth.model;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import org.jspecify.annotations.NullMarked;

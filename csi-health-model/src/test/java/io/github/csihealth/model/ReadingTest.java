@@ -318,12 +318,16 @@ class ReadingTest {
             .formatted(value);
     Claim claim = Claim.parse(json);
     assertThat(health(claim.health().toJson()).health()).isEqualTo(claim.health());
-    Pod.parse(json).volumeHealth().forEach((name, health) -> health.toJson(name));
-    CsiNode.parse(json).storageHealth().forEach((name, health) -> health.toJson(name));
+    Pod.parse(json)
+        .volumeHealth()
+        .forEach((name, health) -> assertThat(health.toJson(name)).isNotEmpty());
+    CsiNode.parse(json)
+        .storageHealth()
+        .forEach((name, health) -> assertThat(health.toJson(name)).isNotEmpty());
     assertThat(PersistentVolume.parse(json).isBoundTo(claim)).isFalse();
-    Claim.parse(value);
-    Claim.parseList(value);
-    Claim.parseList("{\"kind\": \"List\", \"items\": [" + value + "]}");
+    assertThat(Claim.parse(value)).isNotNull();
+    assertThat(Claim.parseList(value)).isNotNull();
+    assertThat(Claim.parseList("{\"kind\": \"List\", \"items\": [" + value + "]}")).isNotNull();
   }
 
   /** JSON in which the names are right, and the values are anything. */

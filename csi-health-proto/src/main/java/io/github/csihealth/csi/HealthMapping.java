@@ -1,5 +1,6 @@
 package io.github.csihealth.csi;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.UnknownFieldSet;
 import io.github.csihealth.csi.internal.mapping.EntryFields;
 import io.github.csihealth.csi.internal.mapping.LegacyCondition;
@@ -27,6 +28,7 @@ import io.github.csihealth.model.VolumeMode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.Stream;
@@ -34,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts CSI health messages to reports, and reports to messages. Converting a message never
- * fails: an unrecognized value becomes {@code UNKNOWN}, which never counts as healthy.
+ * fails: an unrecognized value becomes {@code UNKNOWN}, which never counts as healthy. The number
+ * of a newer driver's status is kept as the {@code statusText}, such as {@code "4"}.
  *
  * <p>This is a low-level class that neither validates requests nor redacts secrets. To read health,
  * prefer {@link HealthPoller} or {@link NodeHealthPoller}. In a driver, prefer {@link
@@ -42,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * io.github.csihealth.csi.driver.HealthResponses}.
  */
 @Alpha("the health messages are alpha in CSI v1.14")
+@CheckReturnValue
 public final class HealthMapping {
 
   /**
@@ -81,7 +85,10 @@ public final class HealthMapping {
             .map(
                 entry ->
                     new VolumeHealthCondition(
-                        EntryFields.statusOf(entry), entry.getReason(), entry.getMessage()))
+                        EntryFields.statusOf(entry),
+                        entry.getReason(),
+                        entry.getMessage(),
+                        statusText(entry.getStatusValue())))
             .toList();
     VolumeHealthReport report = VolumeHealthReport.of(conditions);
     if (!report.isUnknown() && health.getHealthStatusesList().contains(CHECK_FAILED)) {
@@ -135,7 +142,15 @@ public final class HealthMapping {
         backend.getMessage(),
         accessMode(affected),
         volumeMode(affected),
-        null);
+        null,
+        statusText(backend.getStatusValue()));
+  }
+
+  /**
+   * The name that a condition keeps if its status is unrecognized. CSI's 0 has no meaning to keep.
+   */
+  private static String statusText(int number) {
+    return number == 0 ? "" : Integer.toString(number);
   }
 
   private static @Nullable AccessMode accessMode(@Nullable VolumeCapability affected) {
@@ -209,10 +224,13 @@ public final class HealthMapping {
     requireKnown(report, "the storage");
     var failed =
         report.isUnknown() ? List.of(STORAGE_CHECK_FAILED) : List.<StorageBackendHealth>of();
+    // Conditions whose modes overlap give the same entry, which CSI allows only once.
+    var keys = new HashSet<StorageBackendHealth>();
     return NodeGetStorageHealthResponse.newBuilder()
         .addAllBackendHealth(
             report.conditions().stream()
                 .flatMap(HealthMapping::toBackends)
+                .filter(backend -> keys.add(backend.toBuilder().clearMessage().build()))
                 .limit(MAX_BACKENDS - failed.size())
                 .toList())
         .addAllBackendHealth(failed)

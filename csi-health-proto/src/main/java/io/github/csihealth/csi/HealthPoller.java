@@ -2,6 +2,8 @@ package io.github.csihealth.csi;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.csi.internal.poll.ControllerPoller;
 import io.github.csihealth.csi.internal.poll.Options;
 import io.github.csihealth.model.Alpha;
@@ -40,6 +42,7 @@ import java.util.function.Supplier;
  * not thread-safe.
  */
 @Alpha("the health calls are alpha in CSI v1.14")
+@CheckReturnValue
 public final class HealthPoller {
 
   private final Channel channel;
@@ -164,6 +167,7 @@ public final class HealthPoller {
    *     volumes. After a failure the map may repeat earlier reports; see {@link #isConfirmed}. If
    *     nothing has changed, it is the same instance as last time
    */
+  @CanIgnoreReturnValue
   public Map<String, VolumeHealthReport> poll(
       Collection<String> volumes, Collection<String> unhealthy) {
     return poller.poll(volumes, unhealthy, options.spread());
@@ -173,6 +177,7 @@ public final class HealthPoller {
    * Polls the driver once like {@link #poll}, but ignores {@link #spreadOver}. Use it to get health
    * quickly, for example at startup.
    */
+  @CanIgnoreReturnValue
   public Map<String, VolumeHealthReport> pollNow(
       Collection<String> volumes, Collection<String> unhealthy) {
     return poller.poll(volumes, unhealthy, Duration.ZERO);

@@ -3,6 +3,8 @@ package io.github.csihealth.csi;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.csi.internal.poll.Capabilities;
 import io.github.csihealth.csi.internal.poll.GetCalls;
 import io.github.csihealth.csi.internal.poll.Options;
@@ -37,6 +39,7 @@ import java.util.function.Supplier;
  * poller, so set all options before the first poll.
  */
 @Alpha("the health calls are alpha in CSI v1.14")
+@CheckReturnValue
 public final class NodeHealthPoller {
 
   /**
@@ -140,6 +143,7 @@ public final class NodeHealthPoller {
    * interrupted, the method returns the reports that it has so far and leaves the interrupt flag
    * set.
    */
+  @CanIgnoreReturnValue
   public Result poll(Collection<Volume> volumes) {
     NodeCalls calls;
     try {

@@ -1,5 +1,6 @@
 package io.github.csihealth.csi;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.DescriptorProtos.FieldOptions;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.ExtensionRegistry;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Replaces secrets with {@code ***} in text and CSI messages, so that you can log them. Never log a
  * generated CSI message directly, because its {@code toString} prints its secrets.
  */
+@CheckReturnValue
 public final class RedactedText {
 
   private static final ExtensionRegistry CSI_OPTIONS = ExtensionRegistry.newInstance();

@@ -45,6 +45,37 @@ class HealthMappingTest {
     assertThat(storage(status, VolumeCapability.newBuilder()).isUnknown()).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, Unknown, StorageHealthUnknown", "4, 4, 4", "5, 5, 5", "-1, -1, -1"})
+  void theNumberOfANewerStatusIsKept(int status, String volumeText, String storageText) {
+    VolumeHealthReport report =
+        HealthMapping.toReport(
+            ScriptedDriver.health("v1", ScriptedDriver.entry(status, "Moving", "")));
+
+    assertThat(report.unknownConditions().get(0).statusText()).isEqualTo(volumeText);
+    assertThat(report.problems().get(0)).endsWith(volumeText + "/Moving");
+    assertThat(
+            storage(status, VolumeCapability.newBuilder()).unknownConditions().get(0).statusText())
+        .isEqualTo(storageText);
+  }
+
+  @Test
+  void conditionsWhoseModesOverlapGiveEachEntryOnce() {
+    var degraded = StorageHealthStatusType.STORAGE_DEGRADED;
+    StorageHealthReport report =
+        StorageHealthReport.of(
+            new StorageHealthCondition(
+                degraded, "Slow", "a", AccessMode.READ_WRITE_MANY, null, null),
+            new StorageHealthCondition(degraded, "Slow", "b", null, VolumeMode.BLOCK, null),
+            new StorageHealthCondition(
+                degraded, "Slow", "c", AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK, null));
+
+    assertThat(HealthMapping.toMessage(report).getBackendHealthList())
+        .extracting(StorageBackendHealth::getVolumeCapability)
+        .doesNotHaveDuplicates()
+        .hasSize(5);
+  }
+
   /** The bytes are a VolumeStatus, whose field 2 was the condition. */
   @ParameterizedTest
   @CsvSource(

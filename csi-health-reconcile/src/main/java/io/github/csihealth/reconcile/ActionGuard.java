@@ -1,7 +1,9 @@
 package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -31,6 +33,8 @@ import java.util.Set;
  *
  * <p>The guard needs no persistent state: after a restart it may wait longer. It is thread-safe.
  */
+@CheckReturnValue
+@SuppressWarnings("exports") // Users need not have the annotation.
 public final class ActionGuard {
 
   /**
@@ -58,6 +62,7 @@ public final class ActionGuard {
    */
   @Deprecated
   public ActionGuard(Duration settleTime) {
+    requireNonNull(settleTime, "settleTime");
     failures = new ObservedFailures(settleTime);
   }
 
@@ -66,6 +71,8 @@ public final class ActionGuard {
    * is treated as if it came from a {@linkplain #observeListed list}.
    */
   public synchronized void observe(Claim claim, Instant now) {
+    requireNonNull(claim, "claim");
+    requireNonNull(now, "now");
     failures.observe(claim, now, false);
   }
 
@@ -79,6 +86,7 @@ public final class ActionGuard {
    */
   @Deprecated
   public synchronized void observe(PersistentVolume volume) {
+    requireNonNull(volume, "volume");
     failures.observe(volume);
   }
 
@@ -87,6 +95,8 @@ public final class ActionGuard {
    * stored transition time has changed, the age of a failure restarts from it.
    */
   public synchronized void observeListed(Claim claim, Instant now) {
+    requireNonNull(claim, "claim");
+    requireNonNull(now, "now");
     failures.observe(claim, now, true);
   }
 
@@ -95,6 +105,8 @@ public final class ActionGuard {
    * an outage.
    */
   public synchronized void forget(Claim claim, Instant now) {
+    requireNonNull(claim, "claim");
+    requireNonNull(now, "now");
     failures.forget(claim, now);
   }
 
@@ -108,6 +120,7 @@ public final class ActionGuard {
    */
   @Deprecated
   public synchronized boolean hasObserved(Claim claim) {
+    requireNonNull(claim, "claim");
     return failures.hasObserved(claim);
   }
 
@@ -127,6 +140,10 @@ public final class ActionGuard {
    */
   public synchronized Decision checkAge(
       Claim claim, Set<VolumeHealthStatusType> statuses, Duration minAge, Instant now) {
+    requireNonNull(claim, "claim");
+    requireNonNull(statuses, "statuses");
+    requireNonNull(minAge, "minAge");
+    requireNonNull(now, "now");
     checkCriteria(statuses, minAge);
     return failures.checkAge(claim, statuses, minAge, now);
   }
@@ -150,6 +167,10 @@ public final class ActionGuard {
   @Deprecated
   public synchronized Decision checkLoneFailure(
       Claim claim, Set<VolumeHealthStatusType> statuses, Duration minAge, Instant now) {
+    requireNonNull(claim, "claim");
+    requireNonNull(statuses, "statuses");
+    requireNonNull(minAge, "minAge");
+    requireNonNull(now, "now");
     Decision age = checkAge(claim, statuses, minAge, now);
     return age.isSafe()
         ? failures.outage(claim, statuses, OutageRule.Context.NONE, now).orElse(age)

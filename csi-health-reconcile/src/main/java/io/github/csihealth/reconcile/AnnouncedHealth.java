@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -43,9 +45,22 @@ public record AnnouncedHealth(
    * @param source the component that emitted the Event
    */
   public record Subject(
-      String kind, String namespace, String name, String uid, String volume, String source) {}
+      String kind, String namespace, String name, String uid, String volume, String source) {
+
+    public Subject {
+      requireNonNull(kind, "kind");
+      requireNonNull(namespace, "namespace");
+      requireNonNull(name, "name");
+      requireNonNull(uid, "uid");
+      requireNonNull(volume, "volume");
+      requireNonNull(source, "source");
+    }
+  }
 
   public AnnouncedHealth {
+    requireNonNull(subject, "subject");
+    requireNonNull(conditions, "conditions");
+    requireNonNull(resourceVersion, "resourceVersion");
     conditions = ImmutableList.copyOf(conditions);
   }
 
@@ -57,6 +72,7 @@ public record AnnouncedHealth(
    * @return the health; empty for any other Event
    */
   public static Optional<AnnouncedHealth> fromEvent(JsonNode event) {
+    requireNonNull(event, "event");
     String message = firstText(event, "/message", "/note");
     return HealthEvent.parse(
             event.path("reason").asText(),
@@ -76,6 +92,7 @@ public record AnnouncedHealth(
    * supersedes only the Warnings of the same component.
    */
   public static List<AnnouncedHealth> latest(Collection<AnnouncedHealth> events) {
+    requireNonNull(events, "events");
     var latest = new LinkedHashMap<Subject, AnnouncedHealth>();
     events.forEach(
         event ->

@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.primitives.Ints;
 import java.time.Duration;
 import java.util.Collections;
@@ -21,6 +23,7 @@ public record ApiAnswer(int status, Map<String, List<String>> headers, String bo
   private static final int MAX_RETRY_AFTER_SECONDS = 3600;
 
   public ApiAnswer {
+    requireNonNull(headers, "headers");
     headers = Collections.unmodifiableMap(new HashMap<>(headers)); // Some clients have a null key.
     Objects.requireNonNull(body, "body");
   }

@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
@@ -90,6 +91,7 @@ public final class ClaimHealthController extends HealthController {
    * @throws IllegalArgumentException if the name is blank
    */
   public static ClaimHealthController forDriver(String name) {
+    requireNonNull(name, "name");
     return builder(name).build();
   }
 
@@ -100,6 +102,7 @@ public final class ClaimHealthController extends HealthController {
    * @throws IllegalArgumentException if the name is blank
    */
   public static Builder builder(String driver) {
+    requireNonNull(driver, "driver");
     return new Builder(driver);
   }
 
@@ -118,6 +121,7 @@ public final class ClaimHealthController extends HealthController {
    * @throws IllegalArgumentException if the PVC has no UID
    */
   public synchronized void observe(Claim claim) {
+    requireNonNull(claim, "claim");
     claims.observe(claim);
   }
 
@@ -127,6 +131,7 @@ public final class ClaimHealthController extends HealthController {
    * @throws IllegalArgumentException if the PV has no name
    */
   public synchronized void observe(PersistentVolume volume) {
+    requireNonNull(volume, "volume");
     claims.observe(volume);
   }
 
@@ -138,6 +143,8 @@ public final class ClaimHealthController extends HealthController {
    */
   public synchronized void observeAll(
       Collection<Claim> allClaims, Collection<PersistentVolume> allVolumes) {
+    requireNonNull(allClaims, "allClaims");
+    requireNonNull(allVolumes, "allVolumes");
     claims.observeAll(allClaims, allVolumes);
   }
 
@@ -148,11 +155,13 @@ public final class ClaimHealthController extends HealthController {
    * @param uid the PVC's {@code metadata.uid}
    */
   public synchronized void forgetClaim(String uid) {
+    requireNonNull(uid, "uid");
     claims.forgetClaim(uid);
   }
 
   /** Records that a PV was deleted. */
   public synchronized void forgetVolume(String name) {
+    requireNonNull(name, "name");
     claims.forgetVolume(name);
   }
 
@@ -182,6 +191,8 @@ public final class ClaimHealthController extends HealthController {
    *     transition, however late its patch is sent
    */
   public synchronized void report(Map<String, VolumeHealthReport> reports, Instant now) {
+    requireNonNull(reports, "reports");
+    requireNonNull(now, "now");
     time.advance(now);
     claims.report(reports, now);
   }
@@ -193,6 +204,9 @@ public final class ClaimHealthController extends HealthController {
    * @param now the time of the report, which becomes the {@code lastTransitionTime} of a transition
    */
   public synchronized void report(String volumeHandle, VolumeHealthReport report, Instant now) {
+    requireNonNull(volumeHandle, "volumeHandle");
+    requireNonNull(report, "report");
+    requireNonNull(now, "now");
     time.advance(now);
     claims.report(volumeHandle, report, now);
   }
@@ -203,6 +217,8 @@ public final class ClaimHealthController extends HealthController {
    * Instant, Instant) confirms} it.
    */
   public synchronized void reportFailure(String volumeHandle, Instant now) {
+    requireNonNull(volumeHandle, "volumeHandle");
+    requireNonNull(now, "now");
     time.advance(now);
     claims.reportFailure(volumeHandle);
   }
@@ -216,6 +232,8 @@ public final class ClaimHealthController extends HealthController {
    *     poll
    */
   public synchronized void reportMissing(Collection<String> volumeHandles, Instant now) {
+    requireNonNull(volumeHandles, "volumeHandles");
+    requireNonNull(now, "now");
     time.advance(now);
     volumeHandles.forEach(handle -> claims.reportMissing(handle, missingVolumeCondition, now));
   }
@@ -236,6 +254,9 @@ public final class ClaimHealthController extends HealthController {
    *     its failure had reached the minimum age
    */
   public synchronized void confirm(Predicate<String> isConfirmed, Instant pollStart, Instant now) {
+    requireNonNull(isConfirmed, "isConfirmed");
+    requireNonNull(pollStart, "pollStart");
+    requireNonNull(now, "now");
     time.advance(now);
     heartbeat.ifPresent(publisher -> claims.confirm(isConfirmed, pollStart));
   }
@@ -247,6 +268,8 @@ public final class ClaimHealthController extends HealthController {
    * contract.
    */
   public synchronized void confirm(Predicate<String> isConfirmed, Instant now) {
+    requireNonNull(isConfirmed, "isConfirmed");
+    requireNonNull(now, "now");
     time.advance(now);
     heartbeat.ifPresent(publisher -> claims.confirm(isConfirmed, publisher.earliestPollStart()));
   }
@@ -367,6 +390,7 @@ public final class ClaimHealthController extends HealthController {
      * Sets the {@code source.component} of Events. The default is {@code health-monitor-<driver>}.
      */
     public Builder eventSource(String component) {
+      requireNonNull(component, "component");
       checkArgument(
           component.matches("[\\w./-]+"),
           "the Event source \"%s\" must consist of letters, digits and _./-",
@@ -392,6 +416,7 @@ public final class ClaimHealthController extends HealthController {
      * they may be outdated.
      */
     public Builder after(ClaimHealthController predecessor) {
+      requireNonNull(predecessor, "predecessor");
       synchronized (predecessor) {
         openWarnings = predecessor.events.openWarnings();
       }
@@ -409,6 +434,8 @@ public final class ClaimHealthController extends HealthController {
      *     minute, all PVCs become stale
      */
     public Builder heartbeat(String namespace, Duration pollInterval) {
+      requireNonNull(namespace, "namespace");
+      requireNonNull(pollInterval, "pollInterval");
       checkArgument(
           namespace.matches("[a-z0-9-]{1,63}"),
           "\"%s\" is not a valid namespace for the heartbeat",
@@ -428,6 +455,7 @@ public final class ClaimHealthController extends HealthController {
      *     selector
      */
     public Builder shard(String name) {
+      requireNonNull(name, "name");
       shard = name;
       return this;
     }
@@ -438,6 +466,7 @@ public final class ClaimHealthController extends HealthController {
      * default nothing is logged.
      */
     public Builder log(BiConsumer<Level, Supplier<String>> log) {
+      requireNonNull(log, "log");
       this.log = log;
       return this;
     }

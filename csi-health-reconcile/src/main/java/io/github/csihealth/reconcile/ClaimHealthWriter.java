@@ -1,6 +1,9 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.annotations.VisibleForTesting;
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.model.HealthPlace;
@@ -51,6 +54,8 @@ import java.util.Optional;
  * <p>This class is thread-safe. While a patch for a PVC is in flight, other plans for that PVC have
  * the reason {@link Reason#BUSY}.
  */
+@CheckReturnValue
+@SuppressWarnings("exports") // Users need not have the annotation.
 public final class ClaimHealthWriter {
 
   private static final Duration BETWEEN_SWEEPS = Duration.ofMinutes(1);
@@ -110,6 +115,8 @@ public final class ClaimHealthWriter {
    * volumes, so poll the volumes of these PVCs explicitly, along with the unhealthy ones.
    */
   public synchronized boolean awaitsHealthyReport(Claim claim, Instant now) {
+    requireNonNull(claim, "claim");
+    requireNonNull(now, "now");
     advance(now);
     return storage.awaitsHealthyReport(claim);
   }
@@ -130,6 +137,10 @@ public final class ClaimHealthWriter {
    */
   public Plan plan(
       String claimJson, String volumeJson, Map<String, VolumeHealthReport> reports, Instant now) {
+    requireNonNull(claimJson, "claimJson");
+    requireNonNull(volumeJson, "volumeJson");
+    requireNonNull(reports, "reports");
+    requireNonNull(now, "now");
     Claim claim = Claim.parse(claimJson);
     boolean mayLackHealth = !ClaimStorage.hasStatus(claim) && claimJson.contains(OWNED_HEALTH);
     return plan(claim, mayLackHealth, PersistentVolume.parse(volumeJson), reports, now);
@@ -147,6 +158,9 @@ public final class ClaimHealthWriter {
    */
   public Plan plan(
       Claim claim, PersistentVolume volume, Map<String, VolumeHealthReport> reports, Instant now) {
+    requireNonNull(volume, "volume");
+    requireNonNull(reports, "reports");
+    requireNonNull(now, "now");
     return plan(claim, false, volume, reports, now);
   }
 

@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.base.Preconditions;
 import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -108,6 +110,7 @@ public final class ClaimWrite {
    * @return the next plan for the PVC, which says when to retry
    */
   public Plan failed(Throwable cause) {
+    requireNonNull(cause, "cause");
     return completed(Response.none(cause));
   }
 

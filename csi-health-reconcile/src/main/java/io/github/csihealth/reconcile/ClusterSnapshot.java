@@ -1,7 +1,10 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Sets;
+import com.google.errorprone.annotations.CheckReturnValue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +16,8 @@ import java.util.Set;
  * Start with {@link #EMPTY}, and read and add the lists in the order of {@link Resource}. A
  * snapshot is immutable.
  */
+@CheckReturnValue
+@SuppressWarnings("exports") // Users need not have the annotation.
 public final class ClusterSnapshot {
 
   /**
@@ -66,6 +71,8 @@ public final class ClusterSnapshot {
    *     afterwards
    */
   public ClusterSnapshot with(Resource resource, List<JsonNode> objects) {
+    requireNonNull(resource, "resource");
+    requireNonNull(objects, "objects");
     var more = new HashMap<>(lists);
     more.put(resource, List.copyOf(objects));
     return new ClusterSnapshot(more, forbidden);
@@ -75,6 +82,7 @@ public final class ClusterSnapshot {
    * Returns a copy of this snapshot that records that RBAC does not allow listing this resource.
    */
   public ClusterSnapshot withForbidden(Resource resource) {
+    requireNonNull(resource, "resource");
     return new ClusterSnapshot(lists, Set.copyOf(Sets.union(forbidden, Set.of(resource))));
   }
 

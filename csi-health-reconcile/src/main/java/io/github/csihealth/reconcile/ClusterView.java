@@ -1,8 +1,11 @@
 package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.LabelSelector;
@@ -44,6 +47,8 @@ import java.util.function.Supplier;
  * #listEnded(Resource, Instant) listEnded}, and then each watch event to {@code observe} or {@link
  * #forget forget}.
  */
+@CheckReturnValue
+@SuppressWarnings("exports") // Users need not have the annotation.
 public final class ClusterView {
   /** One list and its watch. The namespace is empty for the whole cluster. */
   private record Listing(Resource resource, String namespace) {}
@@ -72,6 +77,8 @@ public final class ClusterView {
    * @throws IllegalArgumentException if {@code settleTime} is negative
    */
   public ClusterView(Set<String> trustedNamespaces, Duration settleTime) {
+    requireNonNull(trustedNamespaces, "trustedNamespaces");
+    requireNonNull(settleTime, "settleTime");
     this.settleTime = settleTime;
     options = new ViewOptions(trustedNamespaces);
     claims = new ObservedClaims(options);
@@ -85,6 +92,7 @@ public final class ClusterView {
    * list. A query about another namespace then throws an {@link IllegalArgumentException}.
    */
   public synchronized void setNamespaces(Set<String> namespaces) {
+    requireNonNull(namespaces, "namespaces");
     options.namespaces = Set.copyOf(namespaces);
   }
 
@@ -101,6 +109,7 @@ public final class ClusterView {
    * those that Kubernetes' own sidecar monitors.
    */
   public synchronized void setDriversWithoutHeartbeat(Set<String> drivers) {
+    requireNonNull(drivers, "drivers");
     options.driversWithoutHeartbeat = Set.copyOf(drivers);
   }
 
@@ -111,6 +120,7 @@ public final class ClusterView {
    * @param drivers the driver names; the empty name stands for volumes without a CSI driver
    */
   public synchronized void setUnmonitoredDrivers(Set<String> drivers) {
+    requireNonNull(drivers, "drivers");
     options.unmonitoredDrivers = Set.copyOf(drivers);
   }
 
@@ -127,6 +137,8 @@ public final class ClusterView {
    * because changes before a list may have been missed.
    */
   public synchronized void listStarted(Resource resource, String namespace) {
+    requireNonNull(resource, "resource");
+    requireNonNull(namespace, "namespace");
     listing.add(new Listing(resource, namespace));
   }
 
@@ -143,6 +155,9 @@ public final class ClusterView {
    * object, and have called {@link #forget forget} for the objects that it no longer has.
    */
   public synchronized void listEnded(Resource resource, String namespace, Instant now) {
+    requireNonNull(resource, "resource");
+    requireNonNull(namespace, "namespace");
+    requireNonNull(now, "now");
     var list = new Listing(resource, namespace);
     listing.remove(list);
     if (!listed.add(list) && resource == Resource.CLAIMS) {
@@ -177,6 +192,9 @@ public final class ClusterView {
    * @param object the object as the API server returned it
    */
   public synchronized void observe(Resource resource, JsonNode object, Instant now) {
+    requireNonNull(resource, "resource");
+    requireNonNull(object, "object");
+    requireNonNull(now, "now");
     JsonNode metadata = object.path("metadata");
     String namespace = metadata.path("namespace").asText();
     boolean isListed = includes(listing, resource, namespace);
@@ -234,6 +252,10 @@ public final class ClusterView {
    * @param namespace the object's namespace; empty if it is cluster-scoped
    */
   public synchronized void forget(Resource resource, String namespace, String name, Instant now) {
+    requireNonNull(resource, "resource");
+    requireNonNull(namespace, "namespace");
+    requireNonNull(name, "name");
+    requireNonNull(now, "now");
     String key = ObservedClaims.key(namespace, name);
     switch (resource) {
       case CLAIMS -> {
@@ -261,6 +283,8 @@ public final class ClusterView {
 
   /** Returns the last observed version of a PVC, or empty if the view does not have it. */
   public synchronized Optional<Claim> claim(String namespace, String name) {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(name, "name");
     return claims.get(ObservedClaims.key(namespace, name));
   }
 
@@ -277,6 +301,9 @@ public final class ClusterView {
    *     watched}
    */
   public synchronized WorkloadHealth ofPods(String namespace, LabelSelector selector, Instant now) {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(selector, "selector");
+    requireNonNull(now, "now");
     return select(namespace, selector, now).byPodLabels();
   }
 
@@ -290,6 +317,9 @@ public final class ClusterView {
    */
   public synchronized WorkloadHealth ofClaims(
       String namespace, LabelSelector selector, Instant now) {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(selector, "selector");
+    requireNonNull(now, "now");
     return select(namespace, selector, now).byClaimLabels();
   }
 
@@ -312,6 +342,7 @@ public final class ClusterView {
    * pods.
    */
   public synchronized void refresh(Instant now) {
+    requireNonNull(now, "now");
     pods.refresh(now);
   }
 
@@ -320,6 +351,7 @@ public final class ClusterView {
    * call. Use either this or {@link #takeChangedPodsWithOwners}, because both consume the same
    * changes.
    */
+  @CanIgnoreReturnValue
   public synchronized List<Pod> takeChangedPods() {
     return List.copyOf(takeChangedPodsWithOwners().keySet());
   }
@@ -329,6 +361,7 @@ public final class ClusterView {
    * call, each with its owner if it has one. Use either this or {@link #takeChangedPods}, because
    * both consume the same changes.
    */
+  @CanIgnoreReturnValue
   public synchronized Map<Pod, Optional<PodOwner>> takeChangedPodsWithOwners() {
     var changed = new LinkedHashMap<Pod, Optional<PodOwner>>();
     for (OwnedPod each : pods.takeChanged()) {
@@ -367,6 +400,11 @@ public final class ClusterView {
       ReplacementPolicy policy,
       ClusterSnapshot snapshot,
       Instant now) {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(name, "name");
+    requireNonNull(policy, "policy");
+    requireNonNull(snapshot, "snapshot");
+    requireNonNull(now, "now");
     // The last check may call the user's code, which must not hold up the watches.
     return prepareDecision(namespace, name, policy, snapshot, now).get();
   }

@@ -1,5 +1,8 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.internal.safety.AgeStore;
@@ -42,6 +45,8 @@ import java.util.Optional;
  *
  * <p>This class is thread-safe, and keeps its state only in memory.
  */
+@CheckReturnValue
+@SuppressWarnings("exports") // Users need not have the annotation.
 public final class ConditionAges {
 
   private final AgeStore ages = new AgeStore();
@@ -56,6 +61,8 @@ public final class ConditionAges {
    * @param now when the event arrived
    */
   public void observe(Claim claim, Instant now) {
+    requireNonNull(claim, "claim");
+    requireNonNull(now, "now");
     ages.observe(claim, now, false);
   }
 
@@ -67,6 +74,8 @@ public final class ConditionAges {
    * @param now when the list was read
    */
   public void observeListed(Claim claim, Instant now) {
+    requireNonNull(claim, "claim");
+    requireNonNull(now, "now");
     ages.observe(claim, now, true);
   }
 
@@ -80,11 +89,14 @@ public final class ConditionAges {
    * counts from that transition.
    */
   public Optional<Instant> since(Claim claim, VolumeHealthStatusType status) {
+    requireNonNull(claim, "claim");
+    requireNonNull(status, "status");
     return ages.since(claim, status);
   }
 
   /** Forgets a PVC. Call this when it is deleted, to free its memory. */
   public void forget(Claim claim) {
+    requireNonNull(claim, "claim");
     ages.forget(claim.uid());
   }
 }

@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.model.VolumeHealthStatus;
 import java.util.List;
@@ -43,6 +45,8 @@ public record ControllerSnapshot(
       new ControllerSnapshot(Map.of(), 0, 0, 0, 0, 0, 0, 0, 0, 0, List.of());
 
   public ControllerSnapshot {
+    requireNonNull(unhealthyClaims, "unhealthyClaims");
+    requireNonNull(missingClaims, "missingClaims");
     unhealthyClaims = ImmutableMap.copyOf(unhealthyClaims);
     missingClaims = List.copyOf(missingClaims);
   }

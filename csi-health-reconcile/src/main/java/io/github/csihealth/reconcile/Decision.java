@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.csihealth.model.Claim;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,6 +26,14 @@ public record Decision(
     Optional<Duration> checkAgain,
     String claimUid,
     String claimVersion) {
+
+  public Decision {
+    requireNonNull(reason, "reason");
+    requireNonNull(message, "message");
+    requireNonNull(checkAgain, "checkAgain");
+    requireNonNull(claimUid, "claimUid");
+    requireNonNull(claimVersion, "claimVersion");
+  }
 
   /** Creates a decision with an empty {@link #claimUid} and {@link #claimVersion}. */
   public Decision(Reason reason, String message, Optional<Duration> checkAgain) {

@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.ImmutableList;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -33,6 +35,8 @@ public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
    */
   public record Replica(String name, boolean isReady, List<Claim> claims) {
     public Replica {
+      requireNonNull(name, "name");
+      requireNonNull(claims, "claims");
       claims = ImmutableList.copyOf(claims);
     }
 
@@ -63,12 +67,18 @@ public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
       int disruptionsAllowed,
       int readyPodsToEvict) {
 
+    public Budget {
+      requireNonNull(name, "name");
+    }
+
     private boolean allowsEviction() {
       return readyPodsToEvict <= Math.min(disruptionsAllowed, currentHealthy - desiredHealthy);
     }
   }
 
   public Disruption {
+    requireNonNull(otherReplicas, "otherReplicas");
+    requireNonNull(budgets, "budgets");
     otherReplicas = ImmutableList.copyOf(otherReplicas);
     budgets = ImmutableList.copyOf(budgets);
   }

@@ -1,5 +1,8 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.PersistentVolume;
@@ -18,6 +21,8 @@ import java.util.Set;
  * them to {@link #of}. The order matters, because a heartbeat cannot detect an outdated copy of the
  * PVC.
  */
+@CheckReturnValue
+@SuppressWarnings("exports") // Users need not have the annotation.
 public enum Freshness {
   /** The controller's last poll checked the volume, and the PVC stores the result. */
   FRESH,
@@ -51,6 +56,11 @@ public enum Freshness {
       Collection<Heartbeat> heartbeats,
       Set<String> trustedNamespaces,
       Instant now) {
+    requireNonNull(claim, "claim");
+    requireNonNull(volume, "volume");
+    requireNonNull(heartbeats, "heartbeats");
+    requireNonNull(trustedNamespaces, "trustedNamespaces");
+    requireNonNull(now, "now");
     var vouchesByNamespace = new HashMap<String, Boolean>();
     for (Heartbeat heartbeat : heartbeats) {
       if (heartbeat.driver().equals(volume.driver())

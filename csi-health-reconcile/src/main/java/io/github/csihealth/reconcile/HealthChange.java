@@ -1,5 +1,8 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -10,6 +13,8 @@ import java.util.List;
  * Transition times and an explicit {@code Healthy} are not conditions, and are ignored. To see
  * which conditions changed, use {@link io.github.csihealth.model.Health#diff}.
  */
+@CheckReturnValue
+@SuppressWarnings("exports") // Users need not have the annotation.
 public enum HealthChange {
   /** The conditions and their messages are unchanged. */
   NONE,
@@ -25,11 +30,15 @@ public enum HealthChange {
 
   /** Returns the kind of change from a volume's stored status to its next one. */
   public static HealthChange between(VolumeHealthStatus stored, VolumeHealthStatus next) {
+    requireNonNull(stored, "stored");
+    requireNonNull(next, "next");
     return between(stored.conditions(), next.conditions());
   }
 
   /** Returns the kind of change from a storage backend's stored status to its next one. */
   public static HealthChange between(StorageHealthStatus stored, StorageHealthStatus next) {
+    requireNonNull(stored, "stored");
+    requireNonNull(next, "next");
     return between(stored.conditions(), next.conditions());
   }
 

@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.csihealth.reconcile.internal.queue.ControllerLog;
 import io.github.csihealth.reconcile.internal.queue.RateLimit;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
@@ -56,6 +58,7 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
    * several requests and send them concurrently.
    */
   public synchronized Optional<ControllerRequest> next(Instant now) {
+    requireNonNull(now, "now");
     time.set(now);
     queues.forEach(RequestQueue::expire);
     if (time.hasReached(nextTidyUp)) {
@@ -77,6 +80,8 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
    * outcome, the call is ignored.
    */
   public void completed(ControllerRequest request, ApiAnswer response, Instant now) {
+    requireNonNull(request, "request");
+    requireNonNull(now, "now");
     end(request, Response.of(Objects.requireNonNull(response, "response")), now);
   }
 
@@ -90,6 +95,9 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
    * server may or may not have applied it. The controller schedules the retry.
    */
   public void failed(ControllerRequest request, Throwable cause, Instant now) {
+    requireNonNull(request, "request");
+    requireNonNull(cause, "cause");
+    requireNonNull(now, "now");
     end(request, Response.none(cause), now);
   }
 
@@ -114,6 +122,8 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
    * @param clock supplies the current time, such as {@code Instant::now}
    */
   public void sendDue(RequestSender sender, Supplier<Instant> clock) {
+    requireNonNull(sender, "sender");
+    requireNonNull(clock, "clock");
     Instant end = clock.get().plus(MAX_SEND_TIME);
     while (!Thread.currentThread().isInterrupted() && clock.get().isBefore(end)) {
       ControllerRequest request = next(clock.get()).orElse(null);

@@ -1,5 +1,8 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.Health;
 import io.github.csihealth.model.HealthCondition;
@@ -48,6 +51,8 @@ import org.jspecify.annotations.Nullable;
  * resource, use {@link KubernetesVersion#V1_38}, because the v1.37 form cannot express unknown
  * health.
  */
+@CheckReturnValue
+@SuppressWarnings("exports") // Users need not have the annotation.
 public final class HealthReconciler {
 
   /** A stored time further ahead than this is an error, not another machine's clock. */
@@ -92,6 +97,10 @@ public final class HealthReconciler {
       VolumeHealthReport report,
       Instant now,
       KubernetesVersion version) {
+    requireNonNull(stored, "stored");
+    requireNonNull(report, "report");
+    requireNonNull(now, "now");
+    requireNonNull(version, "version");
     var conditions =
         conditions(
             stored,
@@ -176,6 +185,10 @@ public final class HealthReconciler {
       StorageHealthReport report,
       Instant now,
       KubernetesVersion version) {
+    requireNonNull(stored, "stored");
+    requireNonNull(report, "report");
+    requireNonNull(now, "now");
+    requireNonNull(version, "version");
     var conditions = conditions(stored, report, version, HealthReconciler::storable);
     boolean isHealthy = saysHealthy(stored, report, version);
     if (isHealthy == stored.isReportedHealthy()

@@ -1,9 +1,11 @@
 package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Streams;
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.internal.claims.HeartbeatLease;
 import io.github.csihealth.reconcile.internal.queue.Response;
@@ -24,6 +26,8 @@ import java.util.stream.Stream;
  * 0.1% do with 1,000 exceptions, and 5% with 5,000. PVCs outside the controller's selector count as
  * exceptions too. The Lease takes at most 13 KB.
  */
+@CheckReturnValue
+@SuppressWarnings("exports") // Users need not have the annotation.
 public final class Heartbeat {
   /** The key of the label that every heartbeat Lease has, for use as a label selector. */
   public static final String LABEL = HeartbeatLease.LABEL;
@@ -41,6 +45,7 @@ public final class Heartbeat {
    * @throws IllegalArgumentException if the text is something else, such as an error response
    */
   public static List<Heartbeat> parseList(String json) {
+    requireNonNull(json, "json");
     JsonNode root = Response.parse(json);
     String kind = root.path("kind").asText();
     checkArgument(
@@ -66,6 +71,8 @@ public final class Heartbeat {
    *     usually empty
    */
   public static String leaseName(String driver, String shard) {
+    requireNonNull(driver, "driver");
+    requireNonNull(shard, "shard");
     return HeartbeatLease.name(driver, shard);
   }
 
@@ -92,6 +99,7 @@ public final class Heartbeat {
    * controller has stopped renewing the Lease, or its clock differs from yours.
    */
   public boolean isExpired(Instant now) {
+    requireNonNull(now, "now");
     return Duration.between(renewTime(), now).abs().compareTo(HeartbeatLease.DURATION) >= 0;
   }
 

@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.HealthPlace;
@@ -94,6 +95,7 @@ public final class NodeHealthController extends HealthController {
    * @throws IllegalArgumentException if the name is blank
    */
   public static Builder builder(String nodeName) {
+    requireNonNull(nodeName, "nodeName");
     return new Builder(nodeName);
   }
 
@@ -105,6 +107,7 @@ public final class NodeHealthController extends HealthController {
    * @throws IllegalArgumentException if the pod has no UID or {@code resourceVersion}
    */
   public synchronized void observePod(JsonNode pod) {
+    requireNonNull(pod, "pod");
     requireStored(pod);
     String uid = pod.at("/metadata/uid").asText();
     String name = pod.at("/metadata/namespace").asText() + "/" + pod.at("/metadata/name").asText();
@@ -121,6 +124,7 @@ public final class NodeHealthController extends HealthController {
 
   /** Records that a pod was deleted. */
   public synchronized void forgetPod(String uid) {
+    requireNonNull(uid, "uid");
     TrackedPod gone = pods.remove(uid);
     if (gone != null) {
       uidByName.remove(gone.pod().namespace() + "/" + gone.pod().name());
@@ -137,6 +141,7 @@ public final class NodeHealthController extends HealthController {
    * @throws IllegalArgumentException if the CSINode has no UID or {@code resourceVersion}
    */
   public synchronized void observeCsiNode(JsonNode csiNode) {
+    requireNonNull(csiNode, "csiNode");
     requireStored(csiNode);
     if (context.place() == HealthPlace.STATUS
         && csiNode.at("/metadata/name").asText().equals(node)) {
@@ -177,6 +182,10 @@ public final class NodeHealthController extends HealthController {
    */
   public synchronized void report(
       String podUid, String volume, Map<String, VolumeHealthReport> checks, Instant now) {
+    requireNonNull(podUid, "podUid");
+    requireNonNull(volume, "volume");
+    requireNonNull(checks, "checks");
+    requireNonNull(now, "now");
     checkArgument(
         !checks.isEmpty(),
         "no checks were passed for volume %s; pass UNKNOWN for one that failed",
@@ -225,6 +234,8 @@ public final class NodeHealthController extends HealthController {
    * @return the health, which has no conditions if there is no such Warning
    */
   public synchronized VolumeHealthStatus earlierWarning(String podUid, String volume) {
+    requireNonNull(podUid, "podUid");
+    requireNonNull(volume, "volume");
     return pod(podUid).map(pod -> pod.earlierWarning(volume)).orElse(VolumeHealthStatus.ABSENT);
   }
 
@@ -240,6 +251,8 @@ public final class NodeHealthController extends HealthController {
    * @param volume the volume's name in the pod
    */
   public synchronized void ignore(String podUid, String volume) {
+    requireNonNull(podUid, "podUid");
+    requireNonNull(volume, "volume");
     pod(podUid).ifPresent(pod -> pod.ignore(volume));
   }
 
@@ -249,6 +262,9 @@ public final class NodeHealthController extends HealthController {
    * its transitions get Events.
    */
   public synchronized void reportStorage(String driver, StorageHealthReport report, Instant now) {
+    requireNonNull(driver, "driver");
+    requireNonNull(report, "report");
+    requireNonNull(now, "now");
     time.advance(now);
     if (context.place() == HealthPlace.STATUS && !storage.isObserved()) {
       log.warnOnce(
@@ -279,6 +295,8 @@ public final class NodeHealthController extends HealthController {
    * @return the health; {@link VolumeHealthStatus#ABSENT} if there is none
    */
   public synchronized VolumeHealthStatus health(String podUid, String volume) {
+    requireNonNull(podUid, "podUid");
+    requireNonNull(volume, "volume");
     return pod(podUid).map(pod -> pod.health(volume)).orElse(VolumeHealthStatus.ABSENT);
   }
 
@@ -341,6 +359,7 @@ public final class NodeHealthController extends HealthController {
      * @param version the cluster's version, which determines the fields to write
      */
     public Builder status(KubernetesVersion version) {
+      requireNonNull(version, "version");
       place = HealthPlace.STATUS;
       this.version = version;
       return this;
@@ -353,6 +372,8 @@ public final class NodeHealthController extends HealthController {
      * @param check the name under which you pass the check to {@link NodeHealthController#report}
      */
     public Builder reasonsOf(String check, Collection<String> reasons) {
+      requireNonNull(check, "check");
+      requireNonNull(reasons, "reasons");
       reasons.forEach(reason -> checkByReason.put(reason, check));
       return this;
     }
@@ -384,6 +405,7 @@ public final class NodeHealthController extends HealthController {
      * default nothing is logged.
      */
     public Builder log(BiConsumer<Level, Supplier<String>> log) {
+      requireNonNull(log, "log");
       this.log = log;
       return this;
     }

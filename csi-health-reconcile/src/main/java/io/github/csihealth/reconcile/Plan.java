@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.annotations.VisibleForTesting;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 import io.github.csihealth.reconcile.internal.queue.Response;
@@ -40,6 +42,13 @@ public record Plan(
     Optional<Duration> lookAgain,
     Optional<String> problem,
     Reason reason) {
+
+  public Plan {
+    requireNonNull(write, "write");
+    requireNonNull(lookAgain, "lookAgain");
+    requireNonNull(problem, "problem");
+    requireNonNull(reason, "reason");
+  }
 
   /**
    * Why a plan has a patch, or has none. Use it for logs and metrics: {@link Plan#lookAgain}
@@ -156,7 +165,11 @@ public record Plan(
   @Deprecated
   @SuppressWarnings("InlineMeSuggester") // The caller should choose the reason.
   public Plan(Optional<ClaimWrite> write, Optional<Duration> lookAgain, Optional<String> problem) {
-    this(write, lookAgain, problem, write.isPresent() ? Reason.WRITE : Reason.UP_TO_DATE);
+    this(
+        write,
+        lookAgain,
+        problem,
+        requireNonNull(write, "write").isPresent() ? Reason.WRITE : Reason.UP_TO_DATE);
   }
 
   static Plan done(Reason reason) {
@@ -173,6 +186,7 @@ public record Plan(
    *     send
    */
   public Plan sendInline(PatchSender sender) {
+    requireNonNull(sender, "sender");
     return write
         .map(patch -> patch.completed(Response.from(() -> sender.send(patch))))
         .orElse(this);
@@ -193,6 +207,7 @@ public record Plan(
    */
   @Deprecated
   public Plan send(PatchSender sender) {
+    requireNonNull(sender, "sender");
     return send(sender, RequestQueue.TIMEOUT);
   }
 

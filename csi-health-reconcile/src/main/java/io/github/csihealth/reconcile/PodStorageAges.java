@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Maps;
 import io.github.csihealth.model.PodStorageHealth;
 import io.github.csihealth.model.PodStorageHealth.Finding;
@@ -42,6 +44,8 @@ public final class PodStorageAges {
    *     report that severity
    */
   public PodStorageHealth observe(PodStorageHealth storage, Instant now) {
+    requireNonNull(storage, "storage");
+    requireNonNull(now, "now");
     return observe(storage, now, false);
   }
 
@@ -53,6 +57,8 @@ public final class PodStorageAges {
    *     report that severity
    */
   public PodStorageHealth observeListed(PodStorageHealth storage, Instant now) {
+    requireNonNull(storage, "storage");
+    requireNonNull(now, "now");
     return observe(storage, now, true);
   }
 
@@ -109,6 +115,7 @@ public final class PodStorageAges {
 
   /** Forgets a pod. Call this when it is deleted, to free its memory. */
   public void forget(String podUid) {
+    requireNonNull(podUid, "podUid");
     ages.forget(podUid);
   }
 }

@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.util.Collection;
@@ -52,6 +54,9 @@ public final class ProvenHealth {
       Map<String, VolumeHealthReport> list,
       Map<String, VolumeHealthReport> answers,
       Collection<String> unanswerable) {
+    requireNonNull(list, "list");
+    requireNonNull(answers, "answers");
+    requireNonNull(unanswerable, "unanswerable");
     var proven = new HashMap<>(answers);
     absences.keySet().retainAll(new HashSet<>(unanswerable));
     for (String volume : unanswerable) {
@@ -116,6 +121,10 @@ public final class ProvenHealth {
       Map<String, VolumeHealthReport> responses,
       Set<String> volumes,
       Collection<String> unhealthy) {
+    requireNonNull(part, "part");
+    requireNonNull(responses, "responses");
+    requireNonNull(volumes, "volumes");
+    requireNonNull(unhealthy, "unhealthy");
     absences.clear();
     Set<String> stored = new HashSet<>(unhealthy);
     var merged = new HashMap<>(reports);

@@ -3,6 +3,8 @@ package io.github.csihealth.reconcile;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.reconcile.internal.queue.Request;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 import io.github.csihealth.reconcile.internal.queue.Response;
@@ -22,6 +24,8 @@ import java.util.function.Supplier;
  * {@code VolumeReplacer} in {@code csi-health-runtime}, which runs this class on a Kubernetes
  * client, and documents the steps, options and permissions.
  */
+@CheckReturnValue
+@SuppressWarnings("exports") // Users need not have the annotation.
 public final class ReplacementEngine {
   private final ClusterView view;
   private final Replacement.Options options;
@@ -83,12 +87,18 @@ public final class ReplacementEngine {
    * @throws IllegalArgumentException if the namespace or the name is empty, or the view does not
    *     watch the namespace
    */
+  @CanIgnoreReturnValue
   public ReplacementStep reconcile(
       String namespace,
       String claimName,
       Supplier<Decision> decider,
       RequestSender sender,
       Instant now) {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(claimName, "claimName");
+    requireNonNull(decider, "decider");
+    requireNonNull(sender, "sender");
+    requireNonNull(now, "now");
     checkArgument(
         !namespace.isEmpty() && !claimName.isEmpty(), "pass the namespace and the name of a PVC");
     var api =

@@ -1,8 +1,10 @@
 package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Sets;
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import java.time.Duration;
@@ -22,6 +24,8 @@ import java.util.function.Predicate;
  * working volume. Each {@code allowing} method waives one piece of evidence. A policy is immutable,
  * so use the copy that each method returns.
  */
+@CheckReturnValue
+@SuppressWarnings("exports") // Users need not have the annotation.
 public final class ReplacementPolicy {
 
   enum Waiver {
@@ -60,6 +64,8 @@ public final class ReplacementPolicy {
    *     contains {@code UNKNOWN}
    */
   public static ReplacementPolicy after(Duration minAge, Set<VolumeHealthStatusType> statuses) {
+    requireNonNull(minAge, "minAge");
+    requireNonNull(statuses, "statuses");
     ActionGuard.checkCriteria(statuses, minAge);
     checkArgument(!statuses.isEmpty(), "pass at least one status, such as INACCESSIBLE");
     return new ReplacementPolicy(minAge, statuses, Optional.empty(), Optional.empty(), Set.of());
@@ -103,6 +109,7 @@ public final class ReplacementPolicy {
    * @param kinds tests the kind of an owner reference, such as {@code "Database"::equals}
    */
   public ReplacementPolicy withReplicaOwners(Predicate<String> kinds) {
+    requireNonNull(kinds, "kinds");
     return new ReplacementPolicy(minAge, statuses, Optional.of(kinds), copies, waivers);
   }
 
@@ -117,6 +124,7 @@ public final class ReplacementPolicy {
    *     that caller
    */
   public ReplacementPolicy withCopies(Predicate<Pod> hasCopy) {
+    requireNonNull(hasCopy, "hasCopy");
     return new ReplacementPolicy(minAge, statuses, replicaOwners, Optional.of(hasCopy), waivers);
   }
 

@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.Optional;
 
@@ -22,6 +24,15 @@ public record ReplacementStep(
     Optional<Duration> checkAgain,
     String claimUid,
     String volumeName) {
+
+  public ReplacementStep {
+    requireNonNull(kind, "kind");
+    requireNonNull(reason, "reason");
+    requireNonNull(message, "message");
+    requireNonNull(checkAgain, "checkAgain");
+    requireNonNull(claimUid, "claimUid");
+    requireNonNull(volumeName, "volumeName");
+  }
 
   /**
    * The kinds of step. Those up to {@link #FINISHED} are in the order in which a replacement takes

@@ -3,6 +3,7 @@ package io.github.csihealth.runtime;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.runtime.internal.monitor.DriverSource;
 import io.github.csihealth.runtime.internal.monitor.SecretName;
@@ -24,6 +25,7 @@ import java.util.function.UnaryOperator;
  * {@link HealthPoller}. A replica whose driver does not respond for one lease duration gives up its
  * leadership.
  */
+@CheckReturnValue
 public final class CsiSource {
   private final Channel channel;
   private final UnaryOperator<HealthPoller> pollerOptions;

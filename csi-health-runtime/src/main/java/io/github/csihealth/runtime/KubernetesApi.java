@@ -1,5 +1,6 @@
 package io.github.csihealth.runtime;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.reconcile.ApiAnswer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,6 +45,7 @@ public interface KubernetesApi {
    * election uses it, so that a dead HTTP/2 connection does not cause the loss of the Lease. The
    * default implementation returns this instance.
    */
+  @CheckReturnValue
   default KubernetesApi withOwnConnections() {
     return this;
   }

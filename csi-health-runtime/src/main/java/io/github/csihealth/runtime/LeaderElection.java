@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.runtime.internal.election.ElectionSettings;
 import java.time.Duration;
 import java.util.Locale;
@@ -18,6 +19,7 @@ import java.util.Locale;
  *
  * @see HealthMonitor.Builder#leaderElection(LeaderElection)
  */
+@CheckReturnValue
 public final class LeaderElection {
   private final String namespace;
   private final Duration leaseDuration;

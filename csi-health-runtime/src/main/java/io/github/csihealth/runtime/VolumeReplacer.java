@@ -2,6 +2,8 @@ package io.github.csihealth.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.Decision;
@@ -47,6 +49,7 @@ import java.util.function.Supplier;
  * and {@code update} on PVs, {@code get} and {@code delete} on PVCs, and {@code create} on {@code
  * pods/eviction}. It is immutable and thread-safe.
  */
+@CheckReturnValue
 public final class VolumeReplacer {
   private final HealthWatcher health;
   private final ReplacementEngine engine;
@@ -107,6 +110,7 @@ public final class VolumeReplacer {
    * @throws IllegalArgumentException if the namespace or the name is empty, or the namespace is not
    *     watched
    */
+  @CanIgnoreReturnValue
   public ReplacementStep reconcile(String namespace, String claimName, ReplacementPolicy policy) {
     requireNonNull(policy, "policy");
     return reconcile(namespace, claimName, () -> health.mayReplace(namespace, claimName, policy));
@@ -124,6 +128,7 @@ public final class VolumeReplacer {
    * @throws IllegalArgumentException if the namespace or the name is empty, or the namespace is not
    *     watched
    */
+  @CanIgnoreReturnValue
   public ReplacementStep reconcile(String namespace, String claimName, Supplier<Decision> decider) {
     return engine.reconcile(namespace, claimName, decider, this::send, health.clock.instant());
   }

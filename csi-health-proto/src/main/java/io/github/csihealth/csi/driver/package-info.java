@@ -21,7 +21,9 @@
  * <p>If your own service classes implement the health RPCs, build their responses with {@link
  * io.github.csihealth.csi.driver.HealthResponses}.
  */
+@CheckReturnValue
 @NullMarked
 package io.github.csihealth.csi.driver;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import org.jspecify.annotations.NullMarked;

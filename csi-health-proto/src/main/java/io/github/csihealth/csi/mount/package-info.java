@@ -24,7 +24,9 @@
  * <p>{@link io.github.csihealth.csi.mount.MountEntry} reads the mount table of a process, so that
  * you can compare a container's mounts with the host's.
  */
+@CheckReturnValue
 @NullMarked
 package io.github.csihealth.csi.mount;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import org.jspecify.annotations.NullMarked;

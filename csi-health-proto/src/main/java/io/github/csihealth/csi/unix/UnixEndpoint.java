@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.CharMatcher;
+import com.google.errorprone.annotations.CheckReturnValue;
 import java.net.UnixDomainSocketAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A path can have at most {@value #MAX_PATH_BYTES} bytes in UTF-8. Java supports one byte less,
  * so {@link UnixChannel} and {@link UnixServer} reject a path of exactly that length.
  */
+@CheckReturnValue
 public final class UnixEndpoint {
 
   /** The maximum length of a socket path on Linux, in bytes. */

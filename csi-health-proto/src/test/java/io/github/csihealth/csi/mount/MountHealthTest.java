@@ -4,6 +4,7 @@ import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.csi.mount.internal.errno.SystemError;
 import io.github.csihealth.csi.mount.internal.table.Mount;
@@ -358,6 +359,7 @@ class MountHealthTest {
                 .replace("^", volume.getParent().toString()));
   }
 
+  @CanIgnoreReturnValue
   private Path write(String name, String text) throws IOException {
     Files.createDirectories(root.resolve(name).getParent());
     return Files.writeString(root.resolve(name), text);

@@ -2,6 +2,7 @@ package io.github.csihealth.csi.mount;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.model.HealthReport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,6 +65,7 @@ final class RecordedNode {
   /**
    * Stages the recorded volume for a driver. It is XFS unless it is btrfs, to need no more files.
    */
+  @CanIgnoreReturnValue
   Path stage(String driver, String recording) throws IOException {
     List<String> lines =
         Files.readAllLines(Path.of("src/test/resources/sysfs", recording + ".txt"));
@@ -91,6 +93,7 @@ final class RecordedNode {
   }
 
   /** The line of the mount table starts at the device number, and has "@" for the directory. */
+  @CanIgnoreReturnValue
   Path mount(String directory, String line) throws IOException {
     Path point = Files.createDirectories(root.resolve(directory));
     mounts.removeIf(mount -> mount.contains(" " + point + " "));
@@ -135,6 +138,7 @@ final class RecordedNode {
             .collect(Collectors.joining(" + "));
   }
 
+  @CanIgnoreReturnValue
   Path write(String name, String text) throws IOException {
     Files.createDirectories(root.resolve(name).getParent());
     return Files.writeString(root.resolve(name), text);

@@ -3,6 +3,7 @@ package io.github.csihealth.csi.mount;
 import static io.github.csihealth.csi.mount.RecordedNode.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,6 +56,7 @@ class StuckIoTest {
     commands("sdb", 0, count);
   }
 
+  @CanIgnoreReturnValue
   private String check() {
     return text(mounts.check(volume));
   }

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Ticker;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.csi.mount.Watchdog.Kind;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -84,6 +85,7 @@ class WatchdogTest {
     return run(Kind.READ, result);
   }
 
+  @CanIgnoreReturnValue
   private Finding run(Kind kind, VolumeHealthReport result) {
     return watchdog
         .run(

@@ -343,7 +343,7 @@ class ReplacementEvidenceTest extends ReplacementFixture {
   void aCheckThatReadNoHeartbeatIsNotTheFirstOfTwo() {
     fail();
     shop.poll();
-    shop.view.checkReplacement("shop", DATA, policy, ClusterSnapshot.EMPTY, shop.now);
+    var unused = shop.view.checkReplacement("shop", DATA, policy, ClusterSnapshot.EMPTY, shop.now);
     assertDecision(shop.check(DATA, policy), Reason.STALE, "next heartbeat");
   }
 

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.apiserver;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.testkit.internal.apiserver.http.FaultSpec;
 import io.github.csihealth.testkit.internal.apiserver.http.FaultSpec.Kind;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.Objects;
  * <p>With {@link #answerLost} and {@link #delay(Duration)}, the server executes the request. With
  * the other faults, it reads and writes nothing.
  */
+@CheckReturnValue
 public final class Fault {
   private final FaultSpec spec;
 

@@ -19,7 +19,9 @@
  *
  * <p>{@link HealthProvider} is the service through which jqwik finds the generators.
  */
+@CheckReturnValue
 @NullMarked
 package io.github.csihealth.testkit.arbitraries;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import org.jspecify.annotations.NullMarked;

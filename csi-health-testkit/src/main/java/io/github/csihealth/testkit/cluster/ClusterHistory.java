@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.cluster;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -24,6 +25,7 @@ import net.jqwik.api.state.ActionChain;
  * check must pass. If it fails, jqwik shrinks the history to the steps that matter, and prints
  * them. {@link LiveCluster} describes the initial objects.
  */
+@CheckReturnValue
 public final class ClusterHistory {
 
   private final ActionChain<LiveCluster> steps;

@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.kubelet;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Alpha;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -37,6 +39,7 @@ import java.util.function.Function;
  * test.
  */
 @Alpha("the kubelet of v1.37 does this only behind the alpha feature gate CSIVolumeHealth")
+@CheckReturnValue
 public final class FakeKubelet {
 
   /** As long as a kubelet waits for a driver. */
@@ -139,6 +142,7 @@ public final class FakeKubelet {
    *
    * @return the reasons why health was not stored as the driver reported it; empty if all of it was
    */
+  @CanIgnoreReturnValue
   public synchronized List<Problem> poll() {
     if (driver instanceof ManagedChannel channel) {
       channel.enterIdle(); // A kubelet connects anew, so it finds a driver that was away.

@@ -1,0 +1,30 @@
+package io.github.csihealth.model;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Finds enum constants by their names in the Kubernetes API. */
+final class EnumValues {
+
+  private EnumValues() {}
+
+  /**
+   * Returns the constant with this name. It rejects any other, so that a typo in a setting does not
+   * become {@code UNKNOWN}.
+   *
+   * @param kind what the constants are, for the error message
+   */
+  static <E> E parse(String value, E[] constants, Function<E, String> valueOf, String kind) {
+    requireNonNull(value, "value");
+    for (E constant : constants) {
+      if (valueOf.apply(constant).equals(value)) {
+        return constant;
+      }
+    }
+    throw new IllegalArgumentException(
+        "unrecognized %s \"%s\": use one of %s"
+            .formatted(kind, value, Stream.of(constants).map(valueOf).toList()));
+  }
+}
