@@ -1,3 +1,5 @@
+package example;
+
 import io.github.csihealth.runtime.CsiSource;
 import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.runtime.KubernetesApi;

@@ -7,5 +7,4 @@ module example {
   requires io.grpc;
   requires io.grpc.stub;
   requires io.netty.codec.http2;
-  requires io.netty.handler.proxy;
 }

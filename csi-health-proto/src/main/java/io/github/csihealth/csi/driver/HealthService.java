@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.collect.ImmutableList.toImmutableList;
 import static io.github.csihealth.csi.v1.ControllerServiceCapability.RPC.Type.GET_VOLUME_HEALTH_VALUE;
 import static io.github.csihealth.csi.v1.ControllerServiceCapability.RPC.Type.LIST_VOLUME_HEALTH_VALUE;
+import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableList;
 import io.github.csihealth.csi.HealthMapping;
@@ -96,8 +97,13 @@ public final class HealthService {
    *
    * @param threads runs the sources. It needs a thread for each call that may hang concurrently, so
    *     prefer a cached thread pool
+   * @throws IllegalArgumentException if the timeout is not positive
    */
   public static HealthService on(Executor threads, Duration timeout) {
+    requireNonNull(threads, "threads");
+    requireNonNull(timeout, "timeout");
+    checkArgument(
+        timeout.compareTo(Duration.ZERO) > 0, "the timeout must be positive, not %s", timeout);
     return new HealthService(
         new SourceThreads(threads, timeout),
         ImmutableList.of(),
@@ -209,6 +215,7 @@ public final class HealthService {
   /** The function turns the source's result into a response, unless the call has timed out. */
   private <R, T> SourceCalls<T> calls(
       String name, HealthSource<R> source, BiFunction<HealthRequest, R, T> finish) {
+    requireNonNull(source, "source");
     return new SourceCalls<>(
         name,
         request -> {

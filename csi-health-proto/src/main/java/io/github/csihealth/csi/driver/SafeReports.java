@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.csi.RedactedText;
 import io.github.csihealth.csi.internal.mapping.PartialReports;
 import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.util.List;
@@ -50,7 +51,7 @@ final class SafeReports {
 
   VolumeHealthReport volume(String volumeId, VolumeHealthReport report) {
     if (!report.equals(VolumeHealthReport.UNKNOWN)) {
-      log(volumeId, report.problems());
+      log(volumeId, repairs(report, VolumeHealthReport.UNKNOWN));
     }
     var conditions = safe(report.conditions(), report.problems());
     if (conditions.equals(report.conditions())) {
@@ -63,7 +64,7 @@ final class SafeReports {
 
   StorageHealthReport storage(StorageHealthReport report) {
     if (!report.equals(StorageHealthReport.UNKNOWN)) {
-      log("", report.problems());
+      log("", repairs(report, StorageHealthReport.UNKNOWN));
     }
     var conditions = safe(report.conditions(), report.problems());
     if (conditions.equals(report.conditions())) {
@@ -72,6 +73,13 @@ final class SafeReports {
     return report.isUnknown()
         ? PartialReports.ofStorage(conditions)
         : StorageHealthReport.of(conditions);
+  }
+
+  /** A failed check is among the problems of a combined report, but is sent as it is. */
+  private static List<String> repairs(HealthReport<?> report, HealthReport<?> failedCheck) {
+    return report.problems().stream()
+        .filter(problem -> !failedCheck.problems().contains(problem))
+        .toList();
   }
 
   private void log(String volumeId, List<String> problems) {

@@ -58,9 +58,11 @@ final class SourceThreads {
     if (ofSubject >= MAX_PER_SUBJECT) {
       throw limitReached(MAX_PER_SUBJECT + " threads for this check");
     }
-    int limit = ofSubject == 0 ? MAX_IN_ALL : MAX_FOR_RETRIES;
-    if (running.size() >= limit) {
-      throw limitReached(limit + " threads for all checks");
+    if (running.size() >= MAX_IN_ALL) {
+      throw limitReached(MAX_IN_ALL + " threads for all checks");
+    }
+    if (ofSubject > 0 && running.size() >= MAX_FOR_RETRIES) {
+      throw limitReached(MAX_FOR_RETRIES + " threads, above which none is retried");
     }
     running.add(subject);
   }

@@ -44,6 +44,15 @@ class HealthServiceTest {
   }
 
   @Test
+  void aSetupThatCanNeverWorkIsRejectedAtOnce() {
+    assertThatThrownBy(() -> HealthService.on(null)).hasMessage("threads");
+    assertThatThrownBy(() -> HealthService.on(threads, null)).hasMessage("timeout");
+    assertThatThrownBy(() -> HealthService.on(threads).list(null)).hasMessage("source");
+    assertThatThrownBy(() -> HealthService.on(threads, Duration.ZERO))
+        .hasMessage("the timeout must be positive, not PT0S");
+  }
+
+  @Test
   void aVolumeThatDoesNotExistIsNotFound() {
     assertFailure(request -> Optional.empty(), "NOT_FOUND: there is no such volume");
   }

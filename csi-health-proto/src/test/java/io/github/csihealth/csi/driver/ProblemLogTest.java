@@ -7,9 +7,11 @@ import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,20 @@ class ProblemLogTest {
   void stop() {
     driver.close();
     log.close();
+  }
+
+  @Test
+  void aFailedCheckBesideAFaultIsNoRepair() {
+    var slow =
+        VolumeHealthReport.of(
+            new VolumeHealthCondition(VolumeHealthStatusType.DEGRADED, "Slow", ""));
+    source =
+        request ->
+            Optional.of(VolumeHealthReport.combine(List.of(slow, VolumeHealthReport.UNKNOWN)));
+
+    get("vol-1");
+
+    assertThat(log.lines).isEmpty();
   }
 
   @Test
