@@ -86,7 +86,7 @@ class HungSourceTest {
     CompletableFuture<String> response = get(volumeId);
     entered.take();
     fireTimer();
-    assertThatThrownBy(response::join).hasMessageContaining("DEADLINE_EXCEEDED");
+    assertThatThrownBy(response::get).hasMessageContaining("DEADLINE_EXCEEDED");
   }
 
   @Test
@@ -94,7 +94,7 @@ class HungSourceTest {
     hangAndTimeOut("vol-1");
     isBackendHung = false;
 
-    assertThatThrownBy(get("vol-1")::join).hasMessageContaining("DEADLINE_EXCEEDED");
+    assertThatThrownBy(get("vol-1")::get).hasMessageContaining("DEADLINE_EXCEEDED");
     assertThat(started).hasSize(1);
 
     fireTimer();
@@ -112,7 +112,7 @@ class HungSourceTest {
     isBackendHung = false;
 
     assertThat(backoffs).startsWith(1L, 2L, 4L, 8L, 16L, 32L, 64L, 64L).endsWith(64L);
-    assertThatThrownBy(get("vol-1")::join)
+    assertThatThrownBy(get("vol-1")::get)
         .hasMessageContainingAll("RESOURCE_EXHAUSTED", "limit of 16 threads", "Restart the driver");
     assertThat(get("vol-2").get()).isEqualTo("in time");
 
