@@ -64,9 +64,11 @@ class HungSourceTest {
 
   @AfterEach
   void endAllCalls() throws InterruptedException {
-    hangs.forEach(CountDownLatch::countDown);
     for (Thread thread : started) {
-      thread.join();
+      while (thread.isAlive()) { // After a failure, a call may only just be entering its hang.
+        hangs.forEach(CountDownLatch::countDown);
+        thread.join(10);
+      }
     }
   }
 
