@@ -113,7 +113,7 @@ public final class HealthArbitraries {
     /** Returns the reported conditions, and any failed check, as a report, which sorts them. */
     public VolumeHealthReport report() {
       VolumeHealthReport report = VolumeHealthReport.of(reported);
-      return hasFailedCheck ? FailedChecks.addTo(report) : report;
+      return hasFailedCheck ? FailedChecksConfigurator.addTo(report) : report;
     }
   }
 
@@ -142,7 +142,7 @@ public final class HealthArbitraries {
     /** Returns the reported conditions, and any failed check, as a report, which sorts them. */
     public StorageHealthReport report() {
       StorageHealthReport report = StorageHealthReport.of(reported);
-      return hasFailedCheck ? FailedChecks.addTo(report) : report;
+      return hasFailedCheck ? FailedChecksConfigurator.addTo(report) : report;
     }
   }
 

@@ -51,7 +51,6 @@ import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
-import net.jqwik.api.configurators.ArbitraryConfigurator;
 import net.jqwik.api.providers.ArbitraryProvider;
 import net.jqwik.api.providers.TypeUsage;
 
@@ -59,7 +58,7 @@ import net.jqwik.api.providers.TypeUsage;
  * Resolves {@code @ForAll} parameters to the generators of {@link HealthArbitraries}. jqwik loads
  * this class as a service, so tests do not use it directly.
  */
-public final class HealthProvider implements ArbitraryProvider, ArbitraryConfigurator {
+public final class HealthProvider implements ArbitraryProvider {
 
   private record Choice(Arbitrary<?> valid, Arbitrary<?> invalid) {}
 
@@ -128,36 +127,5 @@ public final class HealthProvider implements ArbitraryProvider, ArbitraryConfigu
   public Set<Arbitrary<?>> provideFor(TypeUsage type, SubtypeProvider subtypes) {
     Choice choice = Objects.requireNonNull(choices.get(type.getRawType()));
     return Set.of(type.isAnnotated(Invalid.class) ? choice.invalid() : choice.valid());
-  }
-
-  /** Applies {@link WithFailedChecks}, also to the values of a {@code @Provide} method. */
-  @Override
-  @SuppressWarnings("unchecked") // Adding a failed check keeps the type.
-  public <T> Arbitrary<T> configure(Arbitrary<T> values, TypeUsage type) {
-    if (!type.isAnnotated(WithFailedChecks.class)) {
-      return values;
-    }
-    return (Arbitrary<T>) withFailedChecks(values, type.getRawType());
-  }
-
-  private static Arbitrary<?> withFailedChecks(Arbitrary<?> values, Class<?> type) {
-    if (type == VolumeHealthReport.class) {
-      return FailedChecks.sometimes(
-          values.map(VolumeHealthReport.class::cast), FailedChecks::addTo);
-    }
-    if (type == StorageHealthReport.class) {
-      return FailedChecks.sometimes(
-          values.map(StorageHealthReport.class::cast), FailedChecks::addTo);
-    }
-    if (type == VolumeUpdate.class) {
-      return FailedChecks.sometimes(values.map(VolumeUpdate.class::cast), FailedChecks::addTo);
-    }
-    if (type == StorageUpdate.class) {
-      return FailedChecks.sometimes(values.map(StorageUpdate.class::cast), FailedChecks::addTo);
-    }
-    throw new IllegalArgumentException(
-        "@WithFailedChecks applies to reports and updates, not to "
-            + type.getSimpleName()
-            + ". Remove it, or move it to the type argument, as in List<@WithFailedChecks VolumeHealthReport>");
   }
 }

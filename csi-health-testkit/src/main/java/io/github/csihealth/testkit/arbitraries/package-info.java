@@ -17,7 +17,8 @@
  *
  * <h2>Advanced</h2>
  *
- * <p>{@link HealthProvider} is the service through which jqwik finds the generators.
+ * <p>{@link HealthProvider} is the service through which jqwik finds the generators, and {@link
+ * FailedChecksConfigurator} the one that adds failed checks.
  */
 @CheckReturnValue
 @NullMarked

@@ -1,0 +1,77 @@
+package io.github.csihealth.testkit.arbitraries;
+
+import io.github.csihealth.model.StorageHealthReport;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.testkit.arbitraries.HealthArbitraries.StorageUpdate;
+import io.github.csihealth.testkit.arbitraries.HealthArbitraries.VolumeUpdate;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Combinators;
+import net.jqwik.api.Tuple;
+import net.jqwik.api.configurators.ArbitraryConfigurator;
+import net.jqwik.api.providers.TypeUsage;
+
+/**
+ * Implements {@link WithFailedChecks}. jqwik loads this class as a service, so tests do not use it
+ * directly.
+ */
+public final class FailedChecksConfigurator implements ArbitraryConfigurator {
+
+  /** Applies {@link WithFailedChecks}, also to the values of a {@code @Provide} method. */
+  @Override
+  @SuppressWarnings("unchecked") // Adding a failed check keeps the type.
+  public <T> Arbitrary<T> configure(Arbitrary<T> values, TypeUsage type) {
+    if (!type.isAnnotated(WithFailedChecks.class)) {
+      return values;
+    }
+    return (Arbitrary<T>) withFailedChecks(values, type.getRawType());
+  }
+
+  private static Arbitrary<?> withFailedChecks(Arbitrary<?> values, Class<?> type) {
+    if (type == VolumeHealthReport.class) {
+      return sometimes(values.map(VolumeHealthReport.class::cast), FailedChecksConfigurator::addTo);
+    }
+    if (type == StorageHealthReport.class) {
+      return sometimes(
+          values.map(StorageHealthReport.class::cast), FailedChecksConfigurator::addTo);
+    }
+    if (type == VolumeUpdate.class) {
+      return sometimes(values.map(VolumeUpdate.class::cast), FailedChecksConfigurator::addTo);
+    }
+    if (type == StorageUpdate.class) {
+      return sometimes(values.map(StorageUpdate.class::cast), FailedChecksConfigurator::addTo);
+    }
+    throw new IllegalArgumentException(
+        "@WithFailedChecks applies to reports and updates, not to "
+            + type.getSimpleName()
+            + ". Remove it, or move it to the type argument, as in List<@WithFailedChecks VolumeHealthReport>");
+  }
+
+  /**
+   * Adds a failed check to a third of the values. Shrinking removes it if a property fails without
+   * it.
+   */
+  private static <T> Arbitrary<T> sometimes(Arbitrary<T> values, UnaryOperator<T> addFailedCheck) {
+    Arbitrary<Boolean> failures = Arbitraries.frequency(Tuple.of(2, false), Tuple.of(1, true));
+    return Combinators.combine(values, failures)
+        .as((value, hasFailed) -> hasFailed ? addFailedCheck.apply(value) : value);
+  }
+
+  static VolumeHealthReport addTo(VolumeHealthReport report) {
+    return VolumeHealthReport.combine(List.of(report, VolumeHealthReport.UNKNOWN));
+  }
+
+  static StorageHealthReport addTo(StorageHealthReport report) {
+    return StorageHealthReport.combine(List.of(report, StorageHealthReport.UNKNOWN));
+  }
+
+  private static VolumeUpdate addTo(VolumeUpdate update) {
+    return new VolumeUpdate(update.stored(), update.reported(), true);
+  }
+
+  private static StorageUpdate addTo(StorageUpdate update) {
+    return new StorageUpdate(update.stored(), update.reported(), true);
+  }
+}
