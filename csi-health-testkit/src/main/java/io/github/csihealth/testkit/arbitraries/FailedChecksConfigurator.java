@@ -29,6 +29,12 @@ public final class FailedChecksConfigurator implements ArbitraryConfigurator {
     return (Arbitrary<T>) withFailedChecks(values, type.getRawType());
   }
 
+  // The same as the default method, which japicmp takes for an abstract one.
+  @Override
+  public int compareTo(ArbitraryConfigurator other) {
+    return Integer.compare(order(), other.order());
+  }
+
   private static Arbitrary<?> withFailedChecks(Arbitrary<?> values, Class<?> type) {
     if (type == VolumeHealthReport.class) {
       return sometimes(values.map(VolumeHealthReport.class::cast), FailedChecksConfigurator::addTo);
