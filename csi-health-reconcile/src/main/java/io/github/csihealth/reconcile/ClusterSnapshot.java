@@ -13,7 +13,7 @@ import java.util.Set;
 
 /**
  * Lists that you have just read from the API server, for {@link ClusterView#checkReplacement}.
- * Start with {@link #EMPTY}, and read and add the lists in the order of {@link Resource}. A
+ * Start with {@link #EMPTY}, and add the lists that {@link ClusterView#neededList} names. A
  * snapshot is immutable.
  */
 @CheckReturnValue

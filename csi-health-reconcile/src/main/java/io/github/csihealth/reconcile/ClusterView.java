@@ -15,7 +15,10 @@ import io.github.csihealth.model.WorkloadHealth;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.FormerPods.OwnedPod;
+import io.github.csihealth.reconcile.ReplacementRule.Objection;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import io.github.csihealth.reconcile.internal.replace.ObservedRecords;
+import io.github.csihealth.reconcile.internal.replace.ViewOfClaim;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.Owner;
@@ -25,7 +28,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +61,7 @@ public final class ClusterView {
   private final ObservedClaims claims;
   private final ClaimDoubts doubts;
   private final ObservedPods pods;
+  private final ObservedRecords records = new ObservedRecords();
   private final PollStarts pollStarts = new PollStarts();
   private final Set<Listing> listing = new HashSet<>();
   private final Set<Listing> listed = new HashSet<>();
@@ -204,6 +207,7 @@ public final class ClusterView {
       case VOLUMES -> {
         var volume = PersistentVolume.fromTree(object);
         claims.put(volume, object);
+        records.observe(object, now);
         failures.observe(volume);
         JsonNode claim = object.at("/spec/claimRef");
         pods.claimChanged(
@@ -238,12 +242,23 @@ public final class ClusterView {
     }
     claims.put(claim, json);
     if (claims.isTerminating(claim)) {
-      failures.forget(claim, now);
+      forgetFailure(claim, now);
     } else {
       failures.observe(claim, now, isListed);
       claims.volumeOf(claim).ifPresent(failures::observe);
     }
     pods.claimChanged(key, isListed, now);
+  }
+
+  /**
+   * A deletion may hide an outage, unless a replacement made it after finding that there is none.
+   */
+  private void forgetFailure(Claim claim, Instant now) {
+    if (records.isBeingReplaced(claim.volumeName())) {
+      failures.forgetReplaced(claim);
+    } else {
+      failures.forget(claim, now);
+    }
   }
 
   /**
@@ -259,13 +274,16 @@ public final class ClusterView {
     String key = ObservedClaims.key(namespace, name);
     switch (resource) {
       case CLAIMS -> {
-        claims.remove(key).ifPresent(claim -> failures.forget(claim, now));
+        claims.remove(key).ifPresent(claim -> forgetFailure(claim, now));
         earlierRenewals.remove(key);
         doubts.forget(key);
         pods.claimDeleted(key);
         pods.claimChanged(key, false, now);
       }
-      case VOLUMES -> claims.removeVolume(name);
+      case VOLUMES -> {
+        claims.removeVolume(name);
+        records.volumeDeleted(name, now);
+      }
       case PODS -> pods.remove(namespace, name);
       case CSI_NODES -> pods.putNode(name, null, false, now);
       case HEARTBEATS -> doubts.putHeartbeat(key, Optional.empty());
@@ -389,8 +407,8 @@ public final class ClusterView {
    * </ul>
    *
    * @param snapshot lists that you have just read from the API server. If one that the decision
-   *     needs is missing, the reason is {@link Reason#INCOMPLETE_VIEW}, so you can start with
-   *     {@link ClusterSnapshot#EMPTY} and read only as much as is needed
+   *     needs is missing, the reason is {@link Reason#INCOMPLETE_VIEW}. To read only as much as is
+   *     needed, use {@link #neededList}
    * @throws IllegalArgumentException if the namespace is not among those {@linkplain #setNamespaces
    *     watched}
    */
@@ -407,6 +425,47 @@ public final class ClusterView {
     requireNonNull(now, "now");
     // The last check may call the user's code, which must not hold up the watches.
     return prepareDecision(namespace, name, policy, snapshot, now).get();
+  }
+
+  /**
+   * Returns the list that {@link #checkReplacement} needs next, or empty if no further list can
+   * change its decision. Start with {@link ClusterSnapshot#EMPTY}, add each list that this method
+   * names or {@linkplain ClusterSnapshot#withForbidden record that it is forbidden}, and then
+   * decide.
+   *
+   * @throws IllegalArgumentException if the namespace is not among those {@linkplain #setNamespaces
+   *     watched}
+   */
+  public synchronized Optional<Resource> neededList(
+      String namespace,
+      String name,
+      ReplacementPolicy policy,
+      ClusterSnapshot snapshot,
+      Instant now) {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(name, "name");
+    requireNonNull(policy, "policy");
+    requireNonNull(snapshot, "snapshot");
+    requireNonNull(now, "now");
+    requireCovered(namespace);
+    Claim claim = claims.get(ObservedClaims.key(namespace, name)).orElse(null);
+    if (!isSynced() || claim == null || claims.isTerminating(claim)) {
+      return Optional.empty();
+    }
+    return objection(rule(claim, policy, snapshot, now), claim).flatMap(Objection::neededList);
+  }
+
+  private ReplacementRule rule(
+      Claim claim, ReplacementPolicy policy, ClusterSnapshot snapshot, Instant now) {
+    var heartbeats = new HeartbeatEvidence(snapshot, options, claims, policy, now);
+    snapshot.list(Resource.HEARTBEATS).ifPresent(unused -> pollStarts.observe(heartbeats.all));
+    return new ReplacementRule(
+        claim, policy, claims, failures, snapshot, heartbeats, settleTime, now);
+  }
+
+  private Optional<Objection> objection(ReplacementRule rule, Claim claim) {
+    Set<Instant> renewals = earlierRenewals.get(ObservedClaims.key(claim));
+    return rule.objection(pollStarts, Optional.ofNullable(renewals));
   }
 
   private synchronized Supplier<Decision> prepareDecision(
@@ -433,19 +492,15 @@ public final class ClusterView {
               Reason.NO_CLAIM,
               "The PVC is being deleted. Waiting until it is gone and has been created again");
     }
-    var heartbeats = new HeartbeatEvidence(snapshot, options, claims, policy, now);
-    snapshot.list(Resource.HEARTBEATS).ifPresent(unused -> pollStarts.observe(heartbeats.all));
-    var rule =
-        new ReplacementRule(claim, policy, claims, failures, snapshot, heartbeats, settleTime, now);
-    Optional<Decision> objection =
-        rule.objection(pollStarts, Optional.ofNullable(earlierRenewals.get(key)));
+    ReplacementRule rule = rule(claim, policy, snapshot, now);
+    Optional<Objection> objection = objection(rule, claim);
     if (objection.isEmpty()) {
       Supplier<Decision> lastCheck = rule.lastCheck();
       return () -> lastCheck.get().about(claim);
     }
-    Decision decision = objection.get();
+    Decision decision = objection.get().decision();
     if (decision.reason() == Reason.STALE || decision.reason() == Reason.NO_HEARTBEAT) {
-      earlierRenewals.put(key, heartbeats.renewals());
+      earlierRenewals.put(key, rule.renewals());
     }
     return () -> decision.about(claim);
   }
@@ -471,18 +526,15 @@ public final class ClusterView {
         Reason.INCOMPLETE_VIEW, "The PVCs and PersistentVolumes are being listed");
   }
 
-  /** The PVs that may record an unfinished replacement of this PVC. */
-  synchronized Set<String> oldVolumesOf(String namespace, String name) {
+  /** Returns what this view knows about the unfinished replacements of a PVC. */
+  synchronized ViewOfClaim viewOfClaim(String namespace, String name, Instant now) {
     requireCovered(namespace);
-    String key = ObservedClaims.key(namespace, name);
-    var volumes = new LinkedHashSet<>(claims.oldVolumesOf(key));
-    // The watch of PVs may be behind that of PVCs.
-    claims
-        .get(key)
-        .filter(claims::isTerminating)
-        .flatMap(claims::volumeOf)
-        .map(PersistentVolume::name)
-        .ifPresent(volumes::add);
-    return volumes;
+    Optional<String> volumeOfDeletedClaim =
+        claims
+            .get(ObservedClaims.key(namespace, name))
+            .filter(claims::isTerminating)
+            .flatMap(claims::volumeOf)
+            .map(PersistentVolume::name);
+    return new ViewOfClaim(records.of(namespace, name, now), volumeOfDeletedClaim, settleTime);
   }
 }

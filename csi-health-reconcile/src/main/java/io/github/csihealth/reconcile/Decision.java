@@ -114,7 +114,19 @@ public record Decision(
      * A volume could be destroyed, as when the PV does not stay {@code Retain}. Only a {@link
      * ReplacementStep} has this reason.
      */
-    NOT_REVERSIBLE
+    NOT_REVERSIBLE,
+
+    /**
+     * The PVC could not be deleted, or no equal one could follow it, so it is left alone. Only a
+     * {@link ReplacementStep} has this reason.
+     */
+    CANNOT_FINISH,
+
+    /**
+     * A replacement has made no progress for 10 minutes, or has gone wrong. Only a {@link
+     * ReplacementStep} that is {@code BLOCKED} has this reason.
+     */
+    STALLED
   }
 
   Decision about(Claim claim) {

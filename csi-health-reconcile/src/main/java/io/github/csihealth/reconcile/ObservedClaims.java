@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.toUnmodifiableMap;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.HashMultimap;
-import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
@@ -14,7 +13,6 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.PodStorageHealth;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
-import io.github.csihealth.reconcile.internal.replace.OldVolume;
 import io.github.csihealth.reconcile.internal.safety.FailureDomains;
 import io.github.csihealth.reconcile.internal.safety.Owner;
 import java.time.Instant;
@@ -24,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The watched PVCs and PersistentVolumes of a {@link ClusterView}. */
@@ -47,9 +44,6 @@ final class ObservedClaims {
   private final SetMultimap<String, String> keysByNamespace = HashMultimap.create();
   private final Map<String, PersistentVolume> volumesByName = new HashMap<>();
   private final Map<String, String> nodeByVolume = new HashMap<>();
-
-  /** By PV name, the key of the PVC whose replacement it records. */
-  private final Map<String, String> replacedClaimByVolume = new TreeMap<>();
 
   /** By PV name, the driver of each bound PV whose PVC is outside of the watched namespaces. */
   private final Map<String, String> driverByHiddenVolume = new HashMap<>();
@@ -88,27 +82,17 @@ final class ObservedClaims {
     if (volume.isBound() && !options.covers(json.at("/spec/claimRef/namespace").asText())) {
       driverByHiddenVolume.put(volume.name(), volume.driver());
     }
-    var old = new OldVolume(json);
-    if (old.stage() != OldVolume.Stage.NONE) {
-      replacedClaimByVolume.put(volume.name(), key(old.namespace(), old.claimName()));
-    }
   }
 
   void removeVolume(String name) {
     volumesByName.remove(name);
     nodeByVolume.remove(name);
     driverByHiddenVolume.remove(name);
-    replacedClaimByVolume.remove(name);
   }
 
   /** The node that the volume of this PVC is pinned to. */
   Optional<String> nodeOf(Claim claim) {
     return Optional.ofNullable(nodeByVolume.get(claim.volumeName()));
-  }
-
-  /** The PVs that record an unfinished replacement of the PVC with this key. */
-  Set<String> oldVolumesOf(String key) {
-    return Maps.filterValues(replacedClaimByVolume, key::equals).keySet();
   }
 
   Optional<Claim> get(String key) {

@@ -10,6 +10,8 @@ import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests;
 import io.github.csihealth.reconcile.internal.replace.Replacement;
+import io.github.csihealth.reconcile.internal.replace.StepContext;
+import io.github.csihealth.reconcile.internal.replace.ViewOfClaim;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -28,9 +30,9 @@ import java.util.function.Supplier;
 @SuppressWarnings("exports") // Users need not have the annotation.
 public final class ReplacementEngine {
   private final ClusterView view;
-  private final Replacement.Options options;
+  private final StepContext.Options options;
 
-  private ReplacementEngine(ClusterView view, Replacement.Options options) {
+  private ReplacementEngine(ClusterView view, StepContext.Options options) {
     this.view = view;
     this.options = options;
   }
@@ -41,7 +43,7 @@ public final class ReplacementEngine {
    */
   public static ReplacementEngine on(ClusterView view) {
     return new ReplacementEngine(
-        requireNonNull(view, "view"), new Replacement.Options(false, false, step -> true));
+        requireNonNull(view, "view"), new StepContext.Options(false, false, step -> true));
   }
 
   /**
@@ -50,7 +52,7 @@ public final class ReplacementEngine {
    */
   public ReplacementEngine recreatingClaims() {
     return new ReplacementEngine(
-        view, new Replacement.Options(true, options.isOneAtATime(), options.approval()));
+        view, new StepContext.Options(true, options.isOneAtATime(), options.approval()));
   }
 
   /**
@@ -59,7 +61,7 @@ public final class ReplacementEngine {
    */
   public ReplacementEngine oneAtATime() {
     return new ReplacementEngine(
-        view, new Replacement.Options(options.recreatesClaims(), true, options.approval()));
+        view, new StepContext.Options(options.recreatesClaims(), true, options.approval()));
   }
 
   /**
@@ -71,7 +73,7 @@ public final class ReplacementEngine {
   public ReplacementEngine beforeEachStep(Predicate<ReplacementStep> approval) {
     requireNonNull(approval, "approval");
     return new ReplacementEngine(
-        view, new Replacement.Options(options.recreatesClaims(), options.isOneAtATime(), approval));
+        view, new StepContext.Options(options.recreatesClaims(), options.isOneAtATime(), approval));
   }
 
   /**
@@ -104,8 +106,8 @@ public final class ReplacementEngine {
     var api =
         new ClusterRequests(
             namespace, request -> Response.from(() -> sender.send(toPublic(request))));
-    return new Replacement(claimName, decider, options, api, now)
-        .takeStep(view.oldVolumesOf(namespace, claimName));
+    ViewOfClaim seen = view.viewOfClaim(namespace, claimName, now);
+    return new Replacement(new StepContext(claimName, decider, options, api, seen, now)).takeStep();
   }
 
   private static ControllerRequest toPublic(Request request) {

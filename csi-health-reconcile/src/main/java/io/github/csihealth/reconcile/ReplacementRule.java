@@ -33,14 +33,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the volume of one PVC may be given up. Each piece of evidence must be there; the first
- * that is not is the reason.
+ * Decides whether the volume of one PVC may be replaced. The checks run in stages, and the first
+ * that objects gives the reason. A list is needed only once the stages before it have passed.
  */
 final class ReplacementRule {
+  /** A group of checks, and the lists of the snapshot that it reads. */
+  private record Stage(Supplier<Optional<Decision>> check, List<Resource> lists) {}
+
+  /**
+   * Why the decision is not safe.
+   *
+   * @param neededList the list to read next, if its absence is the only reason so far
+   */
+  record Objection(Decision decision, Optional<Resource> neededList) {}
+
   /** More unhealthy PVCs in a namespace are not those of one pod, so pods need not be listed. */
   private static final int MAX_VOLUMES_OF_A_POD = 64;
 
@@ -81,27 +90,77 @@ final class ReplacementRule {
   }
 
   /** The first objection. If there is none, the {@link #lastCheck} decides. */
-  Optional<Decision> objection(PollStarts pollStarts, Optional<Set<Instant>> earlierRenewals) {
-    return unless(age.isSafe(), age)
-        .or(this::obviousOutage)
-        .or(this::unbound)
-        .or(() -> unread(HEARTBEATS))
-        .or(() -> heartbeats.objectionToHealth(claim))
-        .or(this::recentlyRestoredContact)
-        .or(() -> unread(PODS))
-        .or(this::outage)
-        .or(() -> unread(STATEFUL_SETS, DISRUPTION_BUDGETS))
-        .or(() -> workload.get().objection())
-        .or(() -> workload.get().otherReplicas().isEmpty() ? Optional.empty() : unread(CSI_NODES))
-        .or(() -> DisruptionBudgets.objection(users(), list(DISRUPTION_BUDGETS)))
-        .or(this::unreadyReplica)
-        .or(() -> policy.copies.isPresent() ? Optional.empty() : copies.get().objectionByAge())
-        .or(
-            () ->
-                heartbeats.objectionToAge(
-                    claim, failedSince().plus(policy.minAge), pollStarts, earlierRenewals))
-        .or(() -> unread(CLAIMS))
-        .or(this::outdatedView);
+  Optional<Objection> objection(PollStarts pollStarts, Optional<Set<Instant>> earlierRenewals) {
+    List<Stage> stages =
+        List.of(
+            new Stage(this::checkAge, List.of()),
+            new Stage(this::checkHeartbeat, List.of(HEARTBEATS)),
+            new Stage(this::checkOutage, List.of(PODS)),
+            new Stage(this::checkWorkload, List.of(STATEFUL_SETS, DISRUPTION_BUDGETS)),
+            new Stage(this::checkReplicas, List.of(CSI_NODES)),
+            new Stage(() -> checkConfirmation(pollStarts, earlierRenewals), List.of()),
+            new Stage(this::checkCurrentView, List.of(CLAIMS)));
+    for (Stage stage : stages) {
+      for (Resource list : stage.lists) {
+        if (isMissing(list)) {
+          return Optional.of(objectionToMissing(list));
+        }
+      }
+      Optional<Decision> objection = stage.check.get();
+      if (objection.isPresent()) {
+        return Optional.of(new Objection(objection.get(), Optional.empty()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Whether the view alone shows a failure that is old enough, and is not part of an outage. */
+  private Optional<Decision> checkAge() {
+    if (!age.isSafe()) {
+      return Optional.of(age);
+    }
+    return obviousOutage().or(this::unbound);
+  }
+
+  private Optional<Decision> checkHeartbeat() {
+    return heartbeats.objectionToHealth(claim).or(this::recentlyRestoredContact);
+  }
+
+  private Optional<Decision> checkOutage() {
+    var domains = new FailureDomains(claims::nodeOf, pods);
+    Instant start = failedSince();
+    var context = new OutageRule.Context(domains, peer -> heartbeats.stalePeriod(peer, start));
+    return missingWitness(domains).or(() -> failures.outage(claim, policy.statuses, context, now));
+  }
+
+  private Optional<Decision> checkWorkload() {
+    return workload.get().objection();
+  }
+
+  /** Whether the workload can do without this replica. */
+  private Optional<Decision> checkReplicas() {
+    Optional<Decision> unavailable =
+        DisruptionBudgets.objection(users(), list(DISRUPTION_BUDGETS)).or(this::unreadyReplica);
+    if (unavailable.isPresent() || policy.copies.isPresent()) {
+      return unavailable;
+    }
+    return copies.get().objectionByAge();
+  }
+
+  /** Whether a running monitor has found the failure again since it reached the minimum age. */
+  private Optional<Decision> checkConfirmation(
+      PollStarts pollStarts, Optional<Set<Instant>> earlierRenewals) {
+    Instant due = failedSince().plus(policy.minAge);
+    return heartbeats.objectionToAge(claim, due, pollStarts, earlierRenewals);
+  }
+
+  /** Whether the watch of PVCs is up to date. A stalled one can hide an outage, or a recovery. */
+  private Optional<Decision> checkCurrentView() {
+    return unless(
+        claims.areAsNewAs(list(CLAIMS)),
+        Decisions.soon(
+            Reason.INCOMPLETE_VIEW,
+            "Waiting for the watch of PVCs to catch up with the API server"));
   }
 
   /** Asks the policy which replicas have the data. It no longer reads the view when it runs. */
@@ -109,6 +168,11 @@ final class ReplacementRule {
     Copies found = copies.get();
     Decision safe = Decisions.of(Reason.SAFE, age.message() + ", and all other checks passed");
     return () -> policy.copies.flatMap(found::objectionGiven).orElse(safe);
+  }
+
+  /** When the heartbeats of the snapshot were renewed. */
+  Set<Instant> renewals() {
+    return heartbeats.renewals();
   }
 
   private Instant failedSince() {
@@ -122,25 +186,27 @@ final class ReplacementRule {
             Reason.INCOMPLETE_VIEW, "Waiting for the PVC to be bound to a known PersistentVolume"));
   }
 
-  private Optional<Decision> unread(Resource... resources) {
-    return Stream.of(resources)
-        .filter(resource -> snapshot.list(resource).isEmpty())
-        .filter(resource -> !(snapshot.isForbidden(resource) && mayBeForbidden(resource)))
-        .findFirst()
-        .map(resource -> Decisions.soon(Reason.INCOMPLETE_VIEW, whyUnread(resource)));
+  private boolean isMissing(Resource resource) {
+    if (resource == CSI_NODES && workload.get().otherReplicas().isEmpty()) {
+      return false; // They are read only for the storage of other replicas.
+    }
+    return snapshot.list(resource).isEmpty()
+        && !(snapshot.isForbidden(resource) && mayBeForbidden(resource));
   }
 
   private boolean mayBeForbidden(Resource resource) {
     return resource == HEARTBEATS || (resource == CSI_NODES && policy.waives(Waiver.CSI_NODES));
   }
 
-  private String whyUnread(Resource resource) {
+  private Objection objectionToMissing(Resource resource) {
     if (!snapshot.isForbidden(resource)) {
-      return "The list of %s is missing".formatted(resource);
+      String message = "The list of %s is missing".formatted(resource);
+      return new Objection(Decisions.soon(Reason.INCOMPLETE_VIEW, message), Optional.of(resource));
     }
     String option =
         resource == CSI_NODES ? ", or set ReplacementPolicy.allowingForbiddenCsiNodes" : "";
-    return "RBAC does not allow listing the %s. Allow it%s".formatted(resource, option);
+    String message = "RBAC does not allow listing the %s. Allow it%s".formatted(resource, option);
+    return new Objection(Decisions.soon(Reason.INCOMPLETE_VIEW, message), Optional.empty());
   }
 
   private List<JsonNode> list(Resource resource) {
@@ -171,13 +237,6 @@ final class ReplacementRule {
             heartbeats.contactRestored(claim).plus(settleTime),
             now)
         .filter(any -> !claims.peersOf(claim).isEmpty() || claims.hasHiddenPeers(claim));
-  }
-
-  private Optional<Decision> outage() {
-    var domains = new FailureDomains(claims::nodeOf, pods);
-    Instant start = failedSince();
-    var context = new OutageRule.Context(domains, peer -> heartbeats.stalePeriod(peer, start));
-    return missingWitness(domains).or(() -> failures.outage(claim, policy.statuses, context, now));
   }
 
   /** Only a volume that works shows that the backend does. */
@@ -219,6 +278,7 @@ final class ReplacementRule {
             claim.name(), claims.owner(claim), isBackdated ? Instant.MAX : unhealthySince),
         pods,
         list(STATEFUL_SETS),
+        claims.in(claim.namespace()).stream().map(Claim::name).toList(),
         policy.replicaOwners);
   }
 
@@ -276,14 +336,5 @@ final class ReplacementRule {
         .findFirst()
         .map(node -> CsiNode.parse(node.toString()))
         .orElse(null);
-  }
-
-  /** A watch that has stalled can hide an outage, or a recovery. */
-  private Optional<Decision> outdatedView() {
-    return unless(
-        claims.areAsNewAs(list(CLAIMS)),
-        Decisions.soon(
-            Reason.INCOMPLETE_VIEW,
-            "Waiting for the watch of PVCs to catch up with the API server"));
   }
 }

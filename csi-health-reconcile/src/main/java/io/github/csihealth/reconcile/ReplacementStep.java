@@ -3,6 +3,7 @@ package io.github.csihealth.reconcile;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -16,6 +17,8 @@ import java.util.Optional;
  *     changes, or at your resync interval
  * @param claimUid the UID of the PVC; empty if it is not known
  * @param volumeName the name of the old PersistentVolume (PV); empty if it was not read
+ * @param since when a replacement that is waiting or blocked last made progress. It is empty if
+ *     none has begun, and for a step that is progress
  */
 public record ReplacementStep(
     Kind kind,
@@ -23,7 +26,8 @@ public record ReplacementStep(
     String message,
     Optional<Duration> checkAgain,
     String claimUid,
-    String volumeName) {
+    String volumeName,
+    Optional<Instant> since) {
 
   public ReplacementStep {
     requireNonNull(kind, "kind");
@@ -32,6 +36,18 @@ public record ReplacementStep(
     requireNonNull(checkAgain, "checkAgain");
     requireNonNull(claimUid, "claimUid");
     requireNonNull(volumeName, "volumeName");
+    requireNonNull(since, "since");
+  }
+
+  /** Creates a step with an empty {@link #since}. */
+  public ReplacementStep(
+      Kind kind,
+      Decision.Reason reason,
+      String message,
+      Optional<Duration> checkAgain,
+      String claimUid,
+      String volumeName) {
+    this(kind, reason, message, checkAgain, claimUid, volumeName, Optional.empty());
   }
 
   /**
@@ -70,12 +86,15 @@ public record ReplacementStep(
     FINISHED,
 
     /**
-     * The replacement is between two steps: it waits for the pod to terminate, for the new PVC, or
-     * for a Ready pod.
+     * The replacement is between two steps: it waits to see that {@code Retain} lasts, for the pod
+     * to terminate, for the new PVC, or for a Ready pod.
      */
     IN_PROGRESS,
 
-    /** The PVC is Terminating, and may stay so until you do what the message says. */
+    /**
+     * The replacement may not go on until you do what the message says. Each wait of a replacement
+     * becomes this after 10 minutes without progress. It continues by itself if the cause ends.
+     */
     BLOCKED,
 
     /**

@@ -17,7 +17,6 @@ import io.github.csihealth.reconcile.ClusterSnapshot;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.ClusterView;
 import io.github.csihealth.reconcile.Decision;
-import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.PodOwner;
 import io.github.csihealth.reconcile.ReplacementPolicy;
@@ -28,8 +27,8 @@ import io.github.csihealth.runtime.internal.supervision.ProbeResults;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import io.github.csihealth.runtime.internal.supervision.Threads;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -405,28 +404,37 @@ public final class HealthWatcher implements AutoCloseable {
    */
   public Decision mayReplace(String namespace, String claimName, ReplacementPolicy policy) {
     ClusterSnapshot snapshot = ClusterSnapshot.EMPTY;
-    Decision decision =
-        view.checkReplacement(namespace, claimName, policy, snapshot, clock.instant());
-    for (Resource next : EnumSet.range(Resource.HEARTBEATS, Resource.CLAIMS)) {
-      if (decision.reason() != Reason.INCOMPLETE_VIEW || !view.isSynced()) {
-        break;
+    while (true) {
+      Instant now = clock.instant();
+      Resource needed = view.neededList(namespace, claimName, policy, snapshot, now).orElse(null);
+      if (needed == null) {
+        return view.checkReplacement(namespace, claimName, policy, snapshot, now);
       }
       try {
-        snapshot = snapshot.with(next, reader.list(next, namespace));
+        snapshot = withList(snapshot, needed, namespace);
       } catch (ApiException e) {
-        boolean mayBeOptional = next == Resource.HEARTBEATS || next == Resource.CSI_NODES;
-        if (e.status() != 403 || !mayBeOptional) {
-          return unreadable(decision, next, e);
-        }
-        log.warnRarely("no permission to list " + next + ": " + e.getMessage());
-        snapshot = snapshot.withForbidden(next);
+        return unreadable(
+            view.checkReplacement(namespace, claimName, policy, snapshot, now), needed, e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        break;
+        return view.checkReplacement(namespace, claimName, policy, snapshot, now);
       }
-      decision = view.checkReplacement(namespace, claimName, policy, snapshot, clock.instant());
     }
-    return decision;
+  }
+
+  /** Reads one more list. A policy may do without Leases or CSINodes that RBAC forbids. */
+  private ClusterSnapshot withList(ClusterSnapshot snapshot, Resource resource, String namespace)
+      throws ApiException, InterruptedException {
+    try {
+      return snapshot.with(resource, reader.list(resource, namespace));
+    } catch (ApiException e) {
+      boolean mayBeOptional = resource == Resource.HEARTBEATS || resource == Resource.CSI_NODES;
+      if (e.status() != 403 || !mayBeOptional) {
+        throw e;
+      }
+      log.warnRarely("no permission to list " + resource + ": " + e.getMessage());
+      return snapshot.withForbidden(resource);
+    }
   }
 
   /** The cause of a failed connection varies from call to call, so it goes only to the log. */

@@ -31,8 +31,10 @@ import java.util.function.Supplier;
  * <p>A replacement has these steps:
  *
  * <ol>
- *   <li>Check with a dry run that the PVC's pods can be evicted.
- *   <li>Set the reclaim policy of the PersistentVolume (PV) to {@code Retain}.
+ *   <li>Check that the PVC can be deleted, that an equal one can follow, and with a dry run, that
+ *       its pods can be evicted.
+ *   <li>Set the reclaim policy of the PersistentVolume (PV) to {@code Retain}, and wait 5 to 30
+ *       seconds to see that no other controller undoes that.
  *   <li>Delete the PVC.
  *   <li>Evict the pods.
  *   <li>Wait for the new PVC, or {@linkplain #recreatingClaims create it}.
@@ -45,9 +47,14 @@ import java.util.function.Supplier;
  * of one workload run one at a time, even across processes: the next waits until a pod is Ready on
  * the new volume.
  *
+ * <p>A wait without progress becomes {@code BLOCKED} after 10 minutes. After two replacements of a
+ * PVC that gave no Ready pod, no third begins.
+ *
  * <p>In addition to the permissions of the {@link HealthWatcher}, the replacer needs {@code get}
  * and {@code update} on PVs, {@code get} and {@code delete} on PVCs, and {@code create} on {@code
- * pods/eviction}. It is immutable and thread-safe.
+ * pods/eviction}. Some checks use {@code get} on ReplicaSets, ReplicationControllers,
+ * StorageClasses and VolumeSnapshots, and are skipped without that. It is immutable and
+ * thread-safe.
  */
 @CheckReturnValue
 public final class VolumeReplacer {

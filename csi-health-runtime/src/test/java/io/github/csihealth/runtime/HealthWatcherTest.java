@@ -324,8 +324,14 @@ class HealthWatcherTest {
         999, ApiRequest.matching("list", "csinodes", ""), Fault.status(403, "Forbidden"));
     assertThat(decide().reason()).isEqualTo(Reason.NO_HEARTBEAT);
     ReplacementPolicy policy = POLICY.allowingMissingHeartbeat();
+    server.clearRequests();
     assertThat(watcher.mayReplace("shop", "data-db-0", policy).reason())
         .isEqualTo(Reason.INCOMPLETE_VIEW);
+    assertThat(server.requests())
+        .filteredOn(request -> request.verb().equals("list"))
+        .extracting(ApiRequest::resource)
+        .as("no list after the forbidden one")
+        .containsExactly("leases", "pods", "statefulsets", "poddisruptionbudgets", "csinodes");
     assertThat(watcher.mayReplace("shop", "data-db-0", policy.allowingForbiddenCsiNodes()).isSafe())
         .isTrue();
   }

@@ -29,7 +29,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,116 +36,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The steps of a replacement, with a decision that is safe for each old PVC. */
-class ReplacementEngineTest {
-  private static final String DATA = "data-db-0";
-  private static final Decision SAFE = decision(Reason.SAFE);
-
+/** The steps of a replacement. The clock stands still, so none waits for Retain to last. */
+class ReplacementEngineTest extends ReplacementEngineFixture {
   /** More than a replacement sends. */
-  private static final int REQUESTS = 45;
-
-  private final Shop shop = new Shop().database(STATEFUL_SET, 2, "data", "log");
-  private final ShopApi api = new ShopApi(shop);
-  private final List<JsonNode> oldClaims = shop.all(CLAIMS);
-  private final String volume = shop.volumeOf(DATA);
-  private ReplacementEngine engine = ReplacementEngine.on(shop.view).recreatingClaims();
-  private Decision decision = SAFE;
+  private static final int REQUESTS = 55;
 
   static IntStream requests() {
     return IntStream.range(0, REQUESTS);
-  }
-
-  private static Decision decision(Reason reason) {
-    return new Decision(reason, "Because", Optional.empty());
-  }
-
-  private Decision decide(String claim) {
-    JsonNode current = shop.get(CLAIMS, claim);
-    boolean isOld =
-        current != null
-            && oldClaims.stream()
-                .anyMatch(old -> old.at("/metadata/uid").equals(current.at("/metadata/uid")));
-    return isOld ? decision : decision(Reason.NOT_FAILED);
-  }
-
-  private ReplacementStep reconcile(String claim, RequestSender sender) {
-    api.settle();
-    return engine.reconcile("shop", claim, () -> decide(claim), sender, shop.now);
-  }
-
-  private void expect(Kind... kinds) {
-    for (Kind kind : kinds) {
-      expect(DATA, kind);
-    }
-  }
-
-  private ReplacementStep expect(String claim, Kind kind) {
-    ReplacementStep step = reconcile(claim, api);
-    assertThat(step.kind()).as(step.message()).isEqualTo(kind);
-    return step;
-  }
-
-  private void expect(String claim, Kind kind, Reason reason, String message) {
-    ReplacementStep step = expect(claim, kind);
-    assertThat(step.reason()).as(step.message()).isEqualTo(reason);
-    assertThat(step.message()).contains(message);
-  }
-
-  private void run(String claim, RequestSender sender, int steps) {
-    for (int i = 0; i < steps; i++) {
-      reconcile(claim, sender);
-    }
-  }
-
-  /** Runs the action before the request with this number. */
-  private RequestSender before(int number, Runnable action) {
-    var count = new AtomicInteger();
-    return request -> {
-      if (count.getAndIncrement() == number) {
-        action.run();
-      }
-      return api.send(request);
-    };
-  }
-
-  private RequestSender before(String method, Runnable action) {
-    return request -> {
-      if (request.method().equals(method)) {
-        action.run();
-      }
-      return api.send(request);
-    };
-  }
-
-  private void replace() {
-    expect(
-        Kind.RETAINING_VOLUME,
-        Kind.DELETING_CLAIM,
-        Kind.EVICTING_POD,
-        Kind.CREATING_CLAIM,
-        Kind.REPLACED);
-  }
-
-  private void setPolicy(String policy) {
-    shop.set(VOLUMES, volume, "/spec", "{'persistentVolumeReclaimPolicy': '%s'}", policy);
-  }
-
-  private JsonNode metadata() {
-    return shop.get(VOLUMES, volume).path("metadata");
-  }
-
-  private void assertReplacedOnce() {
-    assertThat(api.writes)
-        .filteredOn(write -> !write.startsWith("PUT"))
-        .containsExactly("DELETE " + DATA, "EVICT db-0", "POST " + DATA);
-    assertThat(api.destroyed).isEmpty();
-    assertThat(metadata().at("/labels/csihealth.github.io~1replaced").asText()).isEqualTo("true");
-  }
-
-  @AfterEach
-  void nothingIsDestroyed() {
-    api.settle();
-    assertThat(api.destroyed).isEmpty();
   }
 
   @Test
@@ -484,7 +380,9 @@ class ReplacementEngineTest {
     shop.get(PODS, "next").withObject("/spec").remove("nodeName");
     expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
     expect(DATA, Kind.IN_PROGRESS, Reason.SAFE, "pod db-0 to terminate");
-    shop.now = shop.now.plusSeconds(31);
+    pass(30 + 120); // The grace period, and the kubelet's time to clean up.
+    expect(Kind.IN_PROGRESS);
+    pass(1);
     expect(DATA, Kind.BLOCKED, Reason.REPLICA_UNAVAILABLE, "node.kubernetes.io/out-of-service");
     api.podsEnd = true;
     expect(Kind.CREATING_CLAIM, Kind.REPLACED);
@@ -655,10 +553,11 @@ class ReplacementEngineTest {
 
   @Test
   void aPvcThatNoPodHoldsWaitsForItsFinalizers() {
+    shop.set(CLAIMS, DATA, "/metadata", "{'finalizers': ['example.com/backup']}");
     expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     shop.remove(PODS, "db-0");
     assertThat(engine.reconcile("shop", DATA, () -> SAFE, api, shop.now).message())
-        .contains("finalizers");
+        .contains("finalizers", "example.com/backup");
   }
 
   @Test

@@ -5,6 +5,7 @@ import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CSI_NODES;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.HEARTBEATS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.STATEFUL_SETS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
 import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
@@ -23,8 +24,10 @@ import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -242,6 +245,40 @@ class ReplacementEvidenceTest extends ReplacementFixture {
     expect(
         resource == HEARTBEATS ? Reason.NO_HEARTBEAT : Reason.INCOMPLETE_VIEW,
         "RBAC does not allow listing the " + resource);
+  }
+
+  /** The lists that the view names, one after the other, until it needs no more. */
+  private List<Resource> neededLists() {
+    var lists = new ArrayList<Resource>();
+    while (true) {
+      Optional<Resource> next =
+          shop.view.neededList("shop", DATA, policy, shop.snapshot(Set.copyOf(lists)), shop.now);
+      if (next.isEmpty()) {
+        return lists;
+      }
+      assertThat(lists).doesNotContain(next.get());
+      lists.add(next.get());
+    }
+  }
+
+  @Test
+  void theViewNamesOnlyListsThatCanChangeTheDecision() {
+    assertThat(neededLists()).isEmpty();
+    fail();
+    expect(Reason.SAFE);
+    assertThat(neededLists())
+        .containsExactly(
+            HEARTBEATS, PODS, STATEFUL_SETS, Resource.DISRUPTION_BUDGETS, CSI_NODES, CLAIMS);
+
+    shop.forbidden.add(CSI_NODES);
+    assertThat(neededLists()).endsWith(CSI_NODES);
+
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
+    policy = policy.allowingOnlyCopy();
+    assertThat(neededLists()).endsWith(Resource.DISRUPTION_BUDGETS, CLAIMS);
+
+    shop.view.listStarted(CLAIMS);
+    assertThat(neededLists()).isEmpty();
   }
 
   @ParameterizedTest

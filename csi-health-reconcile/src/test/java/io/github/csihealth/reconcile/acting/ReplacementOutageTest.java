@@ -277,6 +277,26 @@ class ReplacementOutageTest extends ReplacementFixture {
     expect(Reason.SAFE);
   }
 
+  @ParameterizedTest
+  @CsvSource({"claim, true, SAFE", "claim, false, SAFE", "awaiting-ready, true, SETTLING"})
+  void aDeletionByAReplacementNeedNotSettle(String record, boolean isTerminating, Reason reason) {
+    shop.tenants(5);
+    shop.health("t0", INACCESSIBLE);
+    fail();
+    shop.set(
+        VOLUMES,
+        shop.volumeOf("t0"),
+        "/metadata/annotations",
+        "{'csihealth.github.io/%s': '{}'}",
+        record);
+    if (isTerminating) {
+      shop.terminate(CLAIMS, "t0");
+    } else {
+      shop.remove(CLAIMS, "t0");
+    }
+    expect(reason);
+  }
+
   @Test
   void aFailedBackupPodDoesNotSplitAFailure() {
     shop.tenants(5);

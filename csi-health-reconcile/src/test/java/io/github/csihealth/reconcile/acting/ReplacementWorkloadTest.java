@@ -111,6 +111,46 @@ class ReplacementWorkloadTest extends ReplacementFixture {
   }
 
   @Test
+  void newReplicasThatWaitForTheFailedPodAreNotWaitedFor() {
+    failDatabase("StatefulSet", 2);
+    shop.podStatus("db-0", "Running");
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 4}");
+    shop.claim("shop", "data-db-4"); // Left over from more replicas.
+    policy = policy.withCopies(pod -> true);
+    expect(Reason.SAFE);
+
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'podManagementPolicy': 'Parallel'}");
+    expect(Reason.REPLICA_UNAVAILABLE, "Waiting for all its pods");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"has a PVC", "is before another"})
+  void aMissingReplicaThatHasRunBeforeBlocksAnOrderedSet(String how) {
+    failDatabase("StatefulSet", 4);
+    shop.podStatus("db-0", "Running");
+    if (how.equals("has a PVC")) {
+      shop.remove(PODS, "db-3");
+    } else {
+      shop.remove(PODS, "db-2");
+      shop.remove(CLAIMS, "data-db-2");
+      shop.remove(CLAIMS, "data-db-3");
+    }
+    expect(Reason.REPLICA_UNAVAILABLE, "OrderedReady", "scale it down");
+  }
+
+  @Test
+  void aPodThatHasLostItsStatefulSetBlocks() {
+    failDatabase("", 2);
+    policy = POLICY.allowingOnlyCopy();
+    expect(Reason.SAFE);
+    shop.set(PODS, "db-0", "/metadata/labels", "{'statefulset.kubernetes.io/pod-name': 'db-0'}");
+    expect(Reason.UNKNOWN_WORKLOAD, "has lost its StatefulSet");
+    shop.set(PODS, "db-0", "/metadata", "{'ownerReferences': [%s]}", DATABASE);
+    policy = OF_DATABASE.allowingOnlyCopy();
+    expect(Reason.SAFE);
+  }
+
+  @Test
   void aStrayPodBlocks() {
     failDatabase("StatefulSet", 2);
     policy = POLICY.allowingOnlyCopy();

@@ -14,8 +14,11 @@ import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Serves the requests of a replacement from a {@link Shop}, and plays Kubernetes' controllers. */
@@ -26,8 +29,16 @@ final class ShopApi implements RequestSender {
   final List<String> writes = new ArrayList<>();
 
   final List<String> destroyed = new ArrayList<>();
+
+  /** Objects of the kinds that a shop lacks, by a path such as {@code replicasets/db}. */
+  final Map<String, JsonNode> others = new HashMap<>();
+
+  /** Those of the other resources, and of StatefulSets, that RBAC forbids. */
+  final Set<String> forbidden = new HashSet<>();
+
   int evictionStatus = 201;
   boolean podsEnd = true;
+  boolean claimsEnd = true;
   Consumer<ObjectNode> volumeWebhook = volume -> {};
 
   ShopApi(Shop shop) {
@@ -37,6 +48,9 @@ final class ShopApi implements RequestSender {
   @Override
   public ApiAnswer send(ControllerRequest request) {
     List<String> url = Splitter.on('?').splitToList(request.path());
+    if (url.get(0).matches("/apis/.*|.*/replicationcontrollers/.*")) {
+      return readOther(url);
+    }
     List<String> path =
         Splitter.on('/').splitToList(url.get(0).replaceFirst("/api/v1/(namespaces/shop/)?", ""));
     Resource resource =
@@ -87,6 +101,18 @@ final class ShopApi implements RequestSender {
     return new ApiAnswer(200, Map.of(), stored.toString());
   }
 
+  private ApiAnswer readOther(List<String> url) {
+    String path = url.get(0).replaceFirst(".*/v1/(namespaces/shop/)?", "");
+    if (forbidden.stream().anyMatch(path::startsWith)) {
+      return status(403);
+    }
+    if (path.equals("statefulsets")) {
+      return list(Resource.STATEFUL_SETS, url.get(1));
+    }
+    JsonNode object = others.get(path);
+    return object == null ? status(404) : new ApiAnswer(200, Map.of(), object.toString());
+  }
+
   /** Each page has two objects. */
   private ApiAnswer list(Resource resource, String query) {
     int from = query.contains("continue=") ? Integer.parseInt(query.replaceFirst(".*=", "")) : 0;
@@ -130,7 +156,7 @@ final class ShopApi implements RequestSender {
                   pod ->
                       pod.at("/spec").has("nodeName")
                           && pod.findValuesAsText("claimName").contains(name));
-      if (claim.path("metadata").has("deletionTimestamp") && !isUsed) {
+      if (claimsEnd && claim.path("metadata").has("deletionTimestamp") && !isUsed) {
         String volume = shop.volumeOf(name);
         shop.remove(CLAIMS, name);
         shop.set(VOLUMES, volume, "/status", "{'phase': 'Released'}");

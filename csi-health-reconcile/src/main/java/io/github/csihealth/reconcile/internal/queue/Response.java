@@ -61,6 +61,19 @@ public record Response(int status, Map<String, List<String>> headers, String bod
     return json().at("/details/causes").findValuesAsText(key).contains(value);
   }
 
+  /** Whether an object cannot be created because its namespace is Terminating or gone. */
+  public boolean isNamespaceDeleted() {
+    return isNamespaceTerminating() || isNamespaceMissing();
+  }
+
+  private boolean isNamespaceTerminating() {
+    return body.contains("because it is being terminated");
+  }
+
+  private boolean isNamespaceMissing() {
+    return status == 404 && json().at("/details/kind").asText().equals("namespaces");
+  }
+
   /** Describes the failure of a request that needs this permission. */
   public String problem(String permission) {
     if (status == NO_RESPONSE) {
@@ -80,11 +93,11 @@ public record Response(int status, Map<String, List<String>> headers, String bod
       return "; ask the owner of that admission webhook or policy to let the request pass";
     } else if (status == 401 || message.contains("\"system:anonymous\"")) {
       return "; check the credentials";
-    } else if (message.contains("because it is being terminated")) {
+    } else if (isNamespaceTerminating()) {
       return "; this ends when the namespace is gone";
     } else if (message.contains("exceeded quota")) {
       return "; raise that ResourceQuota";
-    } else if (status == 404 && json().at("/details/kind").asText().equals("namespaces")) {
+    } else if (isNamespaceMissing()) {
       return "; the namespace does not exist";
     } else if (status == 415) {
       return "; send the request with its contentType()";

@@ -37,10 +37,26 @@ record ClaimPods(String claim, List<WorkloadPod> all) {
     return anyClaim.equals(claim) || users().stream().anyMatch(pod -> pod.uses(anyClaim));
   }
 
+  /** Whether this is another PVC, which exactly the same pods use. */
+  boolean hasSamePods(String otherClaim) {
+    List<WorkloadPod> users = WorkloadPod.usersOf(claim, all);
+    return !otherClaim.equals(claim)
+        && !users.isEmpty()
+        && users.equals(WorkloadPod.usersOf(otherClaim, all));
+  }
+
+  /** Whether the PVC has the name that a StatefulSet gives to this template's PVC of its pod. */
+  boolean isClaimOfTemplate(String template) {
+    return users().stream().anyMatch(pod -> claim.equals(template + "-" + pod.name()));
+  }
+
+  List<Owner> owners() {
+    return WorkloadPod.usersOf(claim, all).stream().map(WorkloadPod::owner).distinct().toList();
+  }
+
   /** The kind and name of the owner of the PVC's pods; empty unless there is exactly one. */
   String workload() {
-    List<Owner> owners =
-        WorkloadPod.usersOf(claim, all).stream().map(WorkloadPod::owner).distinct().toList();
+    List<Owner> owners = owners();
     if (owners.size() != 1 || owners.get(0).kind().isEmpty()) {
       return "";
     }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.net.UrlEscapers;
 import io.github.csihealth.reconcile.internal.queue.Request;
 import io.github.csihealth.reconcile.internal.queue.Response;
+import io.github.csihealth.reconcile.internal.safety.Owner;
 import io.github.csihealth.reconcile.internal.safety.WorkloadPod;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.function.Predicate;
  */
 public record ClusterRequests(String namespace, Function<Request, Response> sender) {
   private static final String VOLUMES = "/api/v1/persistentvolumes";
+  private static final String APPS = "/apis/apps/v1";
   private static final String EVICTION_PERMISSION = "create on pods/eviction";
 
   /** A request that was rejected, or got no response. */
@@ -26,10 +28,14 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
     private static final long serialVersionUID = 1L;
 
     final int status;
+    final String permission;
+    final boolean isNamespaceDeleted;
 
     Failure(Response response, String permission) {
       super(response.problem(permission));
       status = response.status();
+      this.permission = permission;
+      isNamespaceDeleted = response.isNamespaceDeleted();
     }
 
     /** Whether the object has changed or gone since it was read. */
@@ -64,6 +70,41 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
     return list(VOLUMES, "list on persistentvolumes", isUnfinished).stream()
         .map(OldVolume::new)
         .toList();
+  }
+
+  /** Whether a PV is waiting to be bound to the next PVC of this name. */
+  boolean hasVolumeReservedFor(String claim) {
+    Predicate<OldVolume> isReserved =
+        volume -> volume.isAbout(namespace, claim) && volume.isReserved();
+    return !list(VOLUMES, "list on persistentvolumes", json -> isReserved.test(new OldVolume(json)))
+        .isEmpty();
+  }
+
+  List<JsonNode> statefulSets() {
+    return list(inNamespace(APPS, "statefulsets"), "list on statefulsets", set -> true);
+  }
+
+  /** The owner, if it is a ReplicaSet or a ReplicationController; otherwise a missing node. */
+  JsonNode replicaSet(Owner owner) {
+    String name = escape(owner.name());
+    return switch (owner.isCustom() ? "" : owner.kind()) {
+      case "ReplicaSet" -> get(inNamespace(APPS, "replicasets/" + name), "get on replicasets");
+      case "ReplicationController" ->
+          get(inNamespace("replicationcontrollers/" + name), "get on replicationcontrollers");
+      default -> MissingNode.getInstance();
+    };
+  }
+
+  /** A missing node if there is none. */
+  JsonNode storageClass(String name) {
+    return get("/apis/storage.k8s.io/v1/storageclasses/" + escape(name), "get on storageclasses");
+  }
+
+  /** A missing node if there is none. */
+  JsonNode snapshot(String name) {
+    return get(
+        inNamespace("/apis/snapshot.storage.k8s.io/v1", "volumesnapshots/" + escape(name)),
+        "get on volumesnapshots");
   }
 
   /** Returns the PV as it was stored. */
@@ -158,7 +199,11 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
   }
 
   private String inNamespace(String path) {
-    return "/api/v1/namespaces/" + escape(namespace) + "/" + path;
+    return inNamespace("/api/v1", path);
+  }
+
+  private String inNamespace(String apiPath, String path) {
+    return apiPath + "/namespaces/" + escape(namespace) + "/" + path;
   }
 
   private static String escape(String name) {

@@ -1,14 +1,16 @@
 package io.github.csihealth.reconcile.internal.replace;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.github.csihealth.model.HealthAnnotation;
+import com.google.common.primitives.Ints;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.queue.Response;
-import io.github.csihealth.reconcile.internal.safety.Owner;
+import io.github.csihealth.reconcile.internal.safety.Decisions;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A PV, whose annotations record the progress of its replacement. A method that changes them
@@ -29,22 +31,18 @@ public record OldVolume(JsonNode json) {
   /** Absent in the records of older remediators, whose deletions count as requested. */
   private static final String DELETION = "csihealth.github.io/deletion";
 
+  /** When the replacement last made progress. Absent in the records of earlier releases. */
+  private static final String WAITING_SINCE = "csihealth.github.io/waiting-since";
+
+  /** How many more pods may be evicted. Absent until the first is. */
+  private static final String EVICTIONS_LEFT = "csihealth.github.io/evictions-left";
+
   private static final String PENDING = "pending";
 
   private static final String LABEL = "csihealth.github.io/replaced";
 
-  /** Prefixes of PVC annotations that describe the old volume. */
-  private static final List<String> ABOUT_VOLUME =
-      List.of(
-          "pv.kubernetes.io/bind-completed",
-          "pv.kubernetes.io/bound-by-controller",
-          "volume.kubernetes.io/selected-node",
-          HealthAnnotation.HEALTH,
-          "volumehealth.storage.kubernetes.io/",
-          "csiaddons.openshift.io/volumehealth.");
-
   /** How far the replacement is. */
-  public enum Stage {
+  enum Stage {
     /** It has not begun, or is over. */
     NONE,
 
@@ -58,7 +56,7 @@ public record OldVolume(JsonNode json) {
     AWAITING_READY
   }
 
-  public Stage stage() {
+  Stage stage() {
     if (annotations().has(CLAIM)) {
       return annotations().path(DELETION).asText().equals(PENDING) ? Stage.PENDING : Stage.DELETING;
     }
@@ -69,20 +67,44 @@ public record OldVolume(JsonNode json) {
     return annotations().has(CLAIM);
   }
 
+  /** The annotation without which the replacement is over. */
+  String recordAnnotation() {
+    return isInProgress() ? CLAIM : AWAITING_READY;
+  }
+
+  boolean exists() {
+    return !json.isMissingNode();
+  }
+
   String name() {
     return json.at("/metadata/name").asText();
   }
 
-  public String namespace() {
+  String namespace() {
     return json.at("/spec/claimRef/namespace").asText();
   }
 
-  public String claimName() {
+  String claimName() {
     return json.at("/spec/claimRef/name").asText();
   }
 
   String claimUid() {
-    return json.at("/spec/claimRef/uid").asText();
+    return json.at("/spec/claimRef/uid").asText("");
+  }
+
+  /** Whether it is or was bound to a PVC of this name, or is reserved for one. */
+  boolean isAbout(String namespace, String claimName) {
+    return namespace().equals(namespace) && claimName().equals(claimName);
+  }
+
+  /** Whether the next PVC of its name will be bound to it. */
+  boolean isReserved() {
+    return !claimName().isEmpty() && claimUid().isEmpty();
+  }
+
+  boolean wasProvisioned() {
+    return annotations().has("pv.kubernetes.io/provisioned-by")
+        || name().equals("pvc-" + claimUid());
   }
 
   /** Whether this is the PVC that it is or was bound to, and not a later one of that name. */
@@ -104,6 +126,24 @@ public record OldVolume(JsonNode json) {
         && !isTerminating();
   }
 
+  Optional<Decision> objectionUnlessKept() {
+    String message =
+        isTerminating()
+            ? "PV %s is being deleted, so it cannot be kept. Replace the PVC by hand"
+            : "The reclaim policy of PV %s was changed back. Stop whatever does that, and set it to Retain to proceed";
+    return Decisions.unless(
+        isKept(), Decisions.of(Reason.NOT_REVERSIBLE, message.formatted(name())));
+  }
+
+  Optional<Instant> waitingSince() {
+    return ObjectFields.parseTime(annotations().path(WAITING_SINCE).asText());
+  }
+
+  Optional<Integer> evictionsLeft() {
+    return Optional.ofNullable(Ints.tryParse(annotations().path(EVICTIONS_LEFT).asText()));
+  }
+
+  /** When the replacement began; {@link Instant#MAX} if that is not recorded. */
   Instant since() {
     return ObjectFields.time(annotations().path(SINCE));
   }
@@ -112,13 +152,9 @@ public record OldVolume(JsonNode json) {
     return annotations().path(WORKLOAD).asText();
   }
 
-  String newClaim() {
-    return annotations().path(CLAIM).asText();
-  }
-
-  /** Whether the PVC is that of a generic ephemeral volume, which comes and goes with its pod. */
-  boolean isEphemeral() {
-    return Owner.controllerOrFirst(Response.parse(newClaim())).kind().equals("Pod");
+  /** The copy of the old PVC, newly parsed. */
+  JsonNode recordedClaim() {
+    return Response.parse(annotations().path(CLAIM).asText());
   }
 
   private JsonNode annotations() {
@@ -133,37 +169,62 @@ public record OldVolume(JsonNode json) {
 
   OldVolume begun(JsonNode claim, String workload, Instant now) {
     OldVolume begun =
-        without(AWAITING_READY, WORKLOAD)
+        without(AWAITING_READY, WORKLOAD, EVICTIONS_LEFT)
             .retained()
-            .with(CLAIM, successorOf(claim).toString())
+            .with(CLAIM, ClaimCopy.toRecord(claim).toString())
             .with(SINCE, now.toString())
-            .with(DELETION, PENDING);
+            .with(DELETION, PENDING)
+            .progressed(now);
     return workload.isEmpty() ? begun : begun.with(WORKLOAD, workload);
   }
 
-  /** Each attempt has another value, so that it invalidates the copies of other instances. */
-  OldVolume deleting() {
-    return with(DELETION, "requested-" + json.at("/metadata/resourceVersion").asText())
-        .labeled(true);
+  /**
+   * Records that this version of the PVC is about to be deleted. Each attempt has another value, so
+   * that it invalidates the copies of other instances. Only the first is progress.
+   */
+  OldVolume deleting(JsonNode claim, Instant now) {
+    OldVolume deleting =
+        with(CLAIM, ClaimCopy.toRecord(claim).toString())
+            .with(DELETION, "requested-" + json.at("/metadata/resourceVersion").asText())
+            .labeled(true);
+    return stage() == Stage.PENDING ? deleting.progressed(now) : deleting;
   }
 
+  /** Takes back an attempt to delete the PVC, and the progress that it was. */
   OldVolume pendingAgain() {
-    return with(DELETION, PENDING).labeled(false);
+    return with(DELETION, PENDING).progressed(since()).labeled(false);
   }
 
-  OldVolume awaitingReady() {
-    return without(CLAIM, DELETION).with(AWAITING_READY, "true").labeled(true);
+  OldVolume evicted(int evictionsLeft, Instant now) {
+    return with(EVICTIONS_LEFT, String.valueOf(evictionsLeft)).progressed(now);
   }
 
-  /** A volume that is Bound may be in use again, so it does not get the label now. */
+  OldVolume awaitingReady(Instant now) {
+    return without(CLAIM, DELETION, EVICTIONS_LEFT)
+        .with(AWAITING_READY, "true")
+        .progressed(now)
+        .labeledIfReleased();
+  }
+
   OldVolume finished() {
-    OldVolume finished = without(CLAIM, DELETION, AWAITING_READY, WORKLOAD);
-    return isBound() ? finished : finished.labeled(true);
+    return without(CLAIM, DELETION, AWAITING_READY, WORKLOAD, WAITING_SINCE, EVICTIONS_LEFT)
+        .labeledIfReleased();
   }
 
   /** The reclaim policy stays, because another instance may be about to delete the PVC. */
   OldVolume abandoned() {
-    return without(CLAIM, DELETION, WORKLOAD, SINCE).labeled(false);
+    return without(CLAIM, DELETION, WORKLOAD, SINCE, WAITING_SINCE, EVICTIONS_LEFT).labeled(false);
+  }
+
+  private OldVolume progressed(Instant now) {
+    return with(WAITING_SINCE, now.toString());
+  }
+
+  /**
+   * Earlier releases did not label at the deletion. A volume that is in use again gets no label.
+   */
+  private OldVolume labeledIfReleased() {
+    return ObjectFields.hasPhase(json, "Released") && !isReserved() ? labeled(true) : this;
   }
 
   private OldVolume with(String annotation, String value) {
@@ -185,24 +246,5 @@ public record OldVolume(JsonNode json) {
       labels.put(LABEL, "true");
     }
     return new OldVolume(copy);
-  }
-
-  private static ObjectNode successorOf(JsonNode claim) {
-    ObjectNode successor =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("apiVersion", "v1")
-            .put("kind", "PersistentVolumeClaim");
-    ObjectNode old = claim.deepCopy();
-    ObjectNode metadata =
-        old.withObject("/metadata")
-            .retain("namespace", "name", "labels", "annotations", "ownerReferences");
-    metadata
-        .withObjectProperty("annotations")
-        .properties()
-        .removeIf(annotation -> ABOUT_VOLUME.stream().anyMatch(annotation.getKey()::startsWith));
-    successor.set("metadata", metadata);
-    successor.set("spec", old.withObject("/spec").without("volumeName"));
-    return successor;
   }
 }

@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.internal.replace;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep;
@@ -15,23 +16,24 @@ final class Steps {
   private Steps() {}
 
   static ReplacementStep step(Kind kind, String message, OldVolume volume) {
-    return about(volume, kind, Reason.SAFE, message, AT_ONCE);
+    return of(volume, kind, Reason.SAFE, message, AT_ONCE);
   }
 
-  static ReplacementStep replaced(String message, String newClaimUid, OldVolume volume) {
-    return new ReplacementStep(
-        Kind.REPLACED, Reason.SAFE, message, AT_ONCE, newClaimUid, volume.name());
+  /** The {@link RetainHold} follows, so the next step does not come at once. */
+  static ReplacementStep retained(String message, OldVolume volume) {
+    return of(
+        volume, Kind.RETAINING_VOLUME, Reason.SAFE, message, Optional.of(Duration.ofSeconds(1)));
   }
 
   /** An admission webhook may undo it, so the next step does not follow at once. */
   static ReplacementStep retainedAgain(String message, OldVolume volume) {
-    return about(volume, Kind.RETAINING_VOLUME, Reason.NOT_REVERSIBLE, message, SOON);
+    return of(volume, Kind.RETAINING_VOLUME, Reason.NOT_REVERSIBLE, message, SOON);
   }
 
   static ReplacementStep abandoned(Decision why, OldVolume volume) {
     String message =
         "The volume is not replaced after all. Its reclaim policy is Retain now. " + why.message();
-    return about(volume, Kind.ABANDONED, why.reason(), message, why.checkAgain());
+    return of(volume, Kind.ABANDONED, why.reason(), message, why.checkAgain());
   }
 
   static ReplacementStep waiting(Decision why) {
@@ -40,15 +42,29 @@ final class Steps {
   }
 
   static ReplacementStep waiting(Decision why, OldVolume volume) {
-    return about(volume, Kind.WAITING, why.reason(), why.message(), why.checkAgain());
+    return of(volume, Kind.WAITING, why.reason(), why.message(), why.checkAgain());
   }
 
   static ReplacementStep pause(String message, Duration time, OldVolume volume) {
-    return about(volume, Kind.IN_PROGRESS, Reason.SAFE, message, Optional.of(time));
+    return of(volume, Kind.IN_PROGRESS, Reason.SAFE, message, Optional.of(time));
   }
 
   static ReplacementStep blocked(Decision why, OldVolume volume) {
-    return about(volume, Kind.BLOCKED, why.reason(), why.message(), SOON);
+    return of(volume, Kind.BLOCKED, why.reason(), why.message(), SOON);
+  }
+
+  static ReplacementStep stalled(String message, OldVolume volume) {
+    return of(volume, Kind.BLOCKED, Reason.STALLED, message, SOON);
+  }
+
+  /** Returns the step with the UID of this PVC, if it exists, instead of the old one's. */
+  static ReplacementStep about(JsonNode claim, ReplacementStep step) {
+    return about(claim.at("/metadata/uid").asText(step.claimUid()), step);
+  }
+
+  static ReplacementStep about(String claimUid, ReplacementStep step) {
+    return new ReplacementStep(
+        step.kind(), step.reason(), step.message(), step.checkAgain(), claimUid, step.volumeName());
   }
 
   static ReplacementStep declined(ReplacementStep step) {
@@ -67,7 +83,12 @@ final class Steps {
     return new ReplacementStep(Kind.FAILED, Reason.INCOMPLETE_VIEW, message, delay, "", "");
   }
 
-  private static ReplacementStep about(
+  static ReplacementStep failed(ClusterRequests.Failure failure, OldVolume volume) {
+    ReplacementStep failed = failed(failure);
+    return of(volume, failed.kind(), failed.reason(), failed.message(), failed.checkAgain());
+  }
+
+  private static ReplacementStep of(
       OldVolume volume, Kind kind, Reason reason, String message, Optional<Duration> checkAgain) {
     return new ReplacementStep(kind, reason, message, checkAgain, volume.claimUid(), volume.name());
   }

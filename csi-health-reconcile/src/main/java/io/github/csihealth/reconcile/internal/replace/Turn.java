@@ -56,10 +56,14 @@ final class Turn {
         own.workload().isEmpty()
             || other.workload().isEmpty()
             || own.workload().equals(other.workload());
-    // A pod with two failed volumes cannot become Ready before both are replaced.
-    return mayBeSameWorkload
-        && (other.isInProgress()
-            || !(pods.isOfSameReplica(other.claimName()) || pods.hasReadyPod(other.claimName())));
+    if (!mayBeSameWorkload) {
+      return false;
+    }
+    // The failed volumes of a pod go together, and it cannot become Ready before all are replaced.
+    if (other.isInProgress()) {
+      return !pods.hasSamePods(other.claimName());
+    }
+    return !pods.isOfSameReplica(other.claimName()) && !pods.hasReadyPod(other.claimName());
   }
 
   /** Why a new replacement must wait. */

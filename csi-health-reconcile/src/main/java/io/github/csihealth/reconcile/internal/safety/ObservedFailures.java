@@ -78,13 +78,20 @@ public final class ObservedFailures {
     return historyByUid.computeIfAbsent(claim.uid(), uid -> new FailureHistory(ages, claim));
   }
 
+  /** Forgets a deleted PVC. If it failed together with others, the settle time starts again. */
   public void forget(Claim claim, Instant now) {
-    FailureHistory history = historyByUid.remove(claim.uid());
+    FailureHistory history = historyByUid.get(claim.uid());
     if (history != null
         && history.wasUnhealthyAfter(now.minus(settleTime))
         && Iterables.any(peers(claim), peer -> peer.wasUnhealthyAfter(now))) {
       lastDeletionByDriver.put(driver(claim), now);
     }
+    forgetReplaced(claim);
+  }
+
+  /** Forgets a deleted PVC without starting the settle time again. */
+  public void forgetReplaced(Claim claim) {
+    historyByUid.remove(claim.uid());
     driverByUid.remove(claim.uid());
     ages.forget(claim.uid());
     claimByName.computeIfPresent(

@@ -27,7 +27,7 @@ public record Owner(String kind, String name, String uid, boolean isCustom) {
         owner.path("apiVersion").asText().contains(".")); // The group of a CRD must have a dot.
   }
 
-  boolean isStatefulSet() {
+  public boolean isStatefulSet() {
     return !isCustom && kind.equals("StatefulSet");
   }
 

@@ -11,9 +11,15 @@ import java.util.regex.Pattern;
  *
  * @param replicas 0 while it is being deleted
  * @param claimTemplates their names
+ * @param isOrdered whether it creates a pod only while those with lower ordinals are Ready
  */
 record StatefulSet(
-    String name, String uid, long firstOrdinal, long replicas, List<String> claimTemplates) {
+    String name,
+    String uid,
+    long firstOrdinal,
+    long replicas,
+    List<String> claimTemplates,
+    boolean isOrdered) {
 
   static StatefulSet read(JsonNode json) {
     JsonNode metadata = json.path("metadata");
@@ -24,7 +30,8 @@ record StatefulSet(
         ObjectFields.isTerminating(json) ? 0 : json.at("/spec/replicas").asLong(1),
         Streams.stream(json.at("/spec/volumeClaimTemplates"))
             .map(template -> template.at("/metadata/name").asText())
-            .toList());
+            .toList(),
+        !json.at("/spec/podManagementPolicy").asText().equals("Parallel"));
   }
 
   boolean isOwnerOf(WorkloadPod pod) {
@@ -35,6 +42,20 @@ record StatefulSet(
   boolean wants(WorkloadPod pod) {
     long ordinal = ordinal(pod.name(), name);
     return isOwnerOf(pod) && ordinal >= firstOrdinal && ordinal < firstOrdinal + replicas;
+  }
+
+  /**
+   * Whether the replicas that have no pod have never started: they follow all that have one, and
+   * have no PVC.
+   */
+  boolean isScalingUp(List<WorkloadPod> wantedPods, List<String> claims) {
+    long firstMissing = firstOrdinal + wantedPods.size();
+    return wantedPods.stream().allMatch(pod -> ordinal(pod.name(), name) < firstMissing)
+        && claims.stream()
+            .flatMap(
+                claim ->
+                    claimTemplates.stream().map(template -> ordinal(claim, template + "-" + name)))
+            .noneMatch(ordinal -> ordinal >= firstMissing && ordinal < firstOrdinal + replicas);
   }
 
   boolean mayHaveCreated(String claim) {

@@ -29,6 +29,7 @@ public record Workload(
   /**
    * Finds it among the objects of the PVC's namespace.
    *
+   * @param allClaims the names of all PVCs
    * @param replicaOwners the kinds, besides StatefulSet, whose pods are replicas of each other;
    *     empty if the caller has named none
    */
@@ -36,6 +37,7 @@ public record Workload(
       FailedClaim claim,
       List<WorkloadPod> allPods,
       List<JsonNode> statefulSets,
+      List<String> allClaims,
       Optional<Predicate<String>> replicaOwners) {
     List<WorkloadPod> pods =
         allPods.stream().filter(pod -> isPartOfAWorkload(pod, allPods)).toList();
@@ -55,7 +57,7 @@ public record Workload(
     List<StatefulSet> sets = statefulSets.stream().map(StatefulSet::read).toList();
     for (StatefulSet set : sets) {
       if (set.isOwnerOf(user)) {
-        return ofStatefulSet(set, users, pods, claim.name);
+        return ofStatefulSet(set, users, pods, claim.name, allClaims);
       }
     }
     for (StatefulSet set : sets) {
@@ -65,6 +67,12 @@ public record Workload(
             "The PVC belongs to StatefulSet %s, but pod %s, which uses it, does not. Delete that pod when it is done"
                 .formatted(set.name(), user.name()));
       }
+    }
+    if (user.isOrphanOfStatefulSet()) {
+      return blocked(
+          Reason.UNKNOWN_WORKLOAD,
+          "Pod %s has lost its StatefulSet, so its replicas are not known. Create the StatefulSet again"
+              .formatted(user.name()));
     }
     if (owner.isStatefulSet()
         || users.stream().allMatch(pod -> pod.isTerminating() && !pod.isDisruptedReplica())) {
@@ -109,7 +117,11 @@ public record Workload(
   }
 
   private static Workload ofStatefulSet(
-      StatefulSet set, List<WorkloadPod> users, List<WorkloadPod> pods, String claim) {
+      StatefulSet set,
+      List<WorkloadPod> users,
+      List<WorkloadPod> pods,
+      String claim,
+      List<String> allClaims) {
     if (!users.stream().allMatch(set::wants)) {
       return blocked(
           Reason.WORKLOAD_STOPPED,
@@ -117,13 +129,24 @@ public record Workload(
               .formatted(set.name()));
     }
     List<WorkloadPod> replicas = pods.stream().filter(set::wants).toList();
-    if (replicas.size() < set.replicas()) {
+    WorkloadPod user = users.get(0);
+    if (replicas.size() >= set.replicas()) {
+      return running(user, replicas, claim);
+    }
+    if (!set.isOrdered() || user.isReady()) {
       return blocked(
           Reason.REPLICA_UNAVAILABLE,
           "StatefulSet %s lacks the pod of a replica. Waiting for all its pods"
               .formatted(set.name()));
     }
-    return running(users.get(0), replicas, claim);
+    // New replicas wait for this pod to become Ready, so the replacement cannot wait for them.
+    if (set.isScalingUp(replicas, allClaims)) {
+      return running(user, replicas, claim);
+    }
+    return blocked(
+        Reason.REPLICA_UNAVAILABLE,
+        "StatefulSet %s lacks the pod of a replica. With OrderedReady, it creates none after the unready pod %s. If that is the cause, scale it down to proceed"
+            .formatted(set.name(), user.name()));
   }
 
   private static Workload running(WorkloadPod user, List<WorkloadPod> siblings, String claim) {

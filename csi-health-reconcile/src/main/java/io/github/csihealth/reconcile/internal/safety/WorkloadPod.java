@@ -9,12 +9,15 @@ import com.google.common.collect.Iterables;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 
 /** A pod, with what the health model omits. */
 public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
+  /** How long a kubelet may need after the grace period, to kill containers and unmount volumes. */
+  private static final Duration CLEANUP_TIME = Duration.ofMinutes(2);
 
   public static List<WorkloadPod> allOf(List<JsonNode> pods) {
     return pods.stream()
@@ -46,9 +49,9 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
     return ObjectFields.isTerminating(json);
   }
 
-  /** Whether it is Terminating, and its grace period is over. */
+  /** Whether it is Terminating, and a working node would have removed it by now. */
   public boolean isOverdue(Instant now) {
-    return ObjectFields.deletionTime(json).isBefore(now);
+    return ObjectFields.deletionTime(json).isBefore(now.minus(CLEANUP_TIME));
   }
 
   /**
@@ -57,6 +60,12 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
    */
   boolean isDisruptedReplica() {
     return owner.mayHaveReplicas() && (hasPhase("Failed") || isTrue("DisruptionTarget"));
+  }
+
+  /** Whether a StatefulSet created it, and was then deleted with {@code --cascade=orphan}. */
+  boolean isOrphanOfStatefulSet() {
+    return owner.kind().isEmpty()
+        && json.at("/metadata/labels").has("statefulset.kubernetes.io/pod-name");
   }
 
   /** The pods that use the PVC. One that was evicted counts only until another has started. */

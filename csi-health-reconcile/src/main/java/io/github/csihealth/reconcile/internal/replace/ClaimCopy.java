@@ -1,0 +1,99 @@
+package io.github.csihealth.reconcile.internal.replace;
+
+import static io.github.csihealth.reconcile.internal.objects.ObjectFields.isTerminating;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.HealthAnnotation;
+import java.util.List;
+
+/**
+ * The PVC that a replacer creates in place of the old one.
+ *
+ * @param remarks sentences about what it keeps or leaves out, to append to a message
+ */
+record ClaimCopy(JsonNode json, String remarks) {
+  static final String BIND_COMPLETED = "pv.kubernetes.io/bind-completed";
+  static final String BOUND_BY_CONTROLLER = "pv.kubernetes.io/bound-by-controller";
+
+  /** Prefixes of PVC annotations that describe the old volume. */
+  private static final List<String> ABOUT_VOLUME =
+      List.of(
+          BIND_COMPLETED,
+          BOUND_BY_CONTROLLER,
+          "volume.kubernetes.io/selected-node",
+          HealthAnnotation.HEALTH,
+          "volumehealth.storage.kubernetes.io/",
+          "csiaddons.openshift.io/volumehealth.");
+
+  private static final String VELERO = "velero.io/";
+
+  /** Returns the copy to store on the old PV: the PVC without its identity and its volume. */
+  static ObjectNode toRecord(JsonNode claim) {
+    ObjectNode copy =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("apiVersion", "v1")
+            .put("kind", "PersistentVolumeClaim");
+    ObjectNode old = claim.deepCopy();
+    ObjectNode metadata =
+        old.withObject("/metadata")
+            .retain("namespace", "name", "labels", "annotations", "ownerReferences");
+    metadata
+        .withObjectProperty("annotations")
+        .properties()
+        .removeIf(annotation -> ABOUT_VOLUME.stream().anyMatch(annotation.getKey()::startsWith));
+    copy.set("metadata", metadata);
+    copy.set("spec", old.withObject("/spec").without("volumeName"));
+    return copy;
+  }
+
+  /** Returns the stored copy without what served only to create or restore the old volume. */
+  static ClaimCopy toCreate(OldVolume volume, ClusterRequests api) {
+    JsonNode claim = volume.recordedClaim();
+    if (!(claim.path("spec") instanceof ObjectNode spec)) {
+      return new ClaimCopy(claim, ""); // The API server will say what is wrong with it.
+    }
+    String remarks = "";
+    // Provisioners reject a selector, so on a provisioned volume it comes from a restore.
+    if (spec.hasNonNull("selector")
+        && (volume.wasProvisioned() || spec.path("selector").toString().contains(VELERO))) {
+      spec.remove("selector");
+      remarks += ". Its selector is left out, because it was for the old volume";
+    }
+    JsonNode source = spec.path(spec.hasNonNull("dataSourceRef") ? "dataSourceRef" : "dataSource");
+    if (!source.isObject()) {
+      return new ClaimCopy(claim, remarks);
+    }
+    var reads = new OptionalReads();
+    String name = source.path("kind").asText() + " " + source.path("name").asText();
+    if (claim.at("/metadata/labels").has(VELERO + "restore-name")
+        || reads.ifAllowed(() -> isGone(source, api)).orElse(false)) {
+      spec.remove(List.of("dataSource", "dataSourceRef"));
+      remarks +=
+          ". It starts empty, because its data source, %s, is gone or was for a restore"
+              .formatted(name);
+    } else {
+      remarks += ". It starts with the data of " + name;
+    }
+    return new ClaimCopy(claim, remarks + reads.skippedChecks());
+  }
+
+  /** Only a PVC or a VolumeSnapshot in the same namespace can be checked. */
+  private static boolean isGone(JsonNode source, ClusterRequests api) {
+    if (!source.path("namespace").asText(api.namespace()).equals(api.namespace())) {
+      return false;
+    }
+    String name = source.path("name").asText();
+    return switch (source.path("kind").asText()) {
+      case "PersistentVolumeClaim" -> isDeleted(api.claim(name));
+      case "VolumeSnapshot" -> isDeleted(api.snapshot(name));
+      default -> false;
+    };
+  }
+
+  private static boolean isDeleted(JsonNode object) {
+    return object.isMissingNode() || isTerminating(object);
+  }
+}

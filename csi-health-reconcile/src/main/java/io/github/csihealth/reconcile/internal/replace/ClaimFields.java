@@ -1,0 +1,70 @@
+package io.github.csihealth.reconcile.internal.replace;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Streams;
+import io.github.csihealth.reconcile.internal.safety.Owner;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads and compares the fields of PVCs and their templates that matter to a replacement. */
+final class ClaimFields {
+  private ClaimFields() {}
+
+  static List<String> finalizers(JsonNode claim) {
+    return texts(claim.at("/metadata/finalizers"));
+  }
+
+  /** Whether it is the PVC of a generic ephemeral volume, which comes and goes with its pod. */
+  static boolean isEphemeral(JsonNode claim) {
+    return Owner.controllerOrFirst(claim).kind().equals("Pod");
+  }
+
+  /** The name of its StorageClass; empty if that is left to the cluster's default. */
+  static Optional<String> storageClass(JsonNode claim) {
+    JsonNode annotation =
+        claim.at("/metadata/annotations").path("volume.beta.kubernetes.io/storage-class");
+    JsonNode name = annotation.isTextual() ? annotation : claim.at("/spec/storageClassName");
+    return Optional.ofNullable(name.textValue());
+  }
+
+  /**
+   * What keeps the next PVC from taking the place of the old one, such as "1Gi instead of 500Gi".
+   * More space or more access modes do not.
+   */
+  static Optional<String> difference(JsonNode old, JsonNode next) {
+    if (Quantities.isLess(size(next), size(old))) {
+      return Optional.of("%s instead of %s".formatted(size(next), size(old)));
+    }
+    Optional<String> oldClass = storageClass(old);
+    Optional<String> nextClass = storageClass(next);
+    if (oldClass.isPresent() && nextClass.isPresent() && !nextClass.equals(oldClass)) {
+      return Optional.of(
+          "the StorageClass \"%s\" instead of \"%s\"".formatted(nextClass.get(), oldClass.get()));
+    }
+    if (!volumeMode(next).equals(volumeMode(old))) {
+      return Optional.of(
+          "the volumeMode %s instead of %s".formatted(volumeMode(next), volumeMode(old)));
+    }
+    if (!accessModes(next).isEmpty() && !accessModes(next).containsAll(accessModes(old))) {
+      return Optional.of(
+          "the accessModes %s instead of %s".formatted(accessModes(next), accessModes(old)));
+    }
+    return Optional.empty();
+  }
+
+  private static String size(JsonNode claim) {
+    return claim.at("/spec/resources/requests/storage").asText();
+  }
+
+  private static String volumeMode(JsonNode claim) {
+    return claim.at("/spec/volumeMode").asText("Filesystem");
+  }
+
+  private static List<String> accessModes(JsonNode claim) {
+    return texts(claim.at("/spec/accessModes"));
+  }
+
+  private static List<String> texts(JsonNode array) {
+    return Streams.stream(array).map(JsonNode::asText).toList();
+  }
+}

@@ -1,0 +1,182 @@
+package io.github.csihealth.reconcile.internal.replace;
+
+import static io.github.csihealth.reconcile.internal.replace.Steps.declined;
+import static io.github.csihealth.reconcile.internal.replace.Steps.stalled;
+import static io.github.csihealth.reconcile.internal.replace.Steps.step;
+import static io.github.csihealth.reconcile.internal.replace.Steps.waiting;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementStep;
+import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.internal.replace.ClusterRequests.Failure;
+import io.github.csihealth.reconcile.internal.replace.OldVolume.Stage;
+import io.github.csihealth.reconcile.internal.safety.Decisions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The first two steps of a replacement: retaining the PV, and deleting the PVC. All checks run
+ * before each of them, and until the second, the replacement can be abandoned.
+ */
+record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
+
+  /** After this many replacements of a PVC that gave no Ready pod, none begins. */
+  private static final int MAX_FRUITLESS = 2;
+
+  /** Waiting is likely to end these, so a replacement that has begun is not abandoned for them. */
+  private static final Set<Reason> MOMENTARY =
+      Set.of(
+          Reason.INCOMPLETE_VIEW,
+          Reason.STALE,
+          Reason.NO_HEARTBEAT,
+          Reason.SETTLING,
+          Reason.NO_CLAIM);
+
+  private static final Decision PVC_CHANGED =
+      Decisions.waitFor(
+          Duration.ofSeconds(1),
+          Reason.INCOMPLETE_VIEW,
+          "The PVC has changed, and is checked again");
+
+  ReplacementStep begin(Decision safe) {
+    if (!volume.isBound() || !volume.belongsTo(claim) || !isAboutThisVersion(safe)) {
+      return waiting(PVC_CHANGED);
+    }
+    ClaimPods pods = context.pods();
+    List<OldVolume> unfinished = context.api().unfinished();
+    List<String> fruitless = fruitless(unfinished);
+    if (fruitless.size() >= MAX_FRUITLESS) {
+      return stalled(
+          "The PVC was replaced %d times without a Ready pod, and has failed again. Repair the cause, such as its node or storage pool. Then remove the annotation %s from the PVs %s"
+              .formatted(
+                  fruitless.size(), OldVolume.AWAITING_READY, String.join(" and ", fruitless)),
+          volume);
+    }
+    String workload = context.options().isOneAtATime() ? "" : pods.workload();
+    OldVolume begun = volume.begun(claim, workload, context.now());
+    var reads = new OptionalReads();
+    Optional<Decision> objection =
+        begun
+            .objectionUnlessKept()
+            .or(() -> turn(begun, unfinished, pods).objectionToBegin())
+            .or(() -> obstacle(pods, reads));
+    if (objection.isPresent()) {
+      return waiting(objection.get(), volume);
+    }
+    String message = announcement(Claim.fromTree(claim)) + reads.skippedChecks();
+    return context.take(Steps.retained(message, volume), () -> context.api().update(begun));
+  }
+
+  /** The names of the PVC's earlier PVs after which no pod became Ready. */
+  private List<String> fruitless(List<OldVolume> unfinished) {
+    return unfinished.stream()
+        .filter(other -> other.isAbout(volume.namespace(), volume.claimName()))
+        .filter(other -> other.stage() == Stage.AWAITING_READY)
+        .map(OldVolume::name)
+        .toList();
+  }
+
+  private String announcement(Claim failed) {
+    String fault;
+    if (!failed.health().conditions().isEmpty()) {
+      fault = "%s, stored as %s".formatted(failed.health().conditions(), failed.place());
+    } else if (!failed.nodeHealth().isEmpty()) {
+      fault = "unhealthy on the nodes " + failed.nodeHealth().keySet();
+    } else {
+      return "Volume %s is replaced, and kept with its data".formatted(volume.name());
+    }
+    return "Volume %s does not recover: %s. It is replaced, and kept with its data"
+        .formatted(volume.name(), fault);
+  }
+
+  ReplacementStep deleteIfStillSafe() {
+    Optional<ReplacementStep> hold = new RetainHold(context, claim, volume).remaining();
+    if (hold.isPresent()) {
+      return hold.get();
+    }
+    Decision decision = context.decider().get();
+    if (MOMENTARY.contains(decision.reason())) {
+      return waiting(decision, volume);
+    }
+    if (!isAboutThisVersion(decision)) {
+      return waiting(PVC_CHANGED, volume);
+    }
+    if (!decision.isSafe()) {
+      return abandonIfNotDeleted(decision);
+    }
+    Optional<Decision> notKept = volume.objectionUnlessKept();
+    if (notKept.isPresent()) {
+      return waiting(notKept.get(), volume);
+    }
+    ClaimPods pods = context.pods();
+    Turn turn = turn(volume, context.api().unfinished(), pods);
+    Optional<Decision> objection =
+        turn.objectionToDelete().or(() -> obstacle(pods, new OptionalReads()));
+    if (objection.isPresent()) {
+      return abandonIfNotDeleted(objection.get());
+    }
+    return delete(turn.rivals());
+  }
+
+  private ReplacementStep delete(List<OldVolume> rivals) {
+    ReplacementStep step =
+        step(Kind.DELETING_CLAIM, "The PVC is deleted, to be created again", volume);
+    if (!context.options().approval().test(step)) {
+      return declined(step);
+    }
+    ClusterRequests api = context.api();
+    rivals.forEach(rival -> api.update(rival.abandoned()));
+    OldVolume deleting = api.update(volume.deleting(claim, context.now()));
+    Optional<Decision> notKept = deleting.objectionUnlessKept();
+    if (notKept.isPresent()) {
+      withdraw(deleting);
+      return waiting(notKept.get(), volume);
+    }
+    try {
+      api.deleteClaim(claim);
+    } catch (Failure e) {
+      if (e.isRejection()) {
+        withdraw(deleting);
+      }
+      throw e;
+    }
+    return step;
+  }
+
+  /** Records that no deletion was made, so that one by someone else is not finished. */
+  private void withdraw(OldVolume deleting) {
+    if (volume.stage() == Stage.PENDING) {
+      context.api().update(deleting.pendingAgain());
+    }
+  }
+
+  /** The objection may be the effect of a deletion by another instance, which must be finished. */
+  private ReplacementStep abandonIfNotDeleted(Decision objection) {
+    if (!context.claim().equals(claim)) {
+      return waiting(PVC_CHANGED, volume);
+    }
+    return context.abandon(objection, volume);
+  }
+
+  private Turn turn(OldVolume own, List<OldVolume> unfinished, ClaimPods pods) {
+    return new Turn(own, unfinished, pods, context.options().isOneAtATime(), context.now());
+  }
+
+  /** Why the replacement could not be finished once the PVC is deleted. */
+  private Optional<Decision> obstacle(ClaimPods pods, OptionalReads reads) {
+    return new Obstacles(context, claim, volume, pods, reads)
+        .find()
+        .or(() -> new Release(context, claim, volume).objectionToEvictions(pods));
+  }
+
+  /** Whether a decision that names a version of the PVC names this one. */
+  private boolean isAboutThisVersion(Decision decision) {
+    return decision.claimVersion().isEmpty()
+        || decision.claimVersion().equals(claim.at("/metadata/resourceVersion").asText());
+  }
+}

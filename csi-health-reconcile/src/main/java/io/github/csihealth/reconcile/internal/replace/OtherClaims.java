@@ -1,0 +1,76 @@
+package io.github.csihealth.reconcile.internal.replace;
+
+import static io.github.csihealth.reconcile.internal.objects.ObjectFields.isTerminating;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.internal.replace.OldVolume.Stage;
+import io.github.csihealth.reconcile.internal.safety.Decisions;
+import io.github.csihealth.reconcile.internal.safety.FailureDomains;
+import java.util.Optional;
+
+/** The other PVCs of the pods that a replacement evicts. */
+record OtherClaims(ClusterRequests api, ClaimPods pods) {
+
+  /** Objects if one was deleted by someone else. It can be rescued only while its pod runs. */
+  Optional<Decision> objectionToEvictions() {
+    for (String name : pods.otherClaims()) {
+      JsonNode other = api.claim(name);
+      if (isTerminating(other) && !isDeletedByItsReplacement(other)) {
+        return Optional.of(
+            Decisions.of(
+                Reason.NOT_REVERSIBLE,
+                "Evicting the pod would finish the deletion of its PVC %s. Set that PV to Retain if you need it, and delete the pod"
+                    .formatted(name)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean isDeletedByItsReplacement(JsonNode claim) {
+    return volumeOf(claim)
+        .filter(volume -> volume.stage() == Stage.DELETING && volume.isKept())
+        .isPresent();
+  }
+
+  /**
+   * The name of one that is to be deleted before the pods are evicted: its replacement has begun,
+   * or it has failed like this PVC and would pin the next pod to its node.
+   */
+  Optional<String> toBeReplacedWith(JsonNode failed) {
+    for (String name : pods.otherClaims()) {
+      if (pods.hasSamePods(name) && isToBeReplaced(api.claim(name), failed)) {
+        return Optional.of(name);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean isToBeReplaced(JsonNode other, JsonNode failed) {
+    if (isTerminating(other) || ClaimFields.isEphemeral(other)) {
+      return false;
+    }
+    OldVolume volume = volumeOf(other).orElse(null);
+    if (volume == null) {
+      return false;
+    }
+    boolean isPinned = FailureDomains.pinnedNode(volume.json()).isPresent();
+    return volume.isInProgress() || (isPinned && shareAStatus(other, failed));
+  }
+
+  private static boolean shareAStatus(JsonNode first, JsonNode second) {
+    Claim other = Claim.fromTree(second);
+    return Claim.fromTree(first).health().conditions().stream()
+        .anyMatch(condition -> other.health().has(condition.status()));
+  }
+
+  private Optional<OldVolume> volumeOf(JsonNode claim) {
+    String name = claim.at("/spec/volumeName").asText();
+    if (name.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(api.volume(name)).filter(volume -> volume.belongsTo(claim));
+  }
+}

@@ -1,0 +1,56 @@
+package io.github.csihealth.reconcile.internal.replace;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Comparators;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.reconcile.ReplacementStep;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Lets the reclaim policy {@code Retain} stand for a while before a step relies on it, because
+ * another controller may set it back.
+ */
+record RetainHold(StepContext context, JsonNode claim, OldVolume volume) {
+  private static final Duration SHORTEST = Duration.ofSeconds(5);
+  private static final Duration LONGEST = Duration.ofSeconds(30);
+
+  /** The wait, unless {@code Retain} has stood long enough or is not set. */
+  Optional<ReplacementStep> remaining() {
+    Instant now = context.now();
+    // A test's clock may stand still, and a record may have no time or one from a wrong clock.
+    if (!volume.isKept()
+        || now.equals(volume.since())
+        || now.plus(LONGEST).isBefore(volume.since())) {
+      return Optional.empty();
+    }
+    Instant end = retainedSince().plus(length());
+    if (!now.isBefore(end)) {
+      return Optional.empty();
+    }
+    String message = "Waiting to see that PV %s stays Retain".formatted(volume.name());
+    return Optional.of(Steps.pause(message, Duration.between(now, end), volume));
+  }
+
+  private Instant retainedSince() {
+    Optional<ObservedRecords.Entry> seen = context.view().entryOf(volume);
+    if (seen.isEmpty()) {
+      return volume.since();
+    }
+    if (!seen.get().volume().isKept()) {
+      return context.now(); // The watch has not shown yet that Retain is back.
+    }
+    return Comparators.max(volume.since(), seen.get().lastUndone());
+  }
+
+  /** A short settle time or minimum age shortens the wait too. */
+  private Duration length() {
+    Duration length = Comparators.min(context.view().settleTime(), LONGEST);
+    Instant failure = Claim.fromTree(claim).health().lastTransitionTime();
+    if (failure != null) {
+      length = Comparators.min(length, Duration.between(failure, volume.since()));
+    }
+    return Comparators.max(length, SHORTEST);
+  }
+}

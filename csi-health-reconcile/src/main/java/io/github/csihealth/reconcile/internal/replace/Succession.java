@@ -1,0 +1,107 @@
+package io.github.csihealth.reconcile.internal.replace;
+
+import static io.github.csihealth.reconcile.internal.objects.ObjectFields.isTerminating;
+import static io.github.csihealth.reconcile.internal.replace.Steps.pause;
+import static io.github.csihealth.reconcile.internal.replace.Steps.stalled;
+import static io.github.csihealth.reconcile.internal.replace.Steps.step;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementStep;
+import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import io.github.csihealth.reconcile.internal.replace.ClusterRequests.Failure;
+import io.github.csihealth.reconcile.internal.safety.Decisions;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** The steps once the old PVC is gone: from a new PVC to a Ready pod. */
+record Succession(StepContext context, OldVolume volume) {
+
+  ReplacementStep recreate() {
+    if (ClaimFields.isEphemeral(volume.recordedClaim())) {
+      String message = "The next pod gets a new volume. The old data is on volume " + volume.name();
+      return finish(Kind.REPLACED, message);
+    }
+    if (!context.options().recreatesClaims()) {
+      return pause(
+          "Waiting for the PVC's owner to create it again. If none does, use VolumeReplacer.recreatingClaims",
+          Duration.ofSeconds(2),
+          volume);
+    }
+    ClaimCopy copy = ClaimCopy.toCreate(volume, context.api());
+    try {
+      return context.take(
+          step(Kind.CREATING_CLAIM, "The PVC is created again" + copy.remarks(), volume),
+          () -> context.api().createClaim(copy.json().toString()));
+    } catch (Failure e) {
+      if (!e.isNamespaceDeleted) {
+        throw e;
+      }
+      return finish(
+          Kind.FINISHED, "The namespace was deleted. The old data is on volume " + volume.name());
+    }
+  }
+
+  /** Accepts a new PVC, whoever created it, unless it cannot take the place of the old one. */
+  ReplacementStep accept(JsonNode claim) {
+    if (claim.at("/spec/volumeName").asText().equals(volume.name())) {
+      return rejected(claim, "names the old PV, and cannot be bound. Create it with another PV");
+    }
+    Optional<String> difference = ClaimFields.difference(volume.recordedClaim(), claim);
+    if (difference.isPresent()) {
+      return rejected(claim, "has " + difference.get() + ". Expand it, or create it again");
+    }
+    String message = "The PVC gets a new volume. The old data is on volume " + volume.name();
+    return context.take(
+        Steps.about(claim, step(Kind.REPLACED, message, volume)),
+        () -> context.api().update(volume.awaitingReady(context.now())));
+  }
+
+  private ReplacementStep rejected(JsonNode claim, String problem) {
+    String message =
+        "The new PVC %s. To accept it as it is, remove the annotation %s from PV %s"
+            .formatted(problem, OldVolume.CLAIM, volume.name());
+    return Steps.about(claim, stalled(message, volume));
+  }
+
+  /** Ends the replacement of a volume that an administrator has reserved for the PVC again. */
+  ReplacementStep goBack(JsonNode claim) {
+    if (isTerminating(claim)) {
+      String message =
+          "The old volume is reserved again. Waiting for the PVC and its pod to be deleted";
+      return Steps.about(claim, pause(message, Duration.ofSeconds(2), volume));
+    }
+    Decision why = Decisions.of(Reason.NO_CLAIM, "It is reserved for the PVC again");
+    return context.take(
+        Steps.about(claim, Steps.abandoned(why, volume)),
+        () -> context.api().update(volume.abandoned()));
+  }
+
+  /**
+   * Finishes the replacement once a pod is Ready.
+   *
+   * @param beginIfSafe takes over if the new volume has failed too
+   */
+  ReplacementStep awaitReadyPod(JsonNode claim, Function<Decision, ReplacementStep> beginIfSafe) {
+    if (claim.isMissingNode() || context.pods().hasReadyPod(context.claimName())) {
+      return finish(Kind.FINISHED, "The replacement of volume %s is over".formatted(volume.name()));
+    }
+    Decision decision = context.decider().get();
+    if (!Set.of(Reason.NOT_FAILED, Reason.NO_CLAIM).contains(decision.reason())) {
+      return beginIfSafe.apply(decision);
+    }
+    String message =
+        ObjectFields.hasPhase(claim, "Bound")
+            ? "Waiting for a Ready pod on the new volume"
+            : "Waiting for a Ready pod, but the new PVC is Pending. Its Events say why";
+    return Steps.about(claim, pause(message, Duration.ofSeconds(10), volume));
+  }
+
+  private ReplacementStep finish(Kind kind, String message) {
+    return context.take(step(kind, message, volume), () -> context.api().update(volume.finished()));
+  }
+}

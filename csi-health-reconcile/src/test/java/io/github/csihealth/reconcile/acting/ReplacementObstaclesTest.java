@@ -1,0 +1,315 @@
+package io.github.csihealth.reconcile.acting;
+
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.STATEFUL_SETS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementEngine;
+import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.RequestSender;
+import io.github.csihealth.reconcile.fixtures.Shop;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What is checked before a PVC is deleted: whether it can go, and an equal one can come. */
+class ReplacementObstaclesTest extends ReplacementEngineFixture {
+  private static final String BOUND = "'pv.kubernetes.io/bind-completed': 'yes'";
+  private static final String BY_CONTROLLER = "'pv.kubernetes.io/bound-by-controller': 'yes'";
+
+  private void expectRefusal(String message) {
+    expect(DATA, Kind.WAITING, Reason.CANNOT_FINISH, message);
+    assertThat(api.writes).isEmpty();
+  }
+
+  private void setTemplate(String spec) {
+    shop.set(
+        STATEFUL_SETS,
+        "db",
+        "/spec",
+        "{'volumeClaimTemplates': [{'metadata': {'name': 'log'}, 'spec': {'volumeMode': 'Other'}}, {'metadata': {'name': 'data'}, 'spec': %s}]}",
+        spec);
+  }
+
+  private static String size(String size) {
+    return "{'resources': {'requests': {'storage': '%s'}}}".formatted(size);
+  }
+
+  private void runInDeployment(String kind, String podSpec) {
+    shop.pod("db-0", Shop.owner("apps/v1", kind), DATA);
+    api.others.put(
+        kind.toLowerCase(Locale.ROOT) + "s/db",
+        Shop.json("{'metadata': {}, 'spec': {'template': {'spec': %s}}}", podSpec));
+  }
+
+  /** Makes the PVC one of a Deployment that names its static PV. */
+  private void nameTheVolume(String storageClass) {
+    runInDeployment("ReplicaSet", "{}");
+    shop.set(CLAIMS, DATA, "/spec", "{'storageClassName': '%s'}", storageClass);
+    shop.set(CLAIMS, DATA, "/metadata/annotations", "{%s}", BOUND);
+    shop.set(VOLUMES, volume, "/metadata/annotations", "{%s}", BY_CONTROLLER);
+  }
+
+  private void addStorageClass(String name, String provisioner) {
+    api.others.put(
+        "storageclasses/" + name, Shop.json("{'metadata': {}, 'provisioner': '%s'}", provisioner));
+  }
+
+  private void markProvisioned() {
+    shop.set(
+        VOLUMES, volume, "/metadata/annotations", "{'pv.kubernetes.io/provisioned-by': 'disk'}");
+  }
+
+  /** Runs the replacement until the copy is created, and returns the message of that step. */
+  private String createCopy() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+    return expect(DATA, Kind.CREATING_CLAIM).message();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "snapshot.storage.kubernetes.io/pvc-as-source-protection, VolumeSnapshot",
+    "provisioner.storage.kubernetes.io/cloning-protection, clone"
+  })
+  void aPvcThatAnUnfinishedCopyHoldsIsLeftAlone(String finalizer, String copy) {
+    shop.set(CLAIMS, DATA, "/metadata", "{'finalizers': ['example.com/backup', '%s']}", finalizer);
+    expectRefusal("An unfinished " + copy);
+
+    shop.set(CLAIMS, DATA, "/metadata", "{'finalizers': ['example.com/backup']}");
+    expect(Kind.RETAINING_VOLUME);
+    shop.set(CLAIMS, DATA, "/metadata", "{'finalizers': ['%s']}", finalizer);
+    expect(DATA, Kind.ABANDONED, Reason.CANNOT_FINISH, copy);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ReplicaSet", "ReplicationController"})
+  void aPodWhoseSuccessorWouldHaveANodeNameIsLeftAlone(String kind) {
+    runInDeployment(kind, "{'nodeName': 'node-1'}");
+    expectRefusal(kind + " db creates its pods with a nodeName");
+
+    runInDeployment(kind, "{'nodeSelector': {'kubernetes.io/hostname': 'node-1'}}");
+    replace();
+  }
+
+  @Test
+  void aNodeNameIsNoObstacleForAnEphemeralVolume() {
+    runInDeployment("ReplicaSet", "{'nodeName': 'node-1'}");
+    shop.set(CLAIMS, DATA, "/metadata", "{'ownerReferences': [%s]}", Shop.owner("v1", "Pod"));
+    expect(Kind.RETAINING_VOLUME);
+  }
+
+  @Test
+  void aCheckWithoutItsPermissionIsSkippedAndNamedOnce() {
+    nameTheVolume("manual");
+    runInDeployment("ReplicaSet", "{'nodeName': 'node-1'}");
+    api.forbidden.addAll(List.of("replicasets", "storageclasses"));
+
+    expect(
+        DATA,
+        Kind.RETAINING_VOLUME,
+        Reason.SAFE,
+        "allow get on replicasets and get on storageclasses");
+    assertThat(expect(DATA, Kind.DELETING_CLAIM).message()).doesNotContain("skipped");
+  }
+
+  @Test
+  void aCheckThatFailsForAnotherReasonIsNotSkipped() {
+    RequestSender failing =
+        request -> request.path().startsWith("/apis/") ? ShopApi.status(500) : api.send(request);
+    assertThat(reconcile(DATA, failing).kind()).isEqualTo(Kind.FAILED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "500Gi, 1Gi, true",
+    "1Gi, 1G, true",
+    "1T, 999G, true",
+    "1025Mi, 1Gi, true",
+    "2e9, 1.5Gi, true",
+    "1Ei, 1E, true",
+    "1001, 1k, true",
+    "1, 999m, true",
+    "1Gi, 1024Mi, false",
+    "1G, 1Gi, false",
+    "1k, 1000, false",
+    "1Gi, 500Gi, false",
+    "1Gi, many, false"
+  })
+  void aStatefulSetMustNotCreateASmallerPvc(String old, String template, boolean isSmaller) {
+    shop.set(CLAIMS, DATA, "/spec", size(old));
+    setTemplate(size(template));
+    if (isSmaller) {
+      expectRefusal(
+          "StatefulSet db would create the PVC with %s instead of %s".formatted(template, old));
+    } else {
+      expect(Kind.RETAINING_VOLUME);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {'storageClassName': 'slow'} | the StorageClass "slow" instead of "fast"
+          {'volumeMode': 'Block'} | the volumeMode Block instead of Filesystem
+          {'accessModes': ['ReadWriteOnce']} | the accessModes [ReadWriteOnce] instead of [ReadWriteMany]
+          """)
+  void aStatefulSetMustNotCreateAnotherKindOfPvc(String template, String difference) {
+    shop.set(
+        CLAIMS, DATA, "/spec", "{'storageClassName': 'fast', 'accessModes': ['ReadWriteMany']}");
+    setTemplate(template);
+    expectRefusal(difference);
+
+    setTemplate("{'accessModes': ['ReadWriteOnce', 'ReadWriteMany']}");
+    expect(Kind.RETAINING_VOLUME);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "missing", "manual"})
+  void aPvcThatNamesItsStaticVolumeIsNotCopied(String storageClass) {
+    addStorageClass("manual", "kubernetes.io/no-provisioner");
+    nameTheVolume(storageClass);
+    expectRefusal("PV %s was chosen by hand".formatted(volume));
+  }
+
+  @Test
+  void aPvcWithoutAClassWhoseVolumeNamedItIsNotCopied() {
+    nameTheVolume("");
+    shop.set(CLAIMS, DATA, "/metadata/annotations", "{%s}", BY_CONTROLLER);
+    shop.set(VOLUMES, volume, "/metadata", "{'annotations': {}}");
+    expectRefusal("chosen by hand");
+  }
+
+  @Test
+  void aStaticVolumeIsReplacedOnceTheNextIsReserved() {
+    nameTheVolume("");
+    String next =
+        "{'metadata': {'name': 'next'}, 'spec': {'claimRef': {'namespace': 'shop', 'name': '%s'}}}";
+    shop.put(VOLUMES, Shop.json(next, "other"));
+    expectRefusal("claimRef");
+
+    shop.put(VOLUMES, Shop.json(next, DATA));
+    replace();
+  }
+
+  @Test
+  void aStaticVolumeIsReplacedIfItsClassHasAProvisioner() {
+    addStorageClass("fast", "disk");
+    nameTheVolume("fast");
+    replace();
+  }
+
+  @Test
+  void aRestoredPvcThatNamesAProvisionedVolumeIsReplaced() {
+    nameTheVolume("");
+    markProvisioned();
+    replace();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "local"})
+  void aVolumeFromAPoolIsReplaced(String storageClass) {
+    addStorageClass("local", "kubernetes.io/no-provisioner");
+    nameTheVolume(storageClass);
+    shop.set(CLAIMS, DATA, "/metadata/annotations", "{%s}", BY_CONTROLLER);
+    shop.set(CLAIMS, DATA, "/spec", "{'selector': {'matchLabels': {'pool': 'ssd'}}}");
+    replace();
+    assertThat(shop.get(CLAIMS, DATA).at("/spec/selector/matchLabels/pool").asText())
+        .isEqualTo("ssd");
+  }
+
+  @Test
+  void anOwnerMaySupplyTheNextVolumeUnlessItsManifestNamesTheOldOne() {
+    engine = ReplacementEngine.on(shop.view).beforeEachStep(step -> false);
+    nameTheVolume("");
+    expect(Kind.DECLINED);
+
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/metadata/annotations",
+        "{'kubectl.kubernetes.io/last-applied-configuration': '{\\'spec\\': {\\'volumeName\\': \\'%s\\'}}'}",
+        volume);
+    expectRefusal("chosen by hand");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"velero.io/dynamic-pv-restore, false", "restore, true"})
+  void theCopyLeavesOutTheSelectorOfARestore(String label, boolean isProvisioned) {
+    if (isProvisioned) {
+      markProvisioned();
+    }
+    shop.set(CLAIMS, DATA, "/spec", "{'selector': {'matchLabels': {'%s': 'a'}}}", label);
+    assertThat(createCopy()).contains("selector is left out");
+    assertThat(shop.get(CLAIMS, DATA).path("spec").has("selector")).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "VolumeSnapshot, golden, true",
+    "VolumeSnapshot, expired, false",
+    "VolumeSnapshot, expiring, false",
+    "PersistentVolumeClaim, data-db-1, true",
+    "PersistentVolumeClaim, deleted, false",
+    "Populator, unknown, true"
+  })
+  void theCopyKeepsADataSourceUnlessItIsGone(String kind, String name, boolean isKept) {
+    api.others.put("volumesnapshots/golden", Shop.json("{'metadata': {}}"));
+    api.others.put(
+        "volumesnapshots/expiring", Shop.json("{'metadata': {'deletionTimestamp': 'x'}}"));
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/spec",
+        "{'dataSource': %1$s, 'dataSourceRef': %1$s}",
+        Shop.json("{'kind': '%s', 'name': '%s'}", kind, name));
+
+    assertThat(createCopy()).contains(isKept ? "starts with the data of" : "starts empty", name);
+    JsonNode spec = shop.get(CLAIMS, DATA).path("spec");
+    assertThat(List.of(spec.has("dataSource"), spec.has("dataSourceRef"))).containsOnly(isKept);
+  }
+
+  @Test
+  void theCopyLeavesOutTheDataSourceOfAVeleroRestore() {
+    shop.set(CLAIMS, DATA, "/metadata/labels", "{'velero.io/restore-name': 'last-year'}");
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/spec",
+        "{'dataSource': {'kind': 'PersistentVolumeClaim', 'name': 'data-db-1'}}");
+    assertThat(createCopy()).contains("starts empty");
+  }
+
+  @Test
+  void theCopyKeepsADataSourceInAnotherNamespace() {
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/spec",
+        "{'dataSourceRef': {'kind': 'VolumeSnapshot', 'namespace': 'bank', 'name': 'golden'}}");
+    assertThat(createCopy()).contains("starts with the data of");
+  }
+
+  @Test
+  void theCopyKeepsADataSourceThatItMayNotRead() {
+    api.forbidden.add("volumesnapshots");
+    shop.set(CLAIMS, DATA, "/spec", "{'dataSource': {'kind': 'VolumeSnapshot', 'name': 'golden'}}");
+    assertThat(createCopy()).contains("starts with the data of", "allow get on volumesnapshots");
+  }
+
+  @Test
+  void theCopyIsOfTheVersionThatWasDeleted() {
+    expect(Kind.RETAINING_VOLUME);
+    shop.set(CLAIMS, DATA, "/spec", size("500Gi"));
+    expect(Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.CREATING_CLAIM);
+    assertThat(shop.get(CLAIMS, DATA).toString()).contains("500Gi");
+  }
+}

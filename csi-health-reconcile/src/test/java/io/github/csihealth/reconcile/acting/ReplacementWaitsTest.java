@@ -1,0 +1,440 @@
+package io.github.csihealth.reconcile.acting;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
+import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementEngine;
+import io.github.csihealth.reconcile.ReplacementStep;
+import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.RequestSender;
+import io.github.csihealth.reconcile.fixtures.Shop;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each wait of a replacement has an age and an end. */
+class ReplacementWaitsTest extends ReplacementEngineFixture {
+  private static final String LOG = "log-db-0";
+
+  /** Expects the same wait for ten minutes from now, and then that the replacement is blocked. */
+  private void expectStall(RequestSender sender, Kind wait, String... parts) {
+    Instant since = shop.now;
+    for (int seconds : List.of(0, 599)) {
+      pass(seconds);
+      ReplacementStep step = reconcile(DATA, sender);
+      assertThat(step.kind()).as(step.message()).isEqualTo(wait);
+      assertThat(step.since()).contains(since);
+      assertThat(step.checkAgain().orElseThrow())
+          .isLessThanOrEqualTo(Duration.ofSeconds(600 - seconds));
+    }
+    pass(1);
+    ReplacementStep step = reconcile(DATA, sender);
+    assertThat(step.kind()).as(step.message()).isEqualTo(Kind.BLOCKED);
+    assertThat(step.reason()).isEqualTo(Reason.STALLED);
+    assertThat(step.since()).contains(since);
+    assertThat(step.volumeName()).isEqualTo(volume);
+    assertThat(step.message()).contains("No progress for 10 minutes").contains(parts);
+    pass(3600);
+    assertThat(reconcile(DATA, sender)).isEqualTo(step);
+  }
+
+  private RequestSender rejecting(String method, String path, ApiAnswer response) {
+    return request ->
+        request.method().equals(method) && request.path().endsWith(path)
+            ? response
+            : api.send(request);
+  }
+
+  private void createClaim(String spec) {
+    shop.put(
+        CLAIMS,
+        Shop.json("{'metadata': {'namespace': 'shop', 'name': '%s'}, 'spec': %s}", DATA, spec));
+  }
+
+  private void deleteClaimAndPod() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+    api.settle();
+  }
+
+  /** Does what the guide says for going back to the old volume. */
+  private void reserveOldVolume() {
+    shop.set(VOLUMES, volume, "/spec/claimRef", "{'uid': null}");
+    shop.set(VOLUMES, volume, "/metadata", "{'labels': {}}");
+  }
+
+  private void failOnOneNode(String... claims) {
+    for (String claim : claims) {
+      shop.set(
+          VOLUMES,
+          shop.volumeOf(claim),
+          "/spec/nodeAffinity/required",
+          "{'nodeSelectorTerms': [{'matchExpressions': [{'key': 'kubernetes.io/hostname', 'operator': 'In', 'values': ['n']}]}]}");
+      shop.health(claim, INACCESSIBLE);
+    }
+  }
+
+  @Test
+  void onlyAWaitOfAReplacementThatHasBegunHasAnAge() {
+    decision = decision(Reason.OUTAGE);
+    assertThat(expect(DATA, Kind.WAITING).since()).isEmpty();
+    decision = SAFE;
+    assertThat(expect(DATA, Kind.RETAINING_VOLUME).since()).isEmpty();
+  }
+
+  @Test
+  void aDecisionThatStaysStaleStalls() {
+    expect(Kind.RETAINING_VOLUME);
+    decision = decision(Reason.STALE);
+    expectStall(api, Kind.WAITING, "Because", "remove the annotation csihealth.github.io/claim");
+  }
+
+  @Test
+  void aDeletionThatIsAlwaysRejectedStalls() {
+    expect(Kind.RETAINING_VOLUME);
+    expectStall(rejecting("DELETE", DATA, ShopApi.status(403)), Kind.FAILED, "allow delete");
+  }
+
+  @Test
+  void aDeletionThatAlwaysFailsStalls() {
+    expect(Kind.RETAINING_VOLUME);
+    expectStall(rejecting("DELETE", DATA, ShopApi.status(500)), Kind.FAILED, "status 500");
+  }
+
+  @Test
+  void aReplacementThatCanReadNothingStalls() {
+    expect(Kind.RETAINING_VOLUME);
+    expectStall(request -> ShopApi.status(403), Kind.FAILED, "allow get");
+  }
+
+  @Test
+  void aFinalizerThatStaysStalls() {
+    shop.set(CLAIMS, DATA, "/metadata", "{'finalizers': ['example.com/backup']}");
+    api.claimsEnd = false;
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    pass(300);
+    expect(Kind.EVICTING_POD);
+    expectStall(api, Kind.IN_PROGRESS, "example.com/backup");
+
+    api.claimsEnd = true;
+    expect(Kind.CREATING_CLAIM, Kind.REPLACED);
+  }
+
+  @Test
+  void aPvcThatNobodyCreatesStalls() {
+    engine = ReplacementEngine.on(shop.view);
+    deleteClaimAndPod();
+    expectStall(api, Kind.IN_PROGRESS, "recreatingClaims");
+  }
+
+  @Test
+  void aNewPvcThatStaysPendingStalls() {
+    deleteClaimAndPod();
+    pass(300);
+    createClaim("{}");
+    expect(Kind.REPLACED);
+    expectStall(api, Kind.IN_PROGRESS, "the new PVC is Pending", "awaiting-ready");
+    assertThat(expect(DATA, Kind.BLOCKED).claimUid())
+        .isEqualTo(shop.get(CLAIMS, DATA).at("/metadata/uid").asText());
+
+    shop.pod("db-0", STATEFUL_SET, DATA);
+    expect(Kind.FINISHED);
+  }
+
+  @Test
+  void aNewVolumeThatHasFailedAndMayNotBeReplacedStalls() {
+    replace();
+    oldClaims.add(shop.get(CLAIMS, DATA));
+    decision = decision(Reason.OUTAGE);
+    expectStall(api, Kind.WAITING, "Because");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "2099-01-01T00:00:00Z"})
+  void aRecordWithoutAUsableTimeCountsFromWhenItWasFirstSeen(String time) {
+    decision = decision(Reason.NOT_FAILED);
+    shop.podStatus("db-0", "Running");
+    shop.set(
+        VOLUMES,
+        volume,
+        "/metadata/annotations",
+        "{'csihealth.github.io/awaiting-ready': 'true', 'csihealth.github.io/waiting-since': '%s'}",
+        time);
+    expectStall(api, Kind.IN_PROGRESS, "Ready pod");
+  }
+
+  @Test
+  void theAgeOfAWaitSurvivesARestart() {
+    replace();
+    pass(600);
+    shop.restart();
+    engine = ReplacementEngine.on(shop.view);
+    expect(DATA, Kind.BLOCKED, Reason.STALLED, "Ready pod");
+  }
+
+  @Test
+  void aSmallerNewPvcBlocksUntilItIsExpanded() {
+    shop.set(CLAIMS, DATA, "/spec/resources/requests", "{'storage': '500Gi'}");
+    deleteClaimAndPod();
+    createClaim("{'resources': {'requests': {'storage': '1Gi'}}}");
+    expect(DATA, Kind.BLOCKED, Reason.STALLED, "has 1Gi instead of 500Gi");
+
+    shop.set(CLAIMS, DATA, "/spec/resources/requests", "{'storage': '500Gi'}");
+    expect(Kind.REPLACED);
+  }
+
+  @Test
+  void aNewPvcThatNamesTheOldVolumeBlocks() {
+    deleteClaimAndPod();
+    createClaim("{'volumeName': '%s'}".formatted(volume));
+    expect(DATA, Kind.BLOCKED, Reason.STALLED, "names the old PV");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOldVolumeThatVanishesIsReportedForAnHour(boolean hasNewClaim) {
+    deleteClaimAndPod();
+    if (hasNewClaim) {
+      expect(Kind.CREATING_CLAIM, Kind.REPLACED);
+    }
+    shop.remove(VOLUMES, volume);
+    pass(3600);
+    ReplacementStep step = expect(DATA, Kind.BLOCKED);
+    assertThat(step.message()).contains(volume + " was deleted");
+    assertThat(step.message().contains("create the PVC again")).isNotEqualTo(hasNewClaim);
+    pass(1);
+    assertThat(reconcile(DATA, request -> null).kind())
+        .as("without a request")
+        .isEqualTo(Kind.WAITING);
+  }
+
+  @Test
+  void anOldVolumeThatHasVanishedDoesNotHoldUpTheNextReplacement() {
+    replace();
+    shop.remove(VOLUMES, volume);
+    oldClaims.add(shop.get(CLAIMS, DATA));
+    expect(Kind.RETAINING_VOLUME);
+  }
+
+  @Test
+  void anOldVolumeMayBeDeletedOnceItsReplacementIsOver() {
+    replace();
+    shop.pod("db-0", STATEFUL_SET, DATA);
+    expect(Kind.FINISHED);
+    shop.remove(VOLUMES, volume);
+    expect(Kind.WAITING);
+  }
+
+  @Test
+  void evictionsEndIfEachPodHasASuccessorWithANode() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    for (int i = 0; i < 3; i++) {
+      expect(Kind.EVICTING_POD);
+      shop.pod("next-" + i, STATEFUL_SET, DATA);
+    }
+    expect(DATA, Kind.BLOCKED, Reason.STALLED, "nodeName");
+
+    shop.remove(PODS, "next-2");
+    expect(Kind.CREATING_CLAIM);
+  }
+
+  @Test
+  void allPodsOfASharedVolumeAreEvicted() {
+    IntStream.range(0, 9).forEach(i -> shop.pod("web-" + i, STATEFUL_SET, DATA));
+    run(DATA, api, 12);
+    expect(Kind.CREATING_CLAIM);
+  }
+
+  @Test
+  void noThirdReplacementBeginsUntilAPersonActs() {
+    for (int i = 0; i < 2; i++) {
+      replace();
+      shop.pod("db-0", STATEFUL_SET, DATA);
+      shop.podStatus("db-0", "Running");
+      oldClaims.add(shop.get(CLAIMS, DATA));
+    }
+    api.writes.clear();
+    expect(DATA, Kind.BLOCKED, Reason.STALLED, "replaced 2 times without a Ready pod");
+    assertThat(api.writes).isEmpty();
+
+    shop.set(VOLUMES, volume, "/metadata", "{'annotations': {}}");
+    expect(Kind.RETAINING_VOLUME);
+  }
+
+  @Test
+  void theSecondReplacementOfAPvcHasItsOwnDeadline() {
+    replace();
+    pass(3600);
+    shop.pod("db-0", STATEFUL_SET, DATA);
+    shop.podStatus("db-0", "Running");
+    oldClaims.add(shop.get(CLAIMS, DATA));
+    replace();
+    expect(Kind.IN_PROGRESS);
+    shop.pod("db-0", STATEFUL_SET, DATA);
+    expect(Kind.FINISHED, Kind.FINISHED, Kind.WAITING);
+  }
+
+  @Test
+  void theFailedVolumesOfAPodGoWithOneEviction() {
+    failOnOneNode(DATA, LOG);
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    expect(DATA, Kind.IN_PROGRESS, Reason.SAFE, "replacement of PVC " + LOG);
+    expect(LOG, Kind.RETAINING_VOLUME);
+    expect(Kind.IN_PROGRESS);
+    expect(LOG, Kind.DELETING_CLAIM);
+    expect(Kind.EVICTING_POD, Kind.CREATING_CLAIM);
+    expect(LOG, Kind.CREATING_CLAIM);
+  }
+
+  @Test
+  void anEvictionWaitsForAVolumeOfThePodWhoseReplacementHasBegun() {
+    expect(LOG, Kind.RETAINING_VOLUME);
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.IN_PROGRESS);
+  }
+
+  @Test
+  void anEvictionWaitsAtMostTenMinutesForAnotherVolumeOfThePod() {
+    failOnOneNode(DATA, LOG);
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    pass(599);
+    expect(Kind.IN_PROGRESS);
+    pass(1);
+    expect(Kind.EVICTING_POD);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"healthy", "not local", "ephemeral", "shared"})
+  void anEvictionDoesNotWaitForAVolumeThatIsNotToGoWithIt(String what) {
+    failOnOneNode(DATA, LOG);
+    switch (what) {
+      case "healthy" -> shop.health(LOG);
+      case "not local" -> shop.set(VOLUMES, shop.volumeOf(LOG), "/spec", "{'nodeAffinity': null}");
+      case "ephemeral" ->
+          shop.set(CLAIMS, LOG, "/metadata", "{'ownerReferences': [%s]}", Shop.owner("v1", "Pod"));
+      default -> shop.pod("reader", STATEFUL_SET, LOG);
+    }
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+  }
+
+  @Test
+  void anotherVolumeOfThePodMustStillBeRetainedAtTheEviction() {
+    expect(LOG, Kind.RETAINING_VOLUME);
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    expect(LOG, Kind.DELETING_CLAIM);
+    shop.set(VOLUMES, shop.volumeOf(LOG), "/spec", "{'persistentVolumeReclaimPolicy': 'Delete'}");
+    expect(DATA, Kind.BLOCKED, Reason.NOT_REVERSIBLE, LOG);
+  }
+
+  @Test
+  void aDeletionByAPersonIsNotFinishedBecauseItsReplacementHadBegun() {
+    expect(LOG, Kind.RETAINING_VOLUME);
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.terminate(CLAIMS, LOG);
+    expect(DATA, Kind.BLOCKED, Reason.NOT_REVERSIBLE, LOG);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"600, 3600, 30", "0, 3600, 5", "12, 3600, 12", "600, 0, 5", "600, 20, 20"})
+  void retainMustLastBeforeTheDeletion(int settleSeconds, int failureSeconds, int seconds) {
+    shop.settleTime = Duration.ofSeconds(settleSeconds);
+    shop.restart();
+    engine = ReplacementEngine.on(shop.view);
+    shop.health(DATA, INACCESSIBLE);
+    pass(failureSeconds);
+    assertThat(expect(DATA, Kind.RETAINING_VOLUME).checkAgain()).contains(Duration.ofSeconds(1));
+    pass(seconds - 1);
+    assertThat(expect(DATA, Kind.IN_PROGRESS).checkAgain()).contains(Duration.ofSeconds(1));
+    pass(1);
+    expect(Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void retainMustLastAgainAfterItWasUndone(boolean isWatchCurrent) {
+    expect(Kind.RETAINING_VOLUME);
+    pass(3);
+    setPolicy("Delete");
+    expect(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
+    pass(60);
+    shop.isWatching = isWatchCurrent;
+    setPolicy("Retain");
+    expect(DATA, Kind.IN_PROGRESS, Reason.SAFE, "stays Retain");
+    shop.view.observe(VOLUMES, shop.get(VOLUMES, volume), shop.now);
+    pass(29);
+    expect(Kind.IN_PROGRESS);
+    pass(1);
+    expect(Kind.DELETING_CLAIM);
+  }
+
+  @Test
+  void noPodIsEvictedWhileAnotherControllerKeepsUndoingRetain() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    for (int i = 0; i < 29; i++) {
+      pass(10);
+      setPolicy("Delete");
+      expect(Kind.RETAINING_VOLUME);
+      pass(10);
+      expect(Kind.IN_PROGRESS);
+    }
+    pass(20);
+    setPolicy("Delete");
+    expect(DATA, Kind.BLOCKED, Reason.STALLED, "changed back");
+    pass(30);
+    expect(Kind.EVICTING_POD);
+  }
+
+  @Test
+  void aRecordFromAClockThatIsFarAheadDoesNotHoldUpTheDeletion() {
+    expect(Kind.RETAINING_VOLUME);
+    pass(-3600);
+    expect(Kind.DELETING_CLAIM);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          403 | {'message': 'unable to create new content in namespace shop because it is being terminated'} | FINISHED
+          404 | {'details': {'kind': 'namespaces'}} | FINISHED
+          403 | {'message': 'exceeded quota'} | FAILED
+          """)
+  void aReplacementEndsWithItsNamespace(int status, String body, Kind kind) {
+    deleteClaimAndPod();
+    var response = new ApiAnswer(status, Map.of(), Shop.json(body).toString());
+    assertThat(reconcile(DATA, rejecting("POST", "claims", response)).kind()).isEqualTo(kind);
+    assertThat(metadata().path("annotations").has("csihealth.github.io/claim"))
+        .isEqualTo(kind == Kind.FAILED);
+  }
+
+  @Test
+  void goingBackWhileThePvcIsTerminatingLeavesNoLabel() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    reserveOldVolume();
+    expect(DATA, Kind.IN_PROGRESS, Reason.SAFE, "reserved again");
+    shop.remove(PODS, "db-0");
+    expect(Kind.CREATING_CLAIM, Kind.ABANDONED, Kind.WAITING);
+    assertThat(metadata().path("labels")).isEmpty();
+  }
+
+  @Test
+  void goingBackWhileNoPodIsReadyLeavesNoLabel() {
+    replace();
+    reserveOldVolume();
+    shop.pod("db-0", STATEFUL_SET, DATA);
+    expect(Kind.FINISHED);
+    assertThat(metadata().path("labels")).isEmpty();
+  }
+}
