@@ -2,6 +2,7 @@ package io.github.csihealth.reconcile.internal.replace;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Streams;
+import io.github.csihealth.reconcile.internal.objects.Quantities;
 import io.github.csihealth.reconcile.internal.safety.Owner;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.github.csihealth.reconcile.internal.replace;
+package io.github.csihealth.reconcile.internal.objects;
 
 import java.math.BigDecimal;
 import java.util.Optional;
@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Compares Kubernetes quantities, such as {@code 500Gi}, {@code 1.5T} and {@code 1e9}. */
-final class Quantities {
+public final class Quantities {
   private static final Pattern QUANTITY =
       Pattern.compile(
           "(?<number>\\+?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d{1,3})?)((?<binary>[KMGTPE])i|(?<decimal>[mkMGTPE]))?");
@@ -14,7 +14,7 @@ final class Quantities {
   private Quantities() {}
 
   /** Returns false if one of them is not a quantity. */
-  static boolean isLess(String first, String second) {
+  public static boolean isLess(String first, String second) {
     Optional<BigDecimal> left = parse(first);
     Optional<BigDecimal> right = parse(second);
     return left.isPresent() && right.isPresent() && left.get().compareTo(right.get()) < 0;
