@@ -149,7 +149,8 @@ public final class FakeCluster implements AutoCloseable {
 
   /**
    * Enables the StatefulSet controller, which creates and deletes pods to match the replica count,
-   * and creates their PVCs. It handles all replicas at once, without waiting for readiness.
+   * and creates their PVCs. It handles all replicas at once, unless a StatefulSet sets {@code
+   * podManagementPolicy: OrderedReady}: then it creates a pod only while those before it are Ready.
    */
   public FakeCluster runStatefulSets() {
     return enable("sets", new FakeStatefulSets(server)::sync);

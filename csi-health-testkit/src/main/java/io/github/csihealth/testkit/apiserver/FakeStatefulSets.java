@@ -27,13 +27,31 @@ record FakeStatefulSets(InMemoryApiServer server) {
           server.delete(PODS, Json.metadata(pod, "namespace"), Json.metadata(pod, "name"));
         }
       }
-      wanted.forEach(name -> createReplica(set, name));
+      boolean isOrdered = set.at("/spec/podManagementPolicy").asText().equals("OrderedReady");
+      for (String name : wanted) {
+        createReplica(set, name);
+        if (isOrdered && !isReady(Json.metadata(set, "namespace"), name)) {
+          break;
+        }
+      }
     }
+  }
+
+  private boolean isReady(String namespace, String name) {
+    JsonNode pod = Json.parse(server.get(PODS, namespace, name).orElseThrow());
+    for (JsonNode condition : pod.at("/status/conditions")) {
+      if (condition.path("type").asText().equals("Ready")) {
+        return condition.path("status").asText().equals("True")
+            && !pod.path("metadata").has("deletionTimestamp");
+      }
+    }
+    return false;
   }
 
   private void createReplica(ObjectNode set, String name) {
     String namespace = Json.metadata(set, "namespace");
     ObjectNode pod = instance(set.at("/spec/template"), "Pod", namespace, name);
+    pod.withObject("/metadata/labels").put("statefulset.kubernetes.io/pod-name", name);
     pod.withArray("/metadata/ownerReferences")
         .addObject()
         .put("apiVersion", "apps/v1")

@@ -19,6 +19,7 @@ public final class ControlPlane {
   private final KubeApiServer server = new KubeApiServer();
   private final Rest rest;
   private final Set<String> notReady = new HashSet<>();
+  private boolean isProvisioning = true;
 
   public ControlPlane() throws Exception {
     rest = server.startWithControllers();
@@ -75,6 +76,11 @@ public final class ControlPlane {
     }
   }
 
+  /** Sets whether new PVCs get a volume, as they do by default. */
+  public void setProvisioning(boolean isProvisioning) {
+    this.isProvisioning = isProvisioning;
+  }
+
   /**
    * Runs the cluster until the condition holds. Writes that conflict are repeated in the next
    * round.
@@ -88,7 +94,7 @@ public final class ControlPlane {
   }
 
   private void provision(JsonNode claim) {
-    if (!claim.path("spec").has("volumeName") && !hasReservedVolume(claim)) {
+    if (isProvisioning && !claim.path("spec").has("volumeName") && !hasReservedVolume(claim)) {
       rest.post(
           "/api/v1/persistentvolumes",
           """

@@ -125,6 +125,26 @@ class FakeClusterTest {
   }
 
   @Test
+  void anOrderedStatefulSetCreatesNoPodAfterAnUnreadyOne(FakeCluster cluster) {
+    String status = "{\"status\": {\"conditions\": [{\"type\": \"Ready\", \"status\": \"%s\"}]}}";
+    server.create(
+        """
+        {"kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "web"},
+         "spec": {"replicas": 1, "podManagementPolicy": "OrderedReady"}}
+        """);
+    cluster.sync();
+    server.patchStatus("pods", "shop", "web-0", status.formatted("False"));
+    server.patch("statefulsets", "shop", "web", "{\"spec\": {\"replicas\": 2}}");
+    cluster.sync();
+    assertThat(server.get("pods", "shop", "web-1")).isEmpty();
+
+    server.patchStatus("pods", "shop", "web-0", status.formatted("True"));
+    cluster.sync();
+    assertThat(server.get("pods", "shop", "web-1").orElseThrow())
+        .contains("\"statefulset.kubernetes.io/pod-name\":\"web-1\"");
+  }
+
+  @Test
   void theHeartbeatFollowsTheMonitor(FakeCluster cluster, ManualClock clock) {
     FakeMonitor monitor =
         cluster.monitor().report("shop", "data-db-0", INACCESSIBLE, "DiskFailure");

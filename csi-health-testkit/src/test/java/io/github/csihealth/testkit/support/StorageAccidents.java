@@ -26,11 +26,12 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A random history of accidents, through which a controller must replace volumes without destroying
- * one. The controller runs the pods db-0 to db-2 in the namespace shop. One driver serves their
- * array, or the disks of their nodes, and a second array.
+ * one, and keep the {@link ReplacementLaws}. The controller runs the pods db-0 to db-2 in the
+ * namespace shop. One driver serves their array, or the disks of their nodes, and a second array.
  */
 public final class StorageAccidents implements AutoCloseable {
   private static final String CLAIMS = "persistentvolumeclaims";
@@ -67,7 +68,9 @@ public final class StorageAccidents implements AutoCloseable {
 
   private final FakeCluster cluster = FakeCluster.on(server).runStatefulSets().readyNewPods();
   private final FakeMonitor monitor = cluster.monitor();
+  private final ReplacementLaws laws = new ReplacementLaws(server);
   private final Random random;
+  private final List<Hindrance> hindrances;
   private final boolean isLocal;
   private final List<String> story = new ArrayList<>();
   private final AtomicInteger requestsUntilCrash = new AtomicInteger(Integer.MAX_VALUE);
@@ -78,6 +81,10 @@ public final class StorageAccidents implements AutoCloseable {
     random = new Random(seed * 0x9E3779B97F4A7C15L);
     isLocal = seed % 2 == 0;
     isReckless = seed % 4 >= 2;
+    hindrances =
+        Stream.of(Hindrance.values())
+            .filter(each -> (each.ordinal() + seed + seed / 4) % 2 == 0)
+            .toList();
     story.add("local %s, reckless %s".formatted(isLocal, isReckless));
     if (isLocal) {
       cluster.bindNewClaimsToLocalVolumes();
@@ -93,7 +100,7 @@ public final class StorageAccidents implements AutoCloseable {
     return IntStream.range(0, Integer.getInteger("csihealth.tries", 100) / 25);
   }
 
-  /** Plays each accident once, in a random order. */
+  /** Plays each accident once, in a random order, and then half of the hindrances. */
   public void play(Starter instances) {
     starter = instances;
     restart();
@@ -110,6 +117,10 @@ public final class StorageAccidents implements AutoCloseable {
         case HUMAN_DELETES_A_PVC -> deleteByMistake(pod);
       }
     }
+    hindrances.forEach(this::hinderAReplacement);
+    assertThat(isReckless || laws.reportedStandstills() > 0)
+        .as("a standstill in %s", story)
+        .isTrue();
     assertThat(server.requests())
         .as("forced or direct deletions after %s", story)
         .noneMatch(request -> request.verb().equals("delete") && !request.resource().equals(CLAIMS))
@@ -202,6 +213,40 @@ public final class StorageAccidents implements AutoCloseable {
     awaitReplacement(pod, claims);
   }
 
+  private void hinderAReplacement(Hindrance hindrance) {
+    String pod = PODS.get(random.nextInt(PODS.size()));
+    story.add(hindrance + " at " + pod);
+    awaitReplacement(pod, List.of());
+    List<Claim> claims = claimsOf(pod);
+    if (claims.isEmpty() || isTerminating(claims.get(0))) {
+      return; // A reckless controller is at it already.
+    }
+    Claim claim = claims.get(0);
+    var scene = new Hindrance.Scene(server, monitor, pod, claim);
+    crashDuringTheNextReplacement();
+    hindrance.begin(scene);
+    monitor.report("shop", claim.name(), INACCESSIBLE, "DiskFailure");
+    for (int i = 0; i < hindrance.rounds(); i++) {
+      cluster.sync();
+      hindrance.beforeEachRound(scene);
+      rounds(1);
+    }
+    if (!isReckless) {
+      hindrance.assertContained(scene);
+    }
+    if (hindrance.canEnd()) {
+      hindrance.end(scene);
+      awaitReplacement(pod, List.of(claim));
+    }
+  }
+
+  private boolean isTerminating(Claim claim) {
+    return server
+        .get(CLAIMS, "shop", claim.name())
+        .filter(json -> !json.contains("deletionTimestamp"))
+        .isEmpty();
+  }
+
   /** None unless the pod runs. */
   private List<Claim> claimsOf(String pod) {
     return server.get("pods", "shop", pod).map(Pod::parse).filter(Pod::isRunning).stream()
@@ -243,6 +288,7 @@ public final class StorageAccidents implements AutoCloseable {
         restart();
       }
       assertThat(cluster).as("after %s", story).hasDestroyedNoVolume();
+      laws.check(clock.instant(), story);
     }
   }
 
