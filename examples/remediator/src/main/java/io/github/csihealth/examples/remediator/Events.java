@@ -49,7 +49,8 @@ record Events(KubernetesClient client, boolean isDryRun) {
     if (step.kind() == Kind.FAILED) {
       LOG.warn("{}/{}: {}", namespace, claim, step.message());
     } else if (step.kind() == Kind.BLOCKED) {
-      publish(namespace, claim, step.claimUid(), "EvictionBlocked", step.message());
+      String reason = step.reason() == Reason.STALLED ? "ReplacementBlocked" : "EvictionBlocked";
+      publish(namespace, claim, step.claimUid(), reason, step.message());
     } else if (step.kind() == Kind.WAITING && isWorthAnEvent(step)) {
       publish(namespace, claim, step.claimUid(), "NotReplacingVolume", step.message() + hint(step));
     }
@@ -96,9 +97,15 @@ record Events(KubernetesClient client, boolean isDryRun) {
       client.resource(event).create();
       LOG.info("{}/{} {}: {}", namespace, claim, reason, message);
     } catch (KubernetesClientException e) {
-      if (e.getCode() != 409) { // It exists.
+      if (isNamespaceDeleted(e)) {
+        LOG.info("{}/{} {}, in a deleted namespace: {}", namespace, claim, reason, message);
+      } else if (e.getCode() != 409) { // It exists.
         throw e;
       }
     }
+  }
+
+  private static boolean isNamespaceDeleted(KubernetesClientException e) {
+    return e.getCode() == 404 || String.valueOf(e.getMessage()).contains("is being terminated");
   }
 }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +34,9 @@ import org.slf4j.LoggerFactory;
  * Gives a PVC a new, empty volume if it stays inaccessible and has opted in by an annotation. The
  * {@link VolumeReplacer} takes the steps, and keeps the old volume.
  */
-@ControllerConfiguration(generationAwareEventProcessing = false) // Health is in the status.
+@ControllerConfiguration(
+    generationAwareEventProcessing = false, // Health is in the status.
+    triggerReconcilerOnAllEvents = true) // The loss of an old PV is reported.
 final class Remediator implements Reconciler<PersistentVolume> {
 
   /**
@@ -106,11 +109,16 @@ final class Remediator implements Reconciler<PersistentVolume> {
   @Override
   public UpdateControl<PersistentVolume> reconcile(
       PersistentVolume volume, Context<PersistentVolume> context) {
-    Duration delay = pause;
+    Duration delay = reconcile(volume);
+    UpdateControl<PersistentVolume> control = UpdateControl.noUpdate();
+    return context.isPrimaryResourceDeleted() ? control : control.rescheduleAfter(delay);
+  }
+
+  /** Takes the next step for this PV, and returns the delay until the one after it. */
+  Duration reconcile(PersistentVolume volume) {
     try {
       if (hasOptedIn(volume)) {
-        ObjectReference claim = volume.getSpec().getClaimRef();
-        delay = takeStep(claim.getNamespace(), claim.getName()).checkAgain().orElse(pause);
+        return Comparators.min(takeStep(volume).checkAgain().orElse(pause), pause);
       }
     } catch (KubernetesClientException e) {
       LOG.warn(
@@ -118,8 +126,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
           volume.getMetadata().getName(),
           Throwables.getRootCause(e).toString());
     }
-    return UpdateControl.<PersistentVolume>noUpdate()
-        .rescheduleAfter(Comparators.min(delay, pause));
+    return pause;
   }
 
   /**
@@ -143,16 +150,23 @@ final class Remediator implements Reconciler<PersistentVolume> {
             .isPresent();
   }
 
-  private ReplacementStep takeStep(String namespace, String name) {
+  /** A PVC can have several old PVs. The steps for the others depend on their own opt-in. */
+  private ReplacementStep takeStep(PersistentVolume volume) {
+    String namespace = volume.getSpec().getClaimRef().getNamespace();
+    String name = volume.getSpec().getClaimRef().getName();
+    Predicate<ReplacementStep> isOwn =
+        step -> List.of("", volume.getMetadata().getName()).contains(step.volumeName());
     var noClaim = new Decision(Decision.Reason.NO_CLAIM, "The PVC is gone", Optional.empty());
     ReplacementStep step =
         replacer
-            .beforeEachStep(next -> events.announce(namespace, name, next))
+            .beforeEachStep(next -> isOwn.test(next) && events.announce(namespace, name, next))
             .reconcile(
                 namespace,
                 name,
                 () -> health.claim(namespace, name).map(preflight).orElse(noClaim));
-    events.explain(namespace, name, step);
+    if (isOwn.test(step)) {
+      events.explain(namespace, name, step);
+    }
     return step;
   }
 }

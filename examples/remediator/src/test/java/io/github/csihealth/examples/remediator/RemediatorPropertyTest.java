@@ -51,7 +51,7 @@ class RemediatorPropertyTest {
       @Override
       public void reconcile() {
         for (String volume : accidents.server.list("persistentvolumes")) {
-          remediator.reconcile(client.getKubernetesSerialization().unmarshal(volume), null);
+          remediator.reconcile(client.getKubernetesSerialization().unmarshal(volume));
         }
       }
 

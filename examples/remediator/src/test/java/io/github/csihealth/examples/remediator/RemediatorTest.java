@@ -52,8 +52,7 @@ class RemediatorTest {
   }
 
   private void startRemediator(String... flags) {
-    operator =
-        RunningRemediator.start(RunningRemediator.clientOf(server), Duration.ofMillis(20), flags);
+    operator = RunningRemediator.start(server, Duration.ofMillis(20), flags);
   }
 
   @AfterEach
@@ -254,6 +253,42 @@ class RemediatorTest {
     startRemediator(false);
     awaitLooks(5);
     assertThat(isMarked(claim.getSpec().getVolumeName())).isTrue();
+  }
+
+  @Test
+  void aRepeatedReplacementOfAnotherOperatorIsLeftToIt() throws Exception {
+    database.start("db-0", Map.of());
+    annotateVolume(database.claim("db-0"), Map.of(Remediator.CLAIM, "{}"));
+    server.create(
+        """
+        {"kind": "PersistentVolume", "metadata": {"name": "earlier", "annotations": {"csihealth.github.io/awaiting-ready": "true"}},
+         "spec": {"accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"}, "csi": {"driver": "disk", "volumeHandle": "earlier"},
+           "claimRef": {"namespace": "shop", "name": "data-db-0", "uid": "earlier"}}}
+        """);
+    server.delete("persistentvolumeclaims", "shop", "data-db-0");
+    database.start("db-1", Map.of(Remediator.REPLACE_AFTER, "soon"));
+    startRemediator(false);
+    awaitLooks(5);
+    assertThat(database.events()).containsExactly("InvalidAnnotation");
+    assertThat(database.isRunning("db-0")).isTrue();
+  }
+
+  @Test
+  void aStalledReplacementAndTheLossOfItsVolumeAreEvents() throws Exception {
+    database.start("db-0", CONSENT);
+    var claim = database.claim("db-0");
+    annotateVolume(
+        claim,
+        Map.of(
+            "csihealth.github.io/awaiting-ready",
+            "true",
+            "csihealth.github.io/waiting-since",
+            Instant.now().minus(HOUR).toString()));
+    startRemediator(false);
+    database.await(() -> database.hasEvent("No progress for 10 minutes"));
+    server.delete("persistentvolumes", "", claim.getSpec().getVolumeName());
+    database.await(() -> database.hasEvent("was deleted during its replacement"));
+    assertThat(database.events()).containsExactly("ReplacementBlocked", "ReplacementBlocked");
   }
 
   @Test

@@ -170,7 +170,7 @@ class StaleHealthTest {
   }
 
   private void start(String flags, Duration pause) {
-    operator = RunningRemediator.start(RunningRemediator.clientOf(server), pause, flags.split(" "));
+    operator = RunningRemediator.start(server, pause, flags.split(" "));
   }
 
   private void expectBlocked(String message) throws InterruptedException {

@@ -129,7 +129,8 @@ class UserStoriesTest {
 
       localDriver.setHealth(database.volumeHandle("db-0"), entry(INACCESSIBLE, "DiskFailure", ""));
       healthMonitorPolls(localDriver, NOW.minus(Duration.ofMinutes(6)));
-      var remediator = RunningRemediator.start(client(), Duration.ofMillis(20), "--act");
+      var remediator =
+          RunningRemediator.start(cluster, Duration.ofMillis(20), "--act", "--settle-time=0s");
       database.await(() -> database.events().contains("VolumeReplaced"));
       remediator.stop();
 
