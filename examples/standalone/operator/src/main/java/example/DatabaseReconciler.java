@@ -2,6 +2,7 @@ package example;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.runtime.Fabric8;
@@ -88,10 +89,23 @@ public class DatabaseReconciler implements Reconciler<Database> {
 
   private void report(Database database, ReplacementStep step) {
     if (step.kind() == ReplacementStep.Kind.RETAINING_VOLUME) {
-      client.resource(Manifests.warning(database, "ReplacingVolume", step.message())).create();
+      warn(database, "ReplacingVolume", step.message());
+    } else if (step.kind() == ReplacementStep.Kind.BLOCKED) {
+      warn(database, "ReplacementBlocked", step.message());
     }
     if (step.reason() != Decision.Reason.NOT_FAILED) {
       LOG.log(System.Logger.Level.INFO, database.getMetadata().getName() + ": " + step.message());
+    }
+  }
+
+  /** Emits an Event, unless the database has one with this message already. */
+  private void warn(Database database, String reason, String message) {
+    try {
+      client.resource(Manifests.warning(database, reason, message)).create();
+    } catch (KubernetesClientException e) {
+      if (e.getCode() != 409) {
+        throw e;
+      }
     }
   }
 }

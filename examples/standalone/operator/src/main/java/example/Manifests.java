@@ -11,7 +11,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.UUID;
+import java.util.Objects;
 
 /** Builds the Kubernetes objects of a database. The pod has the same name as the database. */
 final class Manifests {
@@ -59,7 +59,7 @@ final class Manifests {
     return new EventBuilder()
         .withNewMetadata()
         .withNamespace(of.getNamespace())
-        .withName(of.getName() + "." + UUID.randomUUID())
+        .withName("%s.%x".formatted(of.getName(), Objects.hash(of.getUid(), message)))
         .endMetadata()
         .withNewInvolvedObject()
         .withApiVersion(database.getApiVersion())
