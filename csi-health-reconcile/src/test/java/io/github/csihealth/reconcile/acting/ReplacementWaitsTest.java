@@ -97,7 +97,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   void aDecisionThatStaysStaleStalls() {
     expect(Kind.RETAINING_VOLUME);
     decision = decision(Reason.STALE);
-    expectStall(api, Kind.WAITING, "Because", "remove the annotation csihealth.github.io/claim");
+    expectStall(api, Kind.WAITING, "Because");
   }
 
   @Test
@@ -157,7 +157,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
     replace();
     oldClaims.add(shop.get(CLAIMS, DATA));
     decision = decision(Reason.OUTAGE);
-    expectStall(api, Kind.WAITING, "Because");
+    expectStall(api, Kind.WAITING, "No pod is Ready on the new volume", "Because");
   }
 
   @ParameterizedTest
@@ -217,6 +217,38 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
     assertThat(reconcile(DATA, request -> null).kind())
         .as("without a request")
         .isEqualTo(Kind.WAITING);
+  }
+
+  @Test
+  void aPodWhoseVolumeVanishesIsLeftForARescue() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.remove(VOLUMES, volume);
+    expect(DATA, Kind.BLOCKED, Reason.STALLED, "and then delete that pod");
+  }
+
+  @Test
+  void anAbandonedReplacementNamesTheReclaimPolicyThatIsLeft() {
+    expect(Kind.RETAINING_VOLUME);
+    setPolicy("Delete");
+    decision = decision(Reason.NOT_FAILED);
+    expect(DATA, Kind.ABANDONED, Reason.NOT_FAILED, "Its reclaim policy is Delete");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"failed, WAITING", "healthy, RETAINING_VOLUME", "not local, RETAINING_VOLUME"})
+  void aFailedLocalVolumeThatCannotGoKeepsTheOthersOfItsPod(String log, Kind kind) {
+    failOnOneNode(DATA, LOG);
+    shop.set(
+        CLAIMS,
+        LOG,
+        "/metadata",
+        "{'finalizers': ['snapshot.storage.kubernetes.io/pvc-as-source-protection']}");
+    if (log.equals("healthy")) {
+      shop.health(LOG);
+    } else if (log.equals("not local")) {
+      shop.set(VOLUMES, shop.volumeOf(LOG), "/spec", "{'nodeAffinity': null}");
+    }
+    assertThat(expect(DATA, kind).message().contains(LOG)).isEqualTo(kind == Kind.WAITING);
   }
 
   @Test
@@ -389,7 +421,9 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
     }
     pass(20);
     setPolicy("Delete");
-    expect(DATA, Kind.BLOCKED, Reason.STALLED, "changed back");
+    assertThat(expect(DATA, Kind.BLOCKED).message())
+        .contains("changed back", "Stop whatever does that")
+        .doesNotContain("remove the annotation");
     pass(30);
     expect(Kind.EVICTING_POD);
   }

@@ -42,9 +42,7 @@ record Deadline(StepContext context, OldVolume volume) {
       return withAge(step, Optional.of(delay));
     }
     String message =
-        "No progress for %d minutes. %s. To give up, remove the annotation %s from PV %s"
-            .formatted(
-                PATIENCE.toMinutes(), step.message(), volume.recordAnnotation(), volume.name());
+        "No progress for %d minutes. %s".formatted(PATIENCE.toMinutes(), step.message());
     ReplacementStep blocked = Steps.about(step.claimUid(), stalled(message, volume));
     return withAge(blocked, blocked.checkAgain());
   }

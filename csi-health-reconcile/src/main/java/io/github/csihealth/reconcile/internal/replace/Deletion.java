@@ -171,6 +171,7 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
   private Optional<Decision> obstacle(ClaimPods pods, OptionalReads reads) {
     return new Obstacles(context, claim, volume, pods, reads)
         .find()
+        .or(() -> new OtherClaims(context.api(), pods).objectionToPinning(context, reads))
         .or(() -> new Release(context, claim, volume).objectionToEvictions(pods));
   }
 

@@ -67,11 +67,6 @@ public record OldVolume(JsonNode json) {
     return annotations().has(CLAIM);
   }
 
-  /** The annotation without which the replacement is over. */
-  String recordAnnotation() {
-    return isInProgress() ? CLAIM : AWAITING_READY;
-  }
-
   boolean exists() {
     return !json.isMissingNode();
   }
@@ -122,14 +117,17 @@ public record OldVolume(JsonNode json) {
 
   /** Whether it outlives its PVC. */
   boolean isKept() {
-    return json.at("/spec/persistentVolumeReclaimPolicy").asText().equals("Retain")
-        && !isTerminating();
+    return reclaimPolicy().equals("Retain") && !isTerminating();
+  }
+
+  String reclaimPolicy() {
+    return json.at("/spec/persistentVolumeReclaimPolicy").asText();
   }
 
   Optional<Decision> objectionUnlessKept() {
     String message =
         isTerminating()
-            ? "PV %s is being deleted, so it cannot be kept. Replace the PVC by hand"
+            ? "PV %s is being deleted, so it cannot be kept. To keep its data, set it to Retain. Then replace the PVC by hand"
             : "The reclaim policy of PV %s was changed back. Stop whatever does that, and set it to Retain to proceed";
     return Decisions.unless(
         isKept(), Decisions.of(Reason.NOT_REVERSIBLE, message.formatted(name())));

@@ -4,6 +4,7 @@ import static io.github.csihealth.reconcile.internal.objects.ObjectFields.isTerm
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.internal.replace.OldVolume.Stage;
@@ -48,6 +49,39 @@ record OtherClaims(ClusterRequests api, ClaimPods pods) {
     return Optional.empty();
   }
 
+  /**
+   * Objects if one is inaccessible and local, and cannot be replaced. It would pin the next pod to
+   * the broken node.
+   */
+  Optional<Decision> objectionToPinning(StepContext context, OptionalReads reads) {
+    for (String name : pods.otherClaims()) {
+      JsonNode other = api.claim(name);
+      if (other.isMissingNode()
+          || isTerminating(other)
+          || !Claim.fromTree(other).health().has(VolumeHealthStatusType.INACCESSIBLE)) {
+        continue;
+      }
+      StepContext ofOther = context.about(name);
+      Optional<Decision> obstacle =
+          volumeOf(other)
+              .filter(OtherClaims::isPinned)
+              .flatMap(
+                  volume -> new Obstacles(ofOther, other, volume, ofOther.pods(), reads).find());
+      if (obstacle.isPresent()) {
+        return Optional.of(
+            Decisions.of(
+                Reason.CANNOT_FINISH,
+                "PVC %s of the same pod has failed too, and cannot be replaced. %s"
+                    .formatted(name, obstacle.get().message())));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isPinned(OldVolume volume) {
+    return FailureDomains.pinnedNode(volume.json()).isPresent();
+  }
+
   private boolean isToBeReplaced(JsonNode other, JsonNode failed) {
     if (isTerminating(other) || ClaimFields.isEphemeral(other)) {
       return false;
@@ -56,8 +90,7 @@ record OtherClaims(ClusterRequests api, ClaimPods pods) {
     if (volume == null) {
       return false;
     }
-    boolean isPinned = FailureDomains.pinnedNode(volume.json()).isPresent();
-    return volume.isInProgress() || (isPinned && shareAStatus(other, failed));
+    return volume.isInProgress() || (isPinned(volume) && shareAStatus(other, failed));
   }
 
   private static boolean shareAStatus(JsonNode first, JsonNode second) {

@@ -50,7 +50,7 @@ record Release(StepContext context, JsonNode claim, OldVolume volume) {
 
   private ReplacementStep retainAgain() {
     String message =
-        "The reclaim policy of PV %s was changed back, and is set to Retain again"
+        "The reclaim policy of PV %s was changed back, and is set to Retain again. Stop whatever does that, or the volume is destroyed when its pod ends"
             .formatted(volume.name());
     return context.take(
         Steps.retainedAgain(message, volume), () -> context.api().update(volume.retained()));

@@ -79,6 +79,8 @@ public record Replacement(StepContext context) {
             .formatted(volume.name());
     if (claim.isMissingNode()) {
       message += ", and create the PVC again";
+    } else if (volume.belongsTo(claim) && isTerminating(claim)) {
+      message += ", rescue what the PVC's pod can still read, and then delete that pod";
     }
     return new Deadline(context, volume).limit(Steps.about(claim, stalled(message, volume)));
   }

@@ -22,6 +22,11 @@ public record StepContext(
   public record Options(
       boolean recreatesClaims, boolean isOneAtATime, Predicate<ReplacementStep> approval) {}
 
+  /** For questions about another PVC of the namespace. No step may be taken with it. */
+  StepContext about(String otherClaim) {
+    return new StepContext(otherClaim, decider, options, api, view, now);
+  }
+
   /** Reads the PVC. It is a missing node if there is none. */
   JsonNode claim() {
     return api.claim(claimName);

@@ -32,13 +32,20 @@ final class Steps {
 
   static ReplacementStep abandoned(Decision why, OldVolume volume) {
     String message =
-        "The volume is not replaced after all. Its reclaim policy is Retain now. " + why.message();
+        "The volume is not replaced after all. Its reclaim policy is %s now. %s"
+            .formatted(volume.reclaimPolicy(), why.message());
     return of(volume, Kind.ABANDONED, why.reason(), message, why.checkAgain());
   }
 
   static ReplacementStep waiting(Decision why) {
     return new ReplacementStep(
         Kind.WAITING, why.reason(), why.message(), why.checkAgain(), why.claimUid(), "");
+  }
+
+  static ReplacementStep waiting(Decision why, String situation) {
+    String message = situation + ". " + why.message();
+    return new ReplacementStep(
+        Kind.WAITING, why.reason(), message, why.checkAgain(), why.claimUid(), "");
   }
 
   static ReplacementStep waiting(Decision why, OldVolume volume) {

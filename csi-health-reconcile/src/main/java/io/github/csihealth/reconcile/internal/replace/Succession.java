@@ -91,13 +91,20 @@ record Succession(StepContext context, OldVolume volume) {
       return finish(Kind.FINISHED, "The replacement of volume %s is over".formatted(volume.name()));
     }
     Decision decision = context.decider().get();
-    if (!Set.of(Reason.NOT_FAILED, Reason.NO_CLAIM).contains(decision.reason())) {
+    if (decision.isSafe()) {
       return beginIfSafe.apply(decision);
     }
-    String message =
+    if (!Set.of(Reason.NOT_FAILED, Reason.NO_CLAIM).contains(decision.reason())) {
+      return Steps.waiting(
+          decision, "No pod is Ready on the new volume, which is not replaced yet");
+    }
+    String wait =
         ObjectFields.hasPhase(claim, "Bound")
             ? "Waiting for a Ready pod on the new volume"
             : "Waiting for a Ready pod, but the new PVC is Pending. Its Events say why";
+    String message =
+        "%s. To stop waiting, remove the annotation %s from PV %s"
+            .formatted(wait, OldVolume.AWAITING_READY, volume.name());
     return Steps.about(claim, pause(message, Duration.ofSeconds(10), volume));
   }
 
