@@ -98,6 +98,16 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
   }
 
   @Test
+  void theTemplateOfAnotherStatefulSetIsNoObstacle() {
+    shop.put(
+        STATEFUL_SETS,
+        Shop.json(
+            "{'metadata': {'namespace': 'shop', 'name': 'cache'}, 'spec': {'volumeClaimTemplates': [{'metadata': {'name': 'data'}, 'spec': {'volumeMode': 'Block'}}]}}"));
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'volumeClaimTemplates': []}");
+    expect(Kind.RETAINING_VOLUME);
+  }
+
+  @Test
   void aNodeNameIsNoObstacleForAnEphemeralVolume() {
     runInDeployment("ReplicaSet", "{'nodeName': 'node-1'}");
     shop.set(CLAIMS, DATA, "/metadata", "{'ownerReferences': [%s]}", Shop.owner("v1", "Pod"));

@@ -305,6 +305,39 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   }
 
   @Test
+  void theFruitlessReplacementsOfOnePvcDoNotCountForAnother() {
+    for (int i = 0; i < 2; i++) {
+      replace();
+      shop.pod("db-0", STATEFUL_SET, DATA, LOG);
+      shop.podStatus("db-0", "Running");
+      oldClaims.add(shop.get(CLAIMS, DATA));
+    }
+    expect(LOG, Kind.RETAINING_VOLUME);
+  }
+
+  @Test
+  void theDeletionIsProgressAndABlockedStepKeepsItsReason() {
+    expect(Kind.RETAINING_VOLUME);
+    pass(300);
+    expect(Kind.DELETING_CLAIM);
+    Instant deletion = shop.now;
+    pass(3600);
+    ReplacementStep step = reconcile(DATA, rejecting("POST", "eviction", ShopApi.status(429)));
+    assertThat(step.kind()).isEqualTo(Kind.BLOCKED);
+    assertThat(step.reason()).isEqualTo(Reason.DISRUPTION_BUDGET);
+    assertThat(step.since()).contains(deletion);
+  }
+
+  @Test
+  void theLossOfAVolumeIsReportedOnlyForItsPvc() {
+    replace();
+    shop.remove(VOLUMES, volume);
+    decision = decision(Reason.NOT_FAILED);
+    expect(LOG, Kind.WAITING);
+    assertThat(expect(DATA, Kind.BLOCKED).message()).endsWith("Check the storage backend");
+  }
+
+  @Test
   void theSecondReplacementOfAPvcHasItsOwnDeadline() {
     replace();
     pass(3600);

@@ -291,6 +291,20 @@ class RemediatorTest {
     assertThat(database.events()).containsExactly("ReplacementBlocked", "ReplacementBlocked");
   }
 
+  @ParameterizedTest
+  @CsvSource({"404, namespace shop not found", "403, namespace shop is being terminated"})
+  void theEventsOfADeletedNamespaceDoNotHoldUpAReplacement(int code, String message)
+      throws Exception {
+    database.start("db-0", CONSENT);
+    database.failDisk("db-0", HOUR);
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("create", "events", ""),
+        Fault.status(code, message));
+    startRemediator(false);
+    database.await(() -> !database.isRunning("db-0"));
+  }
+
   @Test
   void aDryRunOnlyTellsWhatWouldBeDone() throws Exception {
     database.start("db-0", CONSENT);
