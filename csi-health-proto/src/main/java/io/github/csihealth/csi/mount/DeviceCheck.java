@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -25,6 +26,9 @@ import java.util.function.Supplier;
  * that is harmless. Nothing is written.
  */
 final class DeviceCheck {
+
+  /** One check of the device with this {@code major:minor}. */
+  private record Run(String number, History history, Round round, DeviceWatch watch) {}
 
   private final PathCheck.Options options;
   private final Watchdog watchdog;
@@ -36,12 +40,9 @@ final class DeviceCheck {
 
   /** Checks the devices under a file system, which does not notice their loss while it is idle. */
   CompletableFuture<Finding> checkUnder(Mount mount, History history, Round round) {
-    String number = mount.device();
-    var watch =
-        new DeviceWatch(
-            options, watchdog, round, history, number, stack -> stack.under(mount, Map.of()));
+    Run run = runOf(mount.device(), history, round, stack -> stack.under(mount, Map.of()));
     return round.once(
-        number, () -> watch.start().thenCompose(watched -> probeUnder(mount, watched, round)));
+        mount.device(), () -> watchAndRead(run, device -> probeUnder(mount, device, run)));
   }
 
   /** Checks the device of a raw block volume. */
@@ -55,26 +56,41 @@ final class DeviceCheck {
     } catch (IOException e) {
       return completedFuture(Finding.of(SystemError.report("finding the device", e)));
     }
-    var watch =
-        new DeviceWatch(
-            options,
-            watchdog,
-            round,
-            history,
-            number,
-            stack -> Optional.of(stack.numbered(number)));
-    return watch
-        .start()
-        .thenCompose(watched -> probeRaw(file, number, watched, round))
+    Run run = runOf(number, history, round, stack -> Optional.of(stack.numbered(number)));
+    return watchAndRead(run, device -> withTimeout(run, device, () -> readRaw(device, file, round)))
         .thenApply(found -> found.withContent(content));
   }
 
-  /** Reads the devices of a file system, if sysfs shows that they are up. */
-  private CompletableFuture<Finding> probeUnder(Mount mount, Finding watched, Round round) {
+  private Run runOf(String number, History history, Round round, DeviceWatch.Lookup lookup) {
+    var watch = new DeviceWatch(options, watchdog, round, history, number, lookup);
+    return new Run(number, history, round, watch);
+  }
+
+  private static CompletableFuture<Finding> watchAndRead(
+      Run run, Function<Device, CompletableFuture<Finding>> read) {
+    return run.watch.start().thenCompose(watched -> readIfUp(run, watched, read));
+  }
+
+  private static CompletableFuture<Finding> readIfUp(
+      Run run, Finding watched, Function<Device, CompletableFuture<Finding>> read) {
     Device device = watched.device();
     if (device == null || !device.isUp()) {
       return completedFuture(watched);
     }
+    // The kernel also counts failed requests as completed, so only a read can end a failure.
+    if (run.watch.isLoaded() && !run.history.hasFailedRead) {
+      device.members().forEach(member -> run.round.loadedDevices.add(member.node()));
+    }
+    return read.apply(device)
+        .thenApply(
+            found -> {
+              run.history.hasFailedRead = !found.report().equals(watched.ofDevice());
+              return found.plus(watched.ofMount());
+            });
+  }
+
+  /** Reads the devices of a file system. */
+  private CompletableFuture<Finding> probeUnder(Mount mount, Device device, Run run) {
     Map<Device, Path> files;
     try {
       files = filesOfMembers(device);
@@ -82,10 +98,9 @@ final class DeviceCheck {
       return completedFuture(failedUnlessDenied(device, e));
     }
     if (files.isEmpty()) {
-      return completedFuture(watched);
+      return completedFuture(findingOf(device));
     }
-    return withTimeout(
-        mount.device(), device, round, () -> readMembers(device, files, mount, round));
+    return withTimeout(run, device, () -> readMembers(device, files, mount, run.round));
   }
 
   /**
@@ -120,16 +135,6 @@ final class DeviceCheck {
     }
   }
 
-  /** Reads the device of a raw block volume, if sysfs shows that it is up. */
-  private CompletableFuture<Finding> probeRaw(
-      Path publishPath, String number, Finding watched, Round round) {
-    Device device = watched.device();
-    if (device == null || !device.isUp()) {
-      return completedFuture(watched);
-    }
-    return withTimeout(number, device, round, () -> readRaw(device, publishPath, round));
-  }
-
   private Finding readRaw(Device device, Path publishPath, Round round) {
     try {
       if (!options.mayRead(device, round)) {
@@ -144,12 +149,12 @@ final class DeviceCheck {
   }
 
   /** Runs a read that may hang under the watchdog. */
-  private CompletableFuture<Finding> withTimeout(
-      String number, Device device, Round round, Supplier<Finding> read) {
-    var step = new Step(Kind.DEVICE, number, number, null);
+  private CompletableFuture<Finding> withTimeout(Run run, Device device, Supplier<Finding> read) {
+    var step = new Step(Kind.DEVICE, run.number, run.number, null);
     return watchdog
-        .run(step, round.table, () -> completedFuture(read.get()))
-        .thenApply(found -> found.isStuck() ? afterTimeout(device, found) : found);
+        .run(step, run.round.table, () -> completedFuture(read.get()))
+        .thenCompose(
+            found -> found.isStuck() ? afterTimeout(run, device, found) : completedFuture(found));
   }
 
   private static Finding findingOf(Device device) {
@@ -166,13 +171,19 @@ final class DeviceCheck {
     return SystemError.of(error) == SystemError.DENIED ? findingOf(device) : failed(device, error);
   }
 
-  /** Reports a read that hangs, unless an earlier read has found late that the device is down. */
-  private static Finding afterTimeout(Device device, Finding late) {
+  /**
+   * Reports a read that hangs, unless an earlier read has found late that the device is down, or
+   * the read only waits in the queue of a device that completes other requests.
+   */
+  private static CompletableFuture<Finding> afterTimeout(Run run, Device device, Finding late) {
     Device lateDevice = late.device();
     if (lateDevice != null && !lateDevice.isUp()) {
-      return late;
+      return completedFuture(late);
     }
     Device hanging = device.withProblem("reading the device hangs");
-    return Finding.NOTHING.withDevice(hanging, late.ofMount()).stuckIf(true);
+    Finding hang = Finding.NOTHING.withDevice(hanging, late.ofMount());
+    return run.watch
+        .isCompletingRequests()
+        .thenApply(isWorking -> (isWorking ? findingOf(device) : hang).stuckIf(true));
   }
 }

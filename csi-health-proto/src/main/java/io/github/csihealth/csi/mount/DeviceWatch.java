@@ -10,17 +10,22 @@ import io.github.csihealth.csi.mount.internal.device.Activity;
 import io.github.csihealth.csi.mount.internal.device.Device;
 import io.github.csihealth.csi.mount.internal.device.Device.State;
 import io.github.csihealth.csi.mount.internal.device.DeviceStack;
-import io.github.csihealth.csi.mount.internal.device.Stalls;
-import io.github.csihealth.csi.mount.internal.device.Stalls.Stall;
+import io.github.csihealth.csi.mount.internal.device.Stall;
 import io.github.csihealth.csi.mount.internal.errno.SystemError;
+import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One check of a device in sysfs. It looks again while the device changes, and while I/O is pending
  * but has neither progressed nor timed out. It holds no thread in between.
+ *
+ * <p>A device that is suspended or disconnected is also followed until the next check, because
+ * nothing else could show that it stayed so.
  */
 final class DeviceWatch {
 
@@ -29,6 +34,9 @@ final class DeviceWatch {
 
   /** A new fault must last this long too. Changes of a healthy stack are over by then. */
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
+
+  /** A device is followed for at most this long after its last check. */
+  private static final Duration LONGEST_FOLLOWING = Duration.ofHours(1);
 
   interface Lookup {
     /** Empty if it is one of several devices, all of which work. */
@@ -41,6 +49,9 @@ final class DeviceWatch {
   private final History history;
   private final Step step;
   private final Lookup lookup;
+
+  private volatile boolean hasSeenProgress;
+  private volatile @Nullable Activity lastActivity;
 
   DeviceWatch(
       PathCheck.Options options,
@@ -59,7 +70,32 @@ final class DeviceWatch {
 
   CompletableFuture<Finding> start() {
     Finding before = history.lastLook;
+    history.lastCheck = now();
     return look(round.devices).thenCompose(seen -> settle(before, seen, now(), FIRST_PAUSE));
+  }
+
+  /** Whether the check saw the device complete requests, and more of them in flight. */
+  boolean isLoaded() {
+    Activity last = lastActivity;
+    return hasSeenProgress && last != null && last.hasRequestsAtTop();
+  }
+
+  /** Whether the device has completed a request during the check, or since. */
+  CompletableFuture<Boolean> isCompletingRequests() {
+    Activity before = lastActivity;
+    if (hasSeenProgress || before == null) {
+      return completedFuture(hasSeenProgress);
+    }
+    return lookAgain()
+        .thenApply(
+            unused -> {
+              Activity after = history.activity;
+              return after != null && after.hasProgressedSince(before);
+            });
+  }
+
+  private CompletableFuture<Finding> lookAgain() {
+    return look(new DeviceStack(options.root(), round.table));
   }
 
   private CompletableFuture<Finding> look(DeviceStack stack) {
@@ -68,16 +104,20 @@ final class DeviceWatch {
 
   /** The watchdog runs one of these at a time for each device. */
   private Finding observe(DeviceStack stack) {
-    Finding seen;
+    Finding seen = Finding.NOTHING;
+    Activity activity = null;
     try {
       Device device = lookup.in(stack).orElse(null);
-      history.stalls =
-          device == null ? Stalls.NONE : history.stalls.after(Activity.of(device), now());
-      seen = Finding.NOTHING.withDevice(device, HEALTHY);
+      if (device != null) {
+        activity = Activity.of(device);
+        seen = Finding.of(activity.report()).withDevice(device, HEALTHY);
+      }
     } catch (IOException e) {
       String problem = "cannot follow the device in /sys: " + SystemError.text(e);
       seen = Finding.NOTHING.withDevice(null, MountFault.CHECK_FAILED.report(problem));
     }
+    history.activity = activity;
+    history.stall = activity == null ? null : Stall.after(history.stall, activity, now());
     history.lastLook = seen;
     return seen;
   }
@@ -87,94 +127,95 @@ final class DeviceWatch {
     if (seen.isStuck()) {
       return completedFuture(seen);
     }
-    boolean isNewFault = isFaulty(seen) && !seen.equals(before) && !hasTimedOut(firstLook);
-    if (!isNewFault && !awaitsProgress(seen, firstLook)) {
-      return completedFuture(judge(seen));
+    Stall stall = history.stall;
+    // A stall that began after the first look follows progress, which ends the check.
+    boolean hasProgressed = stall != null && stall.since() - firstLook > 0;
+    boolean isNewFault =
+        isFaulty(seen) && !seen.equals(before) && !hasPassed(options.timeout(), firstLook);
+    if (!isNewFault && (hasProgressed || !awaitsProgress(seen.device(), stall))) {
+      hasSeenProgress = hasProgressed;
+      lastActivity = history.activity;
+      followIfQueuing();
+      return completedFuture(judge(seen, stall));
     }
-    Duration longest = Comparators.min(LONGEST_PAUSE, options.timeout().dividedBy(2));
-    Duration wait = isNewFault ? longest : Comparators.min(pause, longest);
+    Duration wait = isNewFault ? longestPause() : Comparators.min(pause, longestPause());
     return options
         .time()
         .after(wait)
-        .thenCompose(unused -> look(new DeviceStack(options.root(), round.table)))
+        .thenCompose(unused -> lookAgain())
         .thenCompose(next -> settle(seen, next, firstLook, wait.multipliedBy(2)));
   }
 
   private static boolean isFaulty(Finding seen) {
     Device device = seen.device();
-    if (device == null) {
-      return !seen.report().isHealthy();
-    }
-    return !device.ifResumed().report(false).isHealthy();
+    return !seen.report().isHealthy()
+        || (device != null && !device.ifResumed().report(false).isHealthy());
   }
 
-  private boolean awaitsProgress(Finding seen, long firstLook) {
-    Device device = seen.device();
-    Stalls stalls = history.stalls;
-    if (device == null || device.isDown()) {
+  private boolean awaitsProgress(@Nullable Device device, @Nullable Stall stall) {
+    if (device == null || device.isDown() || stall == null) {
       return false;
     }
-    if (timedOut(stalls.pending()).isPresent() || timedOut(stalls.stillRejecting()).isPresent()) {
-      return false;
+    if (stall.last().blocksReads()) {
+      return !stall.hasBlockedReadsFor(options.timeout());
     }
-    return isUndecided(stalls.pending(), firstLook) || isUndecided(stalls.rejecting(), firstLook);
+    return !stall.hasLasted(longestPause()); // Long enough to see that a disk is loaded.
   }
 
-  /** A stall that began after the first look follows progress, which ends the check. */
-  private boolean isUndecided(Optional<Stall> stall, long firstLook) {
-    return stall
-        .map(Stall::since)
-        .filter(since -> since - firstLook <= 0 && !hasTimedOut(since))
-        .isPresent();
+  private Duration longestPause() {
+    return Comparators.min(LONGEST_PAUSE, options.timeout().dividedBy(2));
   }
 
-  private Optional<Stall> timedOut(Optional<Stall> stall) {
-    return stall.filter(each -> hasTimedOut(each.since()));
-  }
-
-  private Finding judge(Finding seen) {
+  private Finding judge(Finding seen, @Nullable Stall stall) {
     Device device = seen.device();
     if (device == null) {
       return seen;
     }
-    Stalls stalls = history.stalls;
+    boolean isHung = stall != null && stall.hasBlockedReadsFor(Watchdog.HUNG_AFTER);
     if (device.isDown()) {
-      return found(device, stalls.pending());
+      return seen.withDevice(device, device.report(isHung));
     }
-    Optional<Stall> rejecting = timedOut(stalls.stillRejecting());
-    if (rejecting.isPresent()) {
-      String problem = "all paths of " + device.name() + " reject commands";
-      return found(device.withState(State.WAITING, problem), rejecting);
+    VolumeHealthReport losses = device.ifResumed().report(/* hasQueuedForLong= */ false);
+    if (stall == null || !hasTimedOut(stall)) {
+      return seen.withDevice(device, losses);
     }
-    Optional<Stall> pending = timedOut(stalls.pending());
-    if (pending.isEmpty()) {
-      return seen.withDevice(device, device.ifResumed().report(false));
-    }
-    if (device.state() == State.SUSPENDED) {
-      return found(device, pending);
-    }
-    if (stalls.isOnlyWriting()) { // Reads may work, as in a thin pool that is full.
-      return found(stuck(device, "writes"), Optional.empty());
-    }
-    return found(stuck(device, "requests"), pending);
+    Device stuck = device.state() == State.SUSPENDED ? device : stuck(device, stall);
+    return seen.withDevice(
+        stuck, VolumeHealthReport.combine(List.of(stuck.report(isHung), losses)));
   }
 
-  private static Device stuck(Device device, String what) {
+  /** I/O that blocks no read gets at least a minute. */
+  private boolean hasTimedOut(Stall stall) {
+    return stall.hasBlockedReadsFor(options.timeout())
+        || stall.hasLasted(Comparators.max(options.timeout(), Watchdog.HUNG_AFTER));
+  }
+
+  private static Device stuck(Device device, Stall stall) {
+    String what = stall.last().isOnlyWriting() ? "writes" : "requests";
     return device.withState(
         State.WAITING, what + " to " + device.name() + " are in flight, but none completes");
   }
 
-  private Finding found(Device device, Optional<Stall> ofReads) {
-    boolean isHung =
-        ofReads.filter(stall -> hasLasted(stall.since(), Watchdog.HUNG_AFTER)).isPresent();
-    return Finding.NOTHING.withDevice(device, device.report(isHung));
+  private void followIfQueuing() {
+    Activity activity = history.activity;
+    if (activity != null
+        && activity.queues()
+        && !hasPassed(LONGEST_FOLLOWING, history.lastCheck)
+        && history.isFollowed.compareAndSet(false, true)) {
+      options.time().schedule(Stall.LOOK_INTERVAL, this::follow);
+    }
   }
 
-  private boolean hasTimedOut(long since) {
-    return hasLasted(since, options.timeout());
+  private CompletableFuture<?> follow() {
+    return lookAgain()
+        .thenRun(
+            () -> {
+              history.isFollowed.set(false);
+              followIfQueuing();
+            });
   }
 
-  private boolean hasLasted(long since, Duration time) {
+  private boolean hasPassed(Duration time, long since) {
     return Duration.ofNanos(now() - since).compareTo(time) >= 0;
   }
 

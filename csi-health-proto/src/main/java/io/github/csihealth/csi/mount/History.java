@@ -1,13 +1,15 @@
 package io.github.csihealth.csi.mount;
 
 import com.google.common.cache.CacheBuilder;
-import io.github.csihealth.csi.mount.internal.device.Stalls;
+import io.github.csihealth.csi.mount.internal.device.Activity;
+import io.github.csihealth.csi.mount.internal.device.Stall;
 import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
 import java.nio.file.FileStore;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +76,16 @@ final class History {
   /** What sysfs last showed of a device. */
   volatile Finding lastLook = Finding.NOTHING;
 
-  volatile Stalls stalls = Stalls.NONE;
+  volatile @Nullable Activity activity;
+  volatile @Nullable Stall stall;
+
+  /** Whether the last direct read found more than sysfs showed. */
+  volatile boolean hasFailedRead;
+
+  /** When the device was last checked, by the ticker, and whether it is watched between checks. */
+  volatile long lastCheck;
+
+  final AtomicBoolean isFollowed = new AtomicBoolean();
 
   private History() {}
 }

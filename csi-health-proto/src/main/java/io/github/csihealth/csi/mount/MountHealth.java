@@ -50,7 +50,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>By default, the checks write nothing, keep no file open, and read no device that could block
- * the read indefinitely.
+ * the read indefinitely. A healthy result means that these checks found no fault: some, such as a
+ * full thin pool, leave no trace that they can see.
  *
  * <p>Instances are thread-safe. Share one between all volumes: it remembers which calls each volume
  * has allowed, so that it can detect lost access, and it starts no second thread for a volume that
@@ -104,8 +105,9 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   /**
    * Returns a new instance with this timeout. A volume is {@linkplain MountFault#UNRESPONSIVE
    * unresponsive} if a system call takes longer, or if its pending I/O makes no progress for that
-   * long. The default is 5 seconds. Keep it below the timeout of the RPC, so that a hang is
-   * reported as a condition instead of failing the RPC.
+   * long; writes alone, and requests that have not reached a disk, get at least a minute. The
+   * default is 5 seconds. Keep it below the timeout of the RPC, so that a hang is reported as a
+   * condition instead of failing the RPC.
    *
    * @throws IllegalArgumentException if {@code timeout} is not positive
    */
@@ -130,9 +132,9 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
 
   /**
    * Returns a new instance that also reads devices that may queue a request instead of failing it,
-   * such as multipath, Ceph RBD, NBD, NVMe over Fabrics and virtio disks. This detects a lost
-   * backend while the volume is idle, and a backend that fails every request, as it does for a
-   * blocklisted RBD client.
+   * such as multipath, Ceph RBD, NBD, NVMe over Fabrics, virtio disks, and any disk with a timeout
+   * of over two minutes. It reads busy devices too. This detects a lost backend while the volume is
+   * idle, and a backend that fails every request, as it does for a blocklisted RBD client.
    *
    * <p><b>A queued read cannot be canceled.</b> Until the backend recovers, the device cannot be
    * detached, and this process survives even SIGKILL.

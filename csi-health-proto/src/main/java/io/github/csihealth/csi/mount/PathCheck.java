@@ -39,8 +39,11 @@ final class PathCheck {
 
     /** Whether a check may cause I/O on this device. */
     boolean mayRead(Device device, Round round) throws IOException {
-      return modes.contains(Mode.READ_ALL_DEVICES)
-          || !new QueuingDevices(round.table, round.devices).mayQueue(device);
+      if (modes.contains(Mode.READ_ALL_DEVICES)) {
+        return true;
+      }
+      return !round.loadedDevices.contains(device.node())
+          && !new QueuingDevices(round.table, round.devices).mayQueue(device);
     }
   }
 

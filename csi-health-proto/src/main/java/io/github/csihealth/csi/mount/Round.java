@@ -3,6 +3,7 @@ package io.github.csihealth.csi.mount;
 import io.github.csihealth.csi.mount.internal.device.DeviceStack;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -12,6 +13,10 @@ final class Round {
 
   final MountTable table;
   final DeviceStack devices;
+
+  /** The names of the devices that are busy completing requests, and so need no read. */
+  final Set<String> loadedDevices = ConcurrentHashMap.newKeySet();
+
   private final Map<Object, CompletableFuture<Finding>> started = new ConcurrentHashMap<>();
 
   Round(MountTable table, DeviceStack devices) {

@@ -77,6 +77,9 @@ final class StoragePaths {
   private static boolean hidesItsPaths(Finding volume, List<Device> paths) {
     Device device = volume.device();
     Mount mount = volume.mount();
+    if (device != null && device.all().anyMatch(Device::isUnknown)) {
+      return true;
+    }
     if (device != null) {
       return paths.isEmpty()
           && !device.isUp()

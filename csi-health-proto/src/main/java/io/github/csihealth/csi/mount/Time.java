@@ -5,8 +5,9 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import com.google.common.base.Ticker;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
-/** The ticker of the checks, and their way to wait. Tests override both. */
+/** The ticker of the checks, and their ways to wait. Tests override them. */
 class Time extends Ticker {
 
   @Override
@@ -18,5 +19,10 @@ class Time extends Ticker {
     return CompletableFuture.runAsync(
         () -> {},
         CompletableFuture.delayedExecutor(NANOSECONDS.convert(delay), NANOSECONDS, Runnable::run));
+  }
+
+  /** Starts a task later, for which no check waits. */
+  void schedule(Duration delay, Supplier<CompletableFuture<?>> task) {
+    var unused = after(delay).thenCompose(elapsed -> task.get());
   }
 }

@@ -218,6 +218,24 @@ class DeviceStackTest {
     assertThat(text(mounts.check(node.mount("v", "9:9 / @ rw - xfs a rw")))).isEqualTo(expected);
   }
 
+  /** The lines are those of the kernel's drbd_seq_show. DRBD 9 prints only its version. */
+  @ParameterizedTest
+  @CsvSource({
+    "' 1: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C s-----', MountUnresponsive",
+    "' 1: cs:StandAlone ro:Primary/Unknown ds:UpToDate/DUnknown   s-----', MountUnresponsive",
+    "' 1: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C r----s', Healthy",
+    "'11: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C s-----', Healthy",
+    "' 1: cs:Unconfigured', Healthy",
+    "'Transports (api:18): tcp (9.2.5)', Healthy"
+  })
+  void aSuspendedDrbdDeviceIsFoundInProc(String line, String expected) throws IOException {
+    node.write("proc/drbd", "version: 8.4.11 (api:1/proto:86-101)\n" + line + "\n    ns:0 nr:0\n");
+    node.write("sys/devices/drbd1/size", "8");
+    Files.createSymbolicLink(
+        node.root.resolve("sys/dev/block/9:9"), Path.of("../../devices/drbd1"));
+    assertThat(text(mounts.check(node.mount("v", "9:9 / @ rw - xfs a rw")))).contains(expected);
+  }
+
   @Test
   void aDiskWithoutAHandlerHasNoAluaState() throws IOException {
     Path volume = node.stage("driver", "iscsi-blocked");

@@ -2,12 +2,16 @@ package io.github.csihealth.csi.mount;
 
 import static io.github.csihealth.csi.mount.RecordedNode.text;
 import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -29,9 +33,15 @@ class QueuingDevicesTest {
     mounts = node.checks(Duration.ofSeconds(50));
   }
 
+  /** Adds a device that shows the kernel's default timeout. */
+  private void addDisk(String home) throws IOException {
+    node.write("sys/devices/" + home + "/size", "8");
+    node.write("sys/devices/" + home + "/queue/io_timeout", "30000\n");
+  }
+
   /** Mounts the device with this directory in sysfs. */
   private Path mount(String number, String home) throws IOException {
-    node.write("sys/devices/" + home + "/size", "8");
+    addDisk(home);
     Files.createSymbolicLink(
         node.root.resolve("sys/dev/block/" + number), Path.of("../../devices", home));
     return node.mount("v" + number, number + " / @ rw - xfs a rw");
@@ -51,10 +61,12 @@ class QueuingDevicesTest {
     "pci/host0/block/sda, true",
     "pci/virtio2/host0/block/sda, false",
     "VMBUS:01/host0/block/sda, false",
+    "vscsi-0/host0/block/sda, false",
     "pci/virtio2/block/vda, false",
     "rbd/0/block/rbd0, false",
     "virtual/block/nbd0, false",
     "virtual/block/drbd0, false",
+    "virtual/block/ublkb0, false",
     "virtual/block/loop0, false",
     "virtual/block/new0, false"
   })
@@ -71,8 +83,8 @@ class QueuingDevicesTest {
     "drbd0, sda, false"
   })
   void aStackQueuesIfOneOfItsDisksDoes(String top, String disk, boolean isRead) throws IOException {
-    node.write("sys/devices/" + top + "/slaves/sdz/size", "8");
-    node.write("sys/devices/" + top + "/slaves/" + disk + "/size", "8");
+    addDisk(top + "/slaves/sdz");
+    addDisk(top + "/slaves/" + disk);
     assertIsRead(mount("9:9", top), "9:9", isRead);
   }
 
@@ -85,7 +97,7 @@ class QueuingDevicesTest {
 
   @Test
   void aDeviceThatIsSuspendedAgainAfterProgressIsNotRead() throws IOException {
-    node.write("sys/devices/dm-0/slaves/sda/size", "8");
+    addDisk("dm-0/slaves/sda");
     node.write("sys/devices/dm-0/dm/suspended", "1");
     node.write("sys/devices/dm-0/dev", "0:0");
     Files.createDirectories(node.root.resolve("dev/dm-0"));
@@ -95,25 +107,119 @@ class QueuingDevicesTest {
 
   @Test
   void anArrayIsNotReadWhileOneMemberIsBlocked() throws IOException {
-    node.write("sys/devices/md0/slaves/sda/size", "8");
-    node.write("sys/devices/md0/slaves/sdb/size", "8");
+    addDisk("md0/slaves/sda");
+    addDisk("md0/slaves/sdb");
     node.write("sys/devices/md0/slaves/sdb/device/state", "blocked");
     assertIsRead(mount("9:9", "md0"), "9:9", false);
   }
 
   @ParameterizedTest
-  @CsvSource({"tcp, false", "pcie, true"})
-  void nvmeIsReadOnlyOnTheLocalBus(String transport, boolean isRead) throws IOException {
+  @CsvSource({"tcp, 30000, false", "pcie, 30000, true", "pcie, 4294966296, false"})
+  void nvmeIsReadOnlyOnTheLocalBusWithAShortTimeout(
+      String transport, String timeout, boolean isRead) throws IOException {
     Path volume = node.stage("driver", "nvme-reconnecting");
     node.change("state=live; transport=" + transport);
+    node.write("sys/devices/virtual/nvme-fabrics/ctl/nvme1/nvme1c1n1/queue/io_timeout", timeout);
     assertIsRead(volume, "259:2", isRead);
   }
 
   @ParameterizedTest
-  @CsvSource({"120, true", "-1, false"})
-  void anIscsiSessionMustTimeOut(String timeout, boolean isRead) throws IOException {
+  @CsvSource({"120000, true", "120001, false", "4294967295, false", "soon, false", "'', false"})
+  void eachDiskBelowMustHaveAShortTimeout(String timeout, boolean isRead) throws IOException {
+    addDisk("dm-0/slaves/sda");
+    addDisk("dm-0/slaves/sdb");
+    node.change("sdb/queue/io_timeout=" + timeout);
+    assertIsRead(mount("9:9", "dm-0"), "9:9", isRead);
+  }
+
+  @Test
+  void aDiskThatShowsNoTimeoutIsNotRead() throws IOException {
+    Path volume = mount("9:9", "sda");
+    Files.delete(node.root.resolve("sys/devices/sda/queue/io_timeout"));
+    assertIsRead(volume, "9:9", false);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, true", "-1, false"})
+  void aScsiDiskMustLimitItsRetries(String retries, boolean isRead) throws IOException {
+    node.write("sys/devices/sda/device/scsi_disk/0:0:0:0/max_retries", retries);
+    assertIsRead(mount("9:9", "sda"), "9:9", isRead);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, true", "120, true", "121, false", "off, false", "-1, false", "'', false"})
+  void anIscsiSessionMustHaveAShortTimeout(String timeout, boolean isRead) throws IOException {
     node.write("sys/devices/host0/session1/iscsi_session/session1/recovery_tmo", timeout);
     assertIsRead(mount("9:9", "host0/session1/target0/block/sda"), "9:9", isRead);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"off, 60, true", "5, 2147483647, true", "off, 2147483647, false", "'', '', false"})
+  void aFibreChannelPortMustHaveOneShortTimeout(String fastFail, String loss, boolean isRead)
+      throws IOException {
+    String port = "sys/devices/host0/rport-0:0-1/fc_remote_ports/rport-0:0-1/";
+    node.write(port + "fast_io_fail_tmo", fastFail);
+    node.write(port + "dev_loss_tmo", loss);
+    assertIsRead(mount("9:9", "host0/rport-0:0-1/target0/block/sda"), "9:9", isRead);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"15, true", "off, false"})
+  void anSrpPortMustHaveOneShortTimeout(String fastFail, boolean isRead) throws IOException {
+    String port = "sys/devices/host4/port-4:1/srp_remote_ports/port-4:1/";
+    node.write(port + "fast_io_fail_tmo", fastFail);
+    node.write(port + "dev_loss_tmo", "off");
+    assertIsRead(mount("9:9", "host4/target4/block/sda"), "9:9", isRead);
+  }
+
+  @Test
+  void aDiskOfUnknownStateIsNotRead() throws IOException {
+    Path volume = mount("9:9", "sda");
+    node.write("sys/devices/sda/dev", "0:0");
+    Files.createDirectories(node.root.resolve("dev/sda"));
+    Files.createDirectories(node.root.resolve("sys/devices/sda/device/state"));
+    assertThat(text(mounts.check(volume))).contains("state of sda").doesNotContain("reading");
+  }
+
+  private void keepLoaded() throws IOException {
+    var completed = new AtomicInteger();
+    node.write("sys/devices/sda/stat", "0 0 0 0 0 0 0 0 64");
+    node.inEachWait =
+        () -> node.write("sys/devices/sda/stat", completed.incrementAndGet() + " 0 0 0 0 0 0 0 64");
+  }
+
+  @Test
+  void aLoadedDiskIsNotRead() throws IOException {
+    Path volume = mount("9:9", "sda");
+    keepLoaded();
+    assertIsRead(volume, "9:9", false);
+  }
+
+  @Test
+  void loadDoesNotClearAFailedRead() throws IOException {
+    Path volume = mount("9:9", "sda");
+    assertIsRead(volume, "9:9", true);
+    keepLoaded();
+    assertIsRead(volume, "9:9", true);
+  }
+
+  /** Opening a named pipe blocks, as a read does in a long queue. */
+  @ParameterizedTest
+  @CsvSource({"0, MountUnresponsive", "1, Healthy"})
+  void aReadThatWaitsIsNoFaultWhileOtherRequestsComplete(int perLook, String result)
+      throws Exception {
+    Path volume = mount("9:9", "sda");
+    node.write("sys/devices/sda/dev", "0:0");
+    Path pipe = Files.createDirectories(node.root.resolve("dev")).resolve("sda");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    var completed = new AtomicInteger();
+    node.atEachReadOfTheClock =
+        () -> node.replace("sys/devices/sda/stat", "" + completed.addAndGet(perLook));
+    try {
+      assertThat(text(node.checks(Duration.ofSeconds(1)).check(volume))).contains(result);
+    } finally {
+      FileChannel.open(pipe, READ, WRITE).close();
+    }
   }
 
   @Test

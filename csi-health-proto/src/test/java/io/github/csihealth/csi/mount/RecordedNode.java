@@ -7,14 +7,18 @@ import io.github.csihealth.model.HealthReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -26,10 +30,14 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
  */
 final class RecordedNode {
 
+  private record Timer(long due, Supplier<CompletableFuture<?>> task) {}
+
   volatile ThrowingCallable inEachWait = () -> {};
+  volatile ThrowingCallable atEachReadOfTheClock = () -> {};
 
   final Path root;
   private final AtomicLong nanos = new AtomicLong();
+  private final Queue<Timer> timers = new ConcurrentLinkedQueue<>();
   private final Map<Path, Integer> ids = new HashMap<>();
   private final List<String> mounts = new ArrayList<>(List.of("1 1 0:1 / / rw - rootfs none rw"));
 
@@ -45,6 +53,7 @@ final class RecordedNode {
         new Time() {
           @Override
           public long read() {
+            assertThatCode(atEachReadOfTheClock).doesNotThrowAnyException();
             return nanos.get();
           }
 
@@ -53,6 +62,11 @@ final class RecordedNode {
             nanos.addAndGet(delay.toNanos());
             return CompletableFuture.runAsync(
                 () -> assertThatCode(inEachWait).doesNotThrowAnyException());
+          }
+
+          @Override
+          void schedule(Duration delay, Supplier<CompletableFuture<?>> task) {
+            timers.add(new Timer(nanos.get() + delay.toNanos(), task));
           }
         };
     return new MountHealth(new PathCheck.Options(root, time, timeout, Set.of()));
@@ -126,8 +140,24 @@ final class RecordedNode {
     }
   }
 
+  /** Lets time pass between two checks, and runs what was scheduled for it. */
   void advance(int seconds) {
+    long end = nanos.get() + Duration.ofSeconds(seconds).toNanos();
+    while (!timers.isEmpty() && timers.element().due() <= end) {
+      Timer next = timers.remove();
+      nanos.accumulateAndGet(next.due(), Math::max);
+      next.task().get().join();
+    }
+    nanos.set(end);
+  }
+
+  /** Lets time pass in which the process does not run. */
+  void freeze(int seconds) {
     nanos.addAndGet(Duration.ofSeconds(seconds).toNanos());
+  }
+
+  int scheduledTasks() {
+    return timers.size();
   }
 
   static String text(HealthReport<?> report) {
@@ -142,5 +172,10 @@ final class RecordedNode {
   Path write(String name, String text) throws IOException {
     Files.createDirectories(root.resolve(name).getParent());
     return Files.writeString(root.resolve(name), text);
+  }
+
+  /** Writes a file so that a concurrent reader never sees it empty. */
+  synchronized void replace(String name, String text) throws IOException {
+    Files.move(write(name + ".new", text), root.resolve(name), StandardCopyOption.ATOMIC_MOVE);
   }
 }

@@ -4,10 +4,15 @@ import static io.github.csihealth.csi.mount.RecordedNode.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.csihealth.csi.driver.HealthRequest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +25,8 @@ class StuckIoTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String TOP = "sys/devices/virtual/block/dm-1/";
-  private static final String PATHS = "sys/devices/virtual/block/dm-0/slaves/";
+  private static final String MULTIPATH = "sys/devices/virtual/block/dm-0/";
+  private static final String PATHS = MULTIPATH + "slaves/";
 
   private RecordedNode node;
   private MountHealth mounts;
@@ -34,26 +40,26 @@ class StuckIoTest {
     volume = node.stage("driver", "multipath-under-lvm");
     node.change("0:0:0:0/state=running; session2./state=LOGGED_IN");
     requests(0, 0, 0);
-    commands("sda", 0, 0);
-    commands("sdb", 0, 0);
+    node.write(TOP + "queue/iostats", "1");
     assertThat(check()).isEqualTo("Healthy");
     assertThat(node.elapsed()).isZero();
   }
 
+  /** Sets the requests of the volume, which have gone down to its multipath device. */
   private void requests(long completed, int reads, int writes) throws IOException {
-    node.write(TOP + "stat", "  7 0 56 1   %d 0 8 1   %d 9 9".formatted(completed, reads + writes));
-    node.write(TOP + "inflight", "  " + reads + "   " + writes);
+    requests(TOP, completed, reads, writes);
+    requests(MULTIPATH, completed, reads, writes);
   }
 
-  private void commands(String path, int accepted, int rejected) throws IOException {
-    node.write(PATHS + path + "/device/iodone_cnt", "0x%x".formatted(accepted + rejected));
-    node.write(PATHS + path + "/device/ioerr_cnt", "0x%x".formatted(rejected));
-  }
-
-  private void rejectOnBothPaths() throws IOException {
-    count++;
-    commands("sda", 0, count);
-    commands("sdb", 0, count);
+  /** In the formats of the kernel's part_stat_show and part_inflight_show. */
+  private void requests(String device, long completed, int reads, int writes) throws IOException {
+    long[] stat = {7, 0, 56, 1, completed, 0, 8, 1, reads + writes, 9, 9, 0, 0, 0, 0, 0, 0};
+    node.write(
+        device + "stat",
+        LongStream.of(stat)
+            .mapToObj(number -> "%8s".formatted(Long.toUnsignedString(number)))
+            .collect(Collectors.joining(" ", "", "\n")));
+    node.write(device + "inflight", "%8d %8d\n".formatted(reads, writes));
   }
 
   @CanIgnoreReturnValue
@@ -76,11 +82,124 @@ class StuckIoTest {
   }
 
   @Test
-  void writesAloneDoNotShowThatReadsHang() throws IOException {
+  void writesAloneAreHealthyForAMinuteAndThenDegraded() throws IOException {
+    requests(5, 0, 2);
+    assertThat(check()).isEqualTo("Healthy");
+    assertThat(node.elapsed()).isLessThan(Duration.ofSeconds(1));
+    node.advance(58);
+    assertThat(check()).isEqualTo("Healthy");
+    node.advance(2);
+    assertThat(check()).startsWith("Degraded/MountUnresponsive: writes");
+    node.advance(600);
+    assertThat(check()).startsWith("Degraded/MountUnresponsive: writes");
+  }
+
+  @Test
+  void aReadBehindStuckWritesHasItsOwnAge() throws IOException {
     requests(5, 0, 2);
     check();
     node.advance(600);
-    assertThat(check()).startsWith("Degraded/MountUnresponsive: writes");
+    requests(5, 1, 2);
+    assertThat(check()).startsWith("Degraded/MountUnresponsive: requests");
+    node.advance(30);
+    assertThat(check()).contains("MountHung");
+  }
+
+  @Test
+  void aReadThatNoDiskHasGotIsHealthyForAMinuteAndThenDegraded() throws IOException {
+    requests(TOP, 5, 1, 0);
+    assertThat(check()).isEqualTo("Healthy");
+    node.advance(58);
+    assertThat(check()).isEqualTo("Healthy");
+    node.advance(600);
+    assertThat(check()).startsWith("Degraded/MountUnresponsive: requests");
+  }
+
+  @Test
+  void aThrottledReadHasTheWholeTimeoutOnceItReachesADisk() throws IOException {
+    requests(TOP, 5, 1, 0);
+    check();
+    node.advance(40);
+    requests(PATHS + "sda/", 0, 1, 0);
+    node.inEachWait = () -> requests(TOP, 6, 0, 0);
+    assertThat(check()).isEqualTo("Healthy");
+  }
+
+  @Test
+  void requestsThatAreCountedAtTheirStartAreNoProgress() throws IOException {
+    requests(0, 1, 0);
+    node.inEachWait = () -> requests(++count, 1 + count, 0);
+    assertThat(check()).contains("MountUnresponsive");
+  }
+
+  @Test
+  void theTimeOfACompletedRequestIsProgress() throws IOException {
+    requests(5, 1, 0);
+    node.write(TOP + "stat", "12 0 96 0 0 0 0 0 12 9 9");
+    node.inEachWait = () -> node.write(TOP + "stat", "12 0 96 1000 0 0 0 0 11 9 9");
+    assertThat(check()).isEqualTo("Healthy");
+  }
+
+  @Test
+  void countersAreUnsignedAndWrapAround() throws IOException {
+    requests(-1, 1, 0);
+    node.inEachWait = () -> requests(0, 1, 0);
+    assertThat(check()).isEqualTo("Healthy");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, Healthy", "1, MountUnresponsive"})
+  void aRequestThatIsSplitIsHealthyUnlessADiskIsStuck(int onOtherDisk, String result)
+      throws IOException {
+    requests(TOP, 5, 1, 0);
+    requests(PATHS + "sda/", 0, 1, 0);
+    requests(PATHS + "sdb/", 0, onOtherDisk, 0);
+    node.inEachWait = () -> requests(PATHS + "sda/", node.elapsed().toSeconds(), 1, 0);
+    assertThat(check()).contains(result);
+  }
+
+  @Test
+  void theStuckDiskOfAnIdleVolumeIsNotWaitedFor() throws IOException {
+    requests(MULTIPATH, 5, 1, 0);
+    assertThat(check()).isEqualTo("Healthy");
+    assertThat(node.elapsed()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"queue/iostats=0", "stat=0 0 0 0 0 0 0 0 0 0 0"})
+  void aDeviceWithoutStatisticsIsJudgedByThoseBelowIt(String change) throws IOException {
+    node.change("dm-1/" + change);
+    node.write(MULTIPATH + "queue/iostats", "0");
+    requests(PATHS + "sda/", 5, 1, 0);
+    assertThat(check()).contains("MountUnresponsive");
+    node.advance(30);
+    assertThat(check()).contains("MountHung");
+    requests(PATHS + "sdb/", 1, 0, 0);
+    node.inEachWait = () -> requests(PATHS + "sdb/", 2, 0, 0);
+    assertThat(check()).isEqualTo("Healthy");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"mq/0, Healthy", "other, MountUnresponsive"})
+  void requestsInAHardwareQueueWithoutStatisticsAreNoStall(String file, String result)
+      throws IOException {
+    for (String device : List.of(TOP, MULTIPATH)) {
+      node.write(device + "queue/iostats", "0");
+      node.write(device + file, "");
+    }
+    requests(5, 1, 0);
+    assertThat(check()).contains(result);
+  }
+
+  @Test
+  void aPartitionHasTheStatisticsOfItsDisk() throws IOException {
+    Path partition = node.stage("driver", "partition-offline");
+    Path home = node.root.resolve("sys/dev/block/8:1").toRealPath();
+    node.change("0:0:1:0/state=running");
+    node.write(home + "/../queue/iostats", "0");
+    node.write(home + "/../mq/0", "");
+    requests(home + "/", 5, 1, 0);
+    assertThat(text(mounts.check(partition))).isEqualTo("Healthy");
   }
 
   @Test
@@ -89,6 +208,13 @@ class StuckIoTest {
     node.inEachWait = () -> requests(++count, 64, 64);
     assertThat(check()).isEqualTo("Healthy");
     assertThat(count).isOne();
+  }
+
+  @Test
+  void stuckRequestsDoNotHideALostPath() throws IOException {
+    node.change("0:0:0:0/state=transport-offline");
+    requests(5, 1, 0);
+    assertThat(check()).contains("MountUnresponsive", "StoragePathDown");
   }
 
   @Test
@@ -117,6 +243,41 @@ class StuckIoTest {
     assertThat(check()).contains(reason);
   }
 
+  @ParameterizedTest
+  @CsvSource({"dm-1/dm/suspended=, 1, 0", "[01]:0:0:0/state=, blocked, running"})
+  void twoPausesOfAnIdleVolumeAreNoHang(String file, String paused, String resumed)
+      throws IOException {
+    node.change(file + paused);
+    assertThat(check()).contains("MountUnresponsive");
+    node.change(file + resumed);
+    node.advance(120);
+    assertThat(node.scheduledTasks()).isZero();
+    node.change(file + paused);
+    assertThat(check()).contains("MountUnresponsive");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, MountUnresponsive", "1, MountHung"})
+  void timeWithoutALookCountsOnlyIfARequestStayedInFlight(int reads, String reason)
+      throws IOException {
+    node.change("dm-1/dm/suspended=1");
+    requests(5, reads, 0);
+    check();
+    node.freeze(120);
+    assertThat(check()).contains(reason);
+  }
+
+  @Test
+  void aQueuingDeviceIsFollowedOnceAndForAnHour() throws IOException {
+    node.change("[01]:0:0:0/state=blocked");
+    check();
+    check();
+    node.advance(3590);
+    assertThat(node.scheduledTasks()).isOne();
+    node.advance(20);
+    assertThat(node.scheduledTasks()).isZero();
+  }
+
   @Test
   void aSuspensionThatEndsWithinTheTimeoutIsHealthy() throws IOException {
     node.change("dm-0/dm/suspended=1");
@@ -136,41 +297,26 @@ class StuckIoTest {
   }
 
   @Test
-  void pathsThatRejectEveryCommandAreFoundWhileTheVolumeIsIdle() throws IOException {
-    rejectOnBothPaths();
-    node.inEachWait = this::rejectOnBothPaths;
-    assertThat(check()).matches("Degraded/MountUnresponsive: all paths of .* reject commands");
-    node.advance(30);
-    assertThat(check()).contains("MountHung");
-    commands("sda", 1, count);
-    assertThat(check()).isEqualTo("Healthy");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"once", "one path", "standby", "some are accepted"})
-  void otherErrorsOfPathsAreNoFault(String errors) throws IOException {
-    rejectOnBothPaths();
-    node.write(PATHS + "sdb/device/access_state", errors.equals("standby") ? errors : "");
-    node.inEachWait =
-        () -> {
-          switch (errors) {
-            case "one path" -> commands("sda", 0, ++count);
-            case "standby" -> rejectOnBothPaths();
-            case "some are accepted" -> {
-              rejectOnBothPaths();
-              commands("sda", count, count);
-            }
-            default -> {}
-          }
-        };
-    assertThat(check()).isEqualTo("Healthy");
-    node.advance(600);
-    assertThat(check()).isEqualTo("Healthy");
+  void aCounterThatCannotBeReadIsUnknownAndHidesNoFault() throws IOException {
+    node.write(TOP + "stat", "many");
+    assertThat(check()).matches("Unknown/MountCheckFailed: .*-lv in /sys: stat is not a list.*");
+    node.change("0:0:0:0/state=offline");
+    assertThat(check()).contains("Degraded/StoragePathDown", "MountCheckFailed");
   }
 
   @Test
-  void countersThatCannotBeReadAreUnknown() throws IOException {
-    node.write(TOP + "stat", "many");
-    assertThat(check()).contains("MountCheckFailed", "stat of dm-1");
+  void aDiskWhoseCounterCannotBeReadHidesNoStall() throws IOException {
+    requests(5, 1, 0);
+    node.write(PATHS + "sda/stat", "many");
+    assertThat(check()).contains("Degraded/MountUnresponsive", "MountCheckFailed");
+  }
+
+  @Test
+  void aDiskWhoseStateCannotBeReadHidesNoOtherDisk() throws Exception {
+    Files.createDirectory(node.root.resolve(PATHS + "sdb/device/access_state"));
+    node.change("0:0:0:0/state=transport-offline");
+    assertThat(check()).contains("Degraded/StoragePathDown", "cannot read the state of sdb");
+    assertThat(text(mounts.storageOf("driver").get(new HealthRequest("", "", "", Map.of()))))
+        .contains("StoragePathDown", "StoragePathsUnknown");
   }
 }

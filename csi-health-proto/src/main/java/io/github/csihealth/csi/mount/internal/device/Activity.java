@@ -1,132 +1,154 @@
 package io.github.csihealth.csi.mount.internal.device;
 
-import com.google.common.base.Splitter;
+import static java.util.Objects.requireNonNullElseGet;
+
+import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.csi.mount.internal.device.Device.State;
+import io.github.csihealth.csi.mount.internal.errno.SystemError;
+import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.Map;
+import java.util.function.BiPredicate;
 
 /**
- * The kernel's counters for a device at one moment. Reading them needs no privilege and does no
- * I/O.
- *
- * @param completed only its changes mean something
- * @param isPending whether requests are in flight, or the device would queue them
- * @param isOnlyWriting whether the requests in flight are known to be writes alone
- * @param paths empty unless it is a multipath device without a standby path
+ * The {@link Counters} of a volume's devices at one moment. Reading them needs no privilege and
+ * does no I/O.
  */
-public record Activity(
-    long completed, boolean isPending, boolean isOnlyWriting, List<Commands> paths) {
+public final class Activity {
 
-  /** The SCSI commands of a path. They include multipathd's tests. Other paths count none. */
-  record Commands(long accepted, long rejected) {}
+  private final boolean queues;
 
-  /** The positions of reads, writes, discards and flushes in {@code stat}. */
-  private static final List<Integer> COMPLETED = List.of(0, 4, 11, 15);
+  /** By device name: the counters that stand for the volume's own requests. */
+  private final Map<String, Counters> own = new HashMap<>(2);
 
-  private static final int IN_FLIGHT = 8;
+  /** The disks at the bottom, which other volumes may share. Read only if requests are pending. */
+  private final Map<String, Counters> disks = new HashMap<>(2);
 
-  private static final int MAX_ATTEMPTS = 5;
+  private boolean hasRequestsAtTop;
+  private VolumeHealthReport report = VolumeHealthReport.HEALTHY;
 
-  private static final Splitter WORDS = Splitter.on(' ').omitEmptyStrings();
+  private Activity(boolean queues) {
+    this.queues = queues;
+  }
 
-  public static Activity of(Device device) throws IOException {
-    long completed = 0;
-    boolean isPending = device.queues();
-    boolean isOnlyWriting = !isPending;
-    for (Path home : countingHomes(device)) {
-      List<Long> stat = numbers(home, "stat");
-      for (int position : COMPLETED) {
-        completed += at(stat, position);
+  public static Activity of(Device device) {
+    var activity = new Activity(device.queues());
+    if (device.state() == State.WAITING) {
+      // A device without a connection may fail each request at once, and counts that as completed.
+      activity.readOwn(device.all().filter(Device::isBottom).toList());
+    } else if (device.state() == State.SUSPENDED) {
+      activity.readOwn(device.members());
+    } else {
+      for (Device member : device.members()) {
+        activity.hasRequestsAtTop |= activity.readUntilCounted(member).hasRequests();
       }
-      if (at(stat, IN_FLIGHT) > 0) {
-        List<Long> readsAndWrites = numbers(home, "inflight");
-        isPending = true;
-        isOnlyWriting &= at(readsAndWrites, 0) == 0 && at(readsAndWrites, 1) > 0;
-      }
-    }
-    return new Activity(completed, isPending, isPending && isOnlyWriting, commandsOf(device));
-  }
-
-  /** A device without a connection may fail each request at once, and counts that as completed. */
-  private static List<Path> countingHomes(Device device) {
-    List<Device> counting =
-        device.state() == State.WAITING
-            ? device.all().filter(Device::isBottom).toList()
-            : device.members();
-    var homes = new ArrayList<Path>();
-    counting.forEach(each -> each.home().ifPresent(homes::add));
-    return homes;
-  }
-
-  /** A standby path rejects commands until a request activates it. */
-  private static List<Commands> commandsOf(Device device) throws IOException {
-    if (!device.isMultipath()) {
-      return device.parts().size() == 1 ? commandsOf(device.parts().get(0)) : List.of();
-    }
-    var paths = new ArrayList<Commands>();
-    for (Device path : device.parts().stream().filter(Device::isUp).toList()) {
-      Path home = path.home().orElseThrow();
-      if (Disks.isStandby(home)) {
-        return List.of();
-      }
-      paths.add(commandsAt(home));
-    }
-    return paths;
-  }
-
-  /** A command that fails between the reads of the two counters must not count as accepted. */
-  private static Commands commandsAt(Path home) throws IOException {
-    long done;
-    long before;
-    long rejected = counter(home, "device/ioerr_cnt");
-    int attempts = 0;
-    do {
-      before = rejected;
-      done = counter(home, "device/iodone_cnt");
-      rejected = counter(home, "device/ioerr_cnt");
-    } while (rejected != before && ++attempts < MAX_ATTEMPTS);
-    return new Commands(done - rejected, rejected);
-  }
-
-  private static long counter(Path home, String name) throws IOException {
-    return at(numbers(home, name), 0);
-  }
-
-  /** Whether each path has rejected a command. */
-  boolean hasRejectedSince(Activity earlier) {
-    return hasPathsOf(earlier)
-        && IntStream.range(0, paths.size())
-            .allMatch(i -> paths.get(i).rejected > earlier.paths.get(i).rejected);
-  }
-
-  /** Whether no path has accepted a command. */
-  boolean hasAcceptedNothingSince(Activity earlier) {
-    return hasPathsOf(earlier)
-        && IntStream.range(0, paths.size())
-            .allMatch(i -> paths.get(i).accepted == earlier.paths.get(i).accepted);
-  }
-
-  private boolean hasPathsOf(Activity earlier) {
-    return !paths.isEmpty() && paths.size() == earlier.paths.size();
-  }
-
-  /** Older kernels have fewer counters. */
-  private static long at(List<Long> numbers, int position) {
-    return position < numbers.size() ? numbers.get(position) : 0;
-  }
-
-  private static List<Long> numbers(Path home, String name) throws IOException {
-    var numbers = new ArrayList<Long>();
-    for (String word : WORDS.split(Sysfs.common(home, name))) {
-      try {
-        numbers.add(Long.decode(word));
-      } catch (NumberFormatException e) {
-        throw new IOException(name + " of " + Sysfs.name(home) + " is not a list of numbers", e);
+      if (activity.isPending()) {
+        activity.readDisks(device);
       }
     }
-    return numbers;
+    return activity;
+  }
+
+  /** Reads a device, and its parts if it keeps no statistics, as an NVMe head device may not. */
+  private Counters readUntilCounted(Device device) {
+    Counters counters = read(device);
+    own.put(device.node(), counters);
+    try {
+      if (!device.isBottom() && !counters.areKeptBy(device)) {
+        device.parts().forEach(this::readUntilCounted);
+      }
+    } catch (IOException e) {
+      noteFailure(device, e);
+    }
+    return counters;
+  }
+
+  private void readOwn(List<Device> devices) {
+    devices.forEach(device -> own.put(device.node(), read(device)));
+  }
+
+  /** A multipath device counts as a disk, because it holds the requests that no path takes. */
+  private void readDisks(Device device) {
+    if (device.isBottom() || device.isMultipath()) {
+      disks.computeIfAbsent(
+          device.node(), name -> requireNonNullElseGet(own.get(name), () -> read(device)));
+    }
+    device.parts().forEach(this::readDisks);
+  }
+
+  private Counters read(Device device) {
+    try {
+      return Counters.of(device);
+    } catch (IOException e) {
+      noteFailure(device, e);
+      return Counters.NONE;
+    }
+  }
+
+  private void noteFailure(Device device, IOException error) {
+    report =
+        MountFault.CHECK_FAILED.report(
+            "cannot read the counters of %s in /sys: %s"
+                .formatted(device.name(), SystemError.text(error)));
+  }
+
+  /** Unknown if a counter could not be read. The others still count. */
+  public VolumeHealthReport report() {
+    return report;
+  }
+
+  /** Whether the device is suspended or disconnected, so that it would queue a new request. */
+  public boolean queues() {
+    return queues;
+  }
+
+  /** Whether the volume's device itself counts requests in flight. */
+  public boolean hasRequestsAtTop() {
+    return hasRequestsAtTop;
+  }
+
+  boolean isPending() {
+    return queues || own.values().stream().anyMatch(Counters::hasRequests);
+  }
+
+  public boolean isOnlyWriting() {
+    return !queues && own.values().stream().allMatch(Counters::isOnlyWriting);
+  }
+
+  /**
+   * Whether reads depend on the storage to respond. Other pending I/O can take long on a working
+   * volume: a discard, which counts as a write, or a throttled request that no disk has got yet.
+   */
+  public boolean blocksReads() {
+    return queues || (!isOnlyWriting() && disks.values().stream().anyMatch(Counters::hasRequests));
+  }
+
+  /**
+   * Whether the volume has completed a request. One that is split on its way down takes long, so it
+   * is also progress if the disks complete requests and none of them is stuck.
+   */
+  public boolean hasProgressedSince(Activity earlier) {
+    return any(own, Counters::hasCompletedSince, earlier)
+        || (any(disks, Counters::hasCompletedSince, earlier)
+            && !any(disks, Counters::isStuckSince, earlier));
+  }
+
+  /** Whether a request has been in flight for the whole time. */
+  boolean hasWaitedSince(Activity earlier) {
+    return any(own, Counters::isStuckSince, earlier);
+  }
+
+  private static boolean any(
+      Map<String, Counters> devices, BiPredicate<Counters, Counters> test, Activity earlier) {
+    for (Map.Entry<String, Counters> device : devices.entrySet()) {
+      String name = device.getKey();
+      Counters before = earlier.own.getOrDefault(name, earlier.disks.get(name));
+      if (before != null && test.test(device.getValue(), before)) {
+        return true;
+      }
+    }
+    return false;
   }
 }

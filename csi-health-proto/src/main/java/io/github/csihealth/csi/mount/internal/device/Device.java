@@ -164,6 +164,11 @@ public record Device(
     return state != State.UP && state != State.SUSPENDED;
   }
 
+  /** Whether its state could not be read. */
+  public boolean isUnknown() {
+    return loss == MountFault.CHECK_FAILED;
+  }
+
   boolean isMultipath() {
     return type.equals(MULTIPATH);
   }
@@ -207,7 +212,7 @@ public record Device(
     VolumeHealthReport all = loss == null ? VolumeHealthReport.HEALTHY : loss.report(problem);
     for (Device part : parts) {
       VolumeHealthReport below = part.isDown() ? VolumeHealthReport.HEALTHY : part.losses();
-      all = below.isHealthy() ? all : all.plus(below);
+      all = below.isHealthy() ? all : VolumeHealthReport.combine(List.of(all, below));
     }
     return all;
   }

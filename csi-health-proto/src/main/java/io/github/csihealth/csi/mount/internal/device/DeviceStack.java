@@ -44,6 +44,7 @@ public final class DeviceStack {
   private final Path root;
   private final MountTable table;
   private final Disks disks = new Disks();
+  private final Drbd drbd;
   private final Map<Path, Device> known = new ConcurrentHashMap<>();
   private @Nullable Map<String, Path> linksByNumber;
   private @Nullable BtrfsPools btrfs;
@@ -52,6 +53,7 @@ public final class DeviceStack {
   public DeviceStack(Path root, MountTable table) {
     this.root = root;
     this.table = table;
+    this.drbd = new Drbd(root);
   }
 
   /** The device with this {@code major:minor}. */
@@ -156,7 +158,7 @@ public final class DeviceStack {
 
   private Device read(Path home) throws IOException {
     String node = name(home);
-    if (home.resolve("partition").toFile().exists()) {
+    if (!node.startsWith("dm-") && home.resolve("partition").toFile().exists()) {
       Device disk = at(requireNonNull(home.getParent()));
       return Device.of(home, Device.PARTITION, List.of(disk)).onAllParts();
     }
@@ -178,18 +180,14 @@ public final class DeviceStack {
       return disks.read(home);
     }
     List<Device> parts = allAt(list(home, "slaves"));
-    return parts.isEmpty() ? disks.read(home) : stacked(home, parts);
-  }
-
-  /** Such as bcache. DRBD alone keeps working without its disk, since it has a peer. */
-  private static Device stacked(Path home, List<Device> parts) {
-    String type = name(home).replaceFirst("[0-9]+$", "");
-    Device device = Device.of(home, type, parts);
-    List<Device> down = Device.down(parts);
-    if (type.equals("drbd") && !down.isEmpty()) {
-      return device.withLoss(MountFault.RAID_DEGRADED, down.get(0).problem());
+    if (node.startsWith("drbd")) {
+      return drbd.read(home, parts);
     }
-    return device.onAllParts();
+    if (parts.isEmpty()) {
+      return disks.read(home);
+    }
+    String type = node.replaceFirst("[0-9]+$", ""); // Such as bcache.
+    return Device.of(home, type, parts).onAllParts();
   }
 
   /** Only root may read the table, so the UUID and the names of the parts tell what it does. */
@@ -198,7 +196,9 @@ public final class DeviceStack {
     String uuid = common(home, "dm/uuid");
     List<Device> parts = allAt(list(home, "slaves"));
     // Multipath is the only target that has request queues.
-    boolean isMultipath = uuid.startsWith("mpath-") || home.resolve("mq").toFile().exists();
+    boolean isMultipath =
+        uuid.startsWith("mpath-")
+            || (!uuid.startsWith("LVM-") && home.resolve("mq").toFile().exists());
     Device device =
         isMultipath ? multipath(home, name, parts) : mapping(home, name, mapperType(uuid), parts);
     if (device.isUp() && common(home, "dm/suspended").equals("1")) {

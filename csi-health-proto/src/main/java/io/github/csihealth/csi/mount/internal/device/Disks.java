@@ -1,16 +1,18 @@
 package io.github.csihealth.csi.mount.internal.device;
 
+import static io.github.csihealth.csi.mount.internal.device.Sysfs.common;
 import static io.github.csihealth.csi.mount.internal.device.Sysfs.list;
 import static io.github.csihealth.csi.mount.internal.device.Sysfs.name;
 import static io.github.csihealth.csi.mount.internal.device.Sysfs.text;
 
+import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.csi.mount.internal.device.Device.State;
+import io.github.csihealth.csi.mount.internal.errno.SystemError;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,26 +24,19 @@ final class Disks {
   private static final Pattern CONTROLLER = Pattern.compile("nvme[0-9]+");
   private static final Pattern SESSION = Pattern.compile("(.*/(session[0-9]+))/target.*");
 
-  /** The drivers of virtio-scsi and Hyper-V leave timeouts to the host. */
-  private static final Pattern OF_A_HYPERVISOR = Pattern.compile("/virtio[0-9]|VMBUS|MSFT1000");
-
   /** A subsystem's directory also lists all of its namespaces. */
   private final Map<Path, List<Path>> controllersBySubsystem = new ConcurrentHashMap<>();
 
-  Device read(Path home) throws IOException {
+  /** A disk whose state cannot be read is unknown, so that it hides no fault of another one. */
+  Device read(Path home) {
     Matcher namespace = NAMESPACE.matcher(name(home));
-    return namespace.matches() ? nvme(home, namespace) : scsi(home);
-  }
-
-  /** Whether a SCSI disk fails a request that gets no response, sooner or later. */
-  static boolean timesOut(Path home) throws IOException {
-    return !OF_A_HYPERVISOR.matcher(home.toString()).find()
-        && !ofSession(home, "recovery_tmo").startsWith("-");
-  }
-
-  /** Whether ALUA says that a path is not serving now, but could. */
-  static boolean isStandby(Path home) throws IOException {
-    return Set.of("standby", "transitioning").contains(accessState(home));
+    try {
+      return namespace.matches() ? nvme(home, namespace) : scsi(home);
+    } catch (IOException e) {
+      String problem =
+          "cannot read the state of %s in /sys: %s".formatted(name(home), SystemError.text(e));
+      return Device.of(home, "disk", List.of()).withLoss(MountFault.CHECK_FAILED, problem);
+    }
   }
 
   /** Without a device handler, the file exists but cannot be read. */
@@ -52,17 +47,18 @@ final class Disks {
   }
 
   /** An attribute of the disk's iSCSI session; empty for other disks. */
-  private static String ofSession(Path home, String attribute) throws IOException {
+  static String ofSession(Path home, String attribute) throws IOException {
     Matcher iscsi = SESSION.matcher(home.toString());
     return iscsi.matches()
-        ? text(Path.of(iscsi.group(1)), "iscsi_session/" + iscsi.group(2) + "/" + attribute)
+        ? common(Path.of(iscsi.group(1)), "iscsi_session/" + iscsi.group(2) + "/" + attribute)
         : "";
   }
 
   /** Other disks have no state, or one that is none of these. */
   private static Device scsi(Path home) throws IOException {
     String name = name(home);
-    String state = text(home, "device/state");
+    String state =
+        name.startsWith("sd") ? common(home, "device/state") : text(home, "device/state");
     boolean isIscsi =
         home.toString().contains("/session") && SESSION.matcher(home.toString()).matches();
     String session = isIscsi ? ofSession(home, "state") : "";
@@ -137,8 +133,8 @@ final class Disks {
 
   /** The path is the block device that counts the requests through it. */
   private static Device controller(Path home, Path path) throws IOException {
-    String state = text(home, "state");
-    String transport = text(home, "transport");
+    String state = common(home, "state");
+    String transport = common(home, "transport");
     Device controller = Device.of(path, name(home), "NVMe controller, " + transport, List.of());
     if (!transport.equals("pcie")) {
       controller = controller.asLink(state.equals("live"));

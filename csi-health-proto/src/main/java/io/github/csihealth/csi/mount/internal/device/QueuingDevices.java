@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Which devices may queue a request without end. A read that waits there cannot be cancelled, and
- * blocks the detach. So every device counts as one, unless it is known to fail requests instead.
+ * Finds the devices that may queue a request for long. A read that waits there cannot be cancelled,
+ * and blocks the detach. So every device counts as one, unless all disks below it have short {@link
+ * Timeouts}.
  */
 public final class QueuingDevices {
 
@@ -27,7 +28,7 @@ public final class QueuingDevices {
   }
 
   public boolean mayQueue(Device device) throws IOException {
-    if (device.queues() || device.isMultipath()) {
+    if (device.queues() || device.isMultipath() || device.isUnknown()) {
       return true;
     }
     if (!device.isUp()) {
@@ -37,14 +38,13 @@ public final class QueuingDevices {
     if (node.startsWith("dm-") || node.startsWith("md") || device.isPartition()) {
       return mayAnyQueue(device.parts());
     }
-    if (node.startsWith("nvme")) { // A controller that is not a link is on the PCIe bus.
-      return device.parts().size() != 1 || device.parts().get(0).link() != Device.Link.NONE;
-    }
-    Path home = device.home().orElseThrow();
     if (node.startsWith("loop")) {
-      return mayFileQueue(common(home, "loop/backing_file"));
+      return mayFileQueue(common(device.home().orElseThrow(), "loop/backing_file"));
     }
-    return !node.startsWith("sd") || !Disks.timesOut(home);
+    // An NVMe device with several controllers queues while it changes between them.
+    boolean hasOneController = node.startsWith("nvme") && device.parts().size() == 1;
+    Device disk = hasOneController ? device.parts().get(0) : device;
+    return !disk.isBottom() || !Timeouts.areShort(disk);
   }
 
   private boolean mayAnyQueue(List<Device> devices) throws IOException {

@@ -1,0 +1,99 @@
+package io.github.csihealth.csi.mount.internal.device;
+
+import static io.github.csihealth.csi.mount.internal.device.Sysfs.common;
+import static io.github.csihealth.csi.mount.internal.device.Sysfs.list;
+import static io.github.csihealth.csi.mount.internal.device.Sysfs.text;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import com.google.common.primitives.Longs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The timeouts in sysfs after which the kernel fails a request that a disk does not answer. */
+final class Timeouts {
+
+  /** The default of an iSCSI session, and four times that of a request. */
+  private static final long LONGEST_SECONDS = 120;
+
+  /**
+   * The disks whose drivers enforce the timeout that they show: SCSI and NVMe. NBD and ublk show
+   * one too, but can restart it without end.
+   */
+  private static final Pattern ENFORCING = Pattern.compile("sd|nvme");
+
+  /** The SCSI drivers of virtio, Hyper-V and Xen leave a request that times out to the host. */
+  private static final Pattern OF_A_HYPERVISOR =
+      Pattern.compile("(/virtio[0-9]|VMBUS|MSFT1000|/vscsi-[0-9]).*/host[0-9]");
+
+  private static final Pattern REMOTE_PORT = Pattern.compile("(.*/(rport-[^/]+))/target.*");
+
+  private static final Pattern HOST = Pattern.compile("(.*/host([0-9]+))/target.*");
+
+  private Timeouts() {}
+
+  /**
+   * Whether the timeouts of this disk or NVMe controller, and those of its connection, are all
+   * short. One that is missing, off or not a number is not.
+   */
+  static boolean areShort(Device disk) throws IOException {
+    Path home = disk.home().orElseThrow();
+    return ENFORCING.matcher(disk.node()).lookingAt()
+        && !OF_A_HYPERVISOR.matcher(home.toString()).find()
+        && isShort(common(home, "queue/io_timeout"), MILLISECONDS)
+        && limitsRetries(home)
+        && isShortWhileDisconnected(disk, home);
+  }
+
+  /** Since Linux 5.10, a SCSI disk can be set to retry a request without end. */
+  private static boolean limitsRetries(Path home) throws IOException {
+    for (Path scsiDisk : list(home, "device/scsi_disk")) {
+      if (text(scsiDisk, "max_retries").equals("-1")) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Any connection but iSCSI, Fibre Channel and SRP, such as NVMe over Fabrics, queues while it
+   * reconnects.
+   */
+  private static boolean isShortWhileDisconnected(Device disk, Path home) throws IOException {
+    Optional<Path> port = fibreChannelPort(home).or(() -> srpPort(home));
+    if (port.isPresent()) {
+      return isShort(text(port.get(), "fast_io_fail_tmo"), SECONDS)
+          || isShort(text(port.get(), "dev_loss_tmo"), SECONDS);
+    }
+    return disk.link() == Device.Link.NONE
+        || isShort(Disks.ofSession(home, "recovery_tmo"), SECONDS);
+  }
+
+  private static Optional<Path> fibreChannelPort(Path home) {
+    Matcher port = REMOTE_PORT.matcher(home.toString());
+    if (!port.matches()) {
+      return Optional.empty();
+    }
+    return Optional.of(Path.of(port.group(1), "fc_remote_ports", port.group(2)));
+  }
+
+  /** An SRP host has one remote port, beside its target. */
+  private static Optional<Path> srpPort(Path home) {
+    Matcher host = HOST.matcher(home.toString());
+    if (!host.matches()) {
+      return Optional.empty();
+    }
+    String name = "port-" + host.group(2) + ":1";
+    return Optional.of(Path.of(host.group(1), name, "srp_remote_ports", name))
+        .filter(port -> port.toFile().exists());
+  }
+
+  private static boolean isShort(String text, TimeUnit unit) {
+    Long value = Longs.tryParse(text);
+    return value != null && value >= 0 && value <= unit.convert(LONGEST_SECONDS, SECONDS);
+  }
+}
