@@ -1,0 +1,66 @@
+package io.github.csihealth.documentation;
+
+import static io.github.csihealth.ProjectFiles.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.ProjectFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** The guide's table of missed faults agrees with what the kernel tests expect. */
+class MountGuideTest {
+
+  private static final Pattern ROW = Pattern.compile("(?m)^\\| [^|]+ \\| ([^|]+) \\| (`.+`) \\|$");
+
+  @Test
+  void theGuideListsExactlyTheScenariosThatADefaultCheckMisses() throws IOException {
+    var expected = new TreeMap<String, String>();
+    for (Path scenario : ProjectFiles.under(ROOT.resolve("tests/kernel/scenarios"))) {
+      foundWith(Files.readString(scenario))
+          .ifPresent(means -> expected.put(scenario.getFileName().toString(), means));
+    }
+    assertThat(table()).isNotEmpty().containsExactlyEntriesOf(expected);
+  }
+
+  /** The column "Found with", by scenario. */
+  private static Map<String, String> table() throws IOException {
+    String guide = Files.readString(ROOT.resolve("docs/mount-checks.md"));
+    int start = guide.indexOf("## What a default check misses");
+    Matcher row = ROW.matcher(guide.substring(start, guide.indexOf("\n## ", start)));
+    var table = new TreeMap<String, String>();
+    while (row.find()) {
+      for (String scenario : row.group(2).replace("`", "").split(", ", -1)) {
+        table.put(scenario, row.group(1));
+      }
+    }
+    return table;
+  }
+
+  /** Empty if a default check finds the fault, or if there is none. */
+  private static Optional<String> foundWith(String scenario) {
+    if (setting(scenario, "limit").equals("MISSED")) {
+      return Optional.of("nothing");
+    }
+    if (setting(scenario, "expect").equals("healthy")) {
+      return Optional.empty();
+    }
+    if (setting(scenario, "since").equals("probe")) {
+      return Optional.of("the write probe");
+    }
+    return Optional.ofNullable(
+        Map.of("device", "privileges", "option", "reads of all devices")
+            .get(setting(scenario, "needs")));
+  }
+
+  private static String setting(String scenario, String name) {
+    Matcher value = Pattern.compile("(?m)(?:^| )" + name + "=(\\S+)").matcher(scenario);
+    return value.find() ? value.group(1) : "";
+  }
+}
