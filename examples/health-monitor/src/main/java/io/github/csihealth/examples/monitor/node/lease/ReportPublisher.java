@@ -1,9 +1,12 @@
 package io.github.csihealth.examples.monitor.node.lease;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
+import io.github.csihealth.examples.monitor.base.JsonFields;
 import io.github.csihealth.examples.monitor.base.LogThrottle;
 import io.github.csihealth.examples.monitor.base.Loggers;
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -14,11 +17,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Keeps the {@link NodeReport} in a Lease: after a round that changed it, and once a minute. */
+/**
+ * Keeps the {@link NodeReport} in a Lease: after a round that changed it, and once a minute.
+ *
+ * <p>During an update with {@code maxSurge}, a node has two agents. The one that started later has
+ * the Lease, so each write but the first requires that nobody else has written since.
+ */
 public final class ReportPublisher {
 
   private static final Logger LOG = Loggers.forNodeAgent(ReportPublisher.class);
@@ -29,6 +38,7 @@ public final class ReportPublisher {
    */
   private static final Duration RENEWAL = Duration.ofSeconds(55);
 
+  private static final JsonMapper JSON = new JsonMapper();
   private static final Duration MIN_VALIDITY = Duration.ofMinutes(3);
   private static final Duration AFTER_REJECTION = Duration.ofMinutes(2);
   private static final DateTimeFormatter MICRO_TIME =
@@ -50,6 +60,11 @@ public final class ReportPublisher {
   private final LogThrottle reminder = new LogThrottle(Duration.ofHours(1));
   private final Stopwatch sinceAttempt = Stopwatch.createUnstarted();
   private @Nullable NodeReport published;
+  private final Instant started = Instant.now().truncatedTo(ChronoUnit.MICROS);
+
+  /** The {@code resourceVersion} after this agent's last write; empty before the first. */
+  private String version = "";
+
   private boolean isRejected;
   private boolean mayChangeOwner = true;
 
@@ -108,16 +123,40 @@ public final class ReportPublisher {
    */
   private void write(NodeReport report) throws IOException, InterruptedException {
     ApiAnswer response = patch(lease(report, node, mayChangeOwner));
+    if (response.status() == 409) {
+      JsonNode current =
+          JSON.readTree(patch("{}").body()); // The agent has no permission to get it.
+      if (isHeldByASuccessor(current)) {
+        return;
+      }
+      version = current.at("/metadata/resourceVersion").asText();
+      response = patch(lease(report, node, mayChangeOwner));
+    }
     if (response.status() == 403 && mayChangeOwner && response.body().contains("ownerRef")) {
       mayChangeOwner = false;
       response = patch(lease(report, node, false));
     }
     if (response.status() == 404) {
+      version = "";
       response = api.send("POST", collection(), "application/json", lease(report, node, true));
     }
     if (response.status() / 100 != 2) {
       throw ApiException.of(response);
     }
+    version = JSON.readTree(response.body()).at("/metadata/resourceVersion").asText();
+  }
+
+  private boolean isHeldByASuccessor(JsonNode lease) {
+    JsonNode spec = lease.path("spec");
+    Instant expiry =
+        timeOf(spec, "renewTime").plusSeconds(spec.path("leaseDurationSeconds").asInt());
+    return !spec.path("holderIdentity").asText().isEmpty()
+        && timeOf(spec, "acquireTime").isAfter(started)
+        && expiry.isAfter(Instant.now());
+  }
+
+  private static Instant timeOf(JsonNode spec, String field) {
+    return JsonFields.parseTime(spec.path(field).asText()).orElse(Instant.EPOCH);
   }
 
   private ApiAnswer patch(String lease) throws IOException, InterruptedException {
@@ -139,6 +178,9 @@ public final class ReportPublisher {
             .put("apiVersion", "coordination.k8s.io/v1")
             .put("kind", "Lease");
     ObjectNode metadata = lease.putObject("metadata").put("name", NodeReport.LEASE_PREFIX + node);
+    if (!version.isEmpty()) {
+      metadata.put("resourceVersion", version);
+    }
     metadata.putObject("annotations").put(NodeReport.ANNOTATION, report.toJson());
     if (setsOwner && !place.podName.isEmpty() && !place.podUid.isEmpty()) {
       metadata
@@ -153,6 +195,7 @@ public final class ReportPublisher {
         .putObject("spec")
         .put("holderIdentity", holder)
         .put("leaseDurationSeconds", validity.toSeconds())
+        .put("acquireTime", MICRO_TIME.format(started))
         .put("renewTime", MICRO_TIME.format(Instant.now()));
     return lease.toString();
   }

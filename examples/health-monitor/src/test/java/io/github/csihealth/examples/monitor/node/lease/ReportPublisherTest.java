@@ -1,0 +1,78 @@
+package io.github.csihealth.examples.monitor.node.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.client.Config;
+import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Two agents on one node, as during an update with maxSurge. */
+class ReportPublisherTest {
+
+  private static final String LEASE = "csi-health-node.node";
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+
+  @AutoClose
+  private final ApiConnection connection =
+      ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()));
+
+  private ReportPublisher start(String pod) throws InterruptedException {
+    var place = new ReportPublisher.Place("storage", pod, pod);
+    var publisher = new ReportPublisher(connection.api(), place, "node", Duration.ofSeconds(30));
+    publisher.publish(report("first of " + pod));
+    return publisher;
+  }
+
+  private static NodeReport report(String checked) {
+    return new NodeReport(checked, List.of(), Map.of());
+  }
+
+  private String lease() {
+    return server.get("leases", "storage", LEASE).orElseThrow();
+  }
+
+  @Test
+  void theOldAgentNeitherOverwritesNorReleasesTheLeaseOfItsSuccessor() throws Exception {
+    ReportPublisher old = start("old");
+    start("new");
+    String ofSuccessor = lease();
+    old.publish(report("second of old"));
+    old.release();
+    assertThat(lease()).isEqualTo(ofSuccessor).contains("first of new");
+  }
+
+  @Test
+  void theOldAgentGoesOnOnceItsSuccessorHasStoppedOrExpired() throws Exception {
+    ReportPublisher old = start("old");
+    start("new").release();
+    old.publish(report("second of old"));
+    assertThat(lease()).contains("second of old");
+
+    start("newer");
+    server.patch(
+        "leases",
+        "storage",
+        LEASE,
+        "{\"spec\": {\"renewTime\": \"%s\"}}".formatted("2020-01-01T00:00:00.000000Z"));
+    old.publish(report("third of old"));
+    assertThat(lease()).contains("third of old");
+  }
+
+  @Test
+  void theWritesOfAnEarlierReleaseDoNotStopItsSuccessor() throws Exception {
+    ReportPublisher successor = start("new");
+    server.patch("leases", "storage", LEASE, "{\"spec\": {\"leaseDurationSeconds\": 181}}");
+    successor.publish(report("second of new"));
+    assertThat(lease()).contains("second of new");
+
+    server.delete("leases", "storage", LEASE);
+    successor.publish(report("third of new"));
+    assertThat(lease()).contains("third of new");
+  }
+}
