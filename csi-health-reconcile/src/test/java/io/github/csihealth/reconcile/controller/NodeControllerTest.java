@@ -130,6 +130,27 @@ class NodeControllerTest {
   }
 
   @Test
+  void anEventSaysWhenItsStateCameBackButNotWhenItWasRenewed() {
+    String since = "/metadata/annotations/csihealth.github.io~1since";
+    rig.report("web", "data", Map.of("mount", degraded("Full:no space")));
+    rig.run(1600);
+    assertThat(events()).containsExactly("VolumeHealthAbnormal 2");
+    assertThat(Iterables.getOnlyElement(rig.api.events.values()).at(since).isMissingNode())
+        .isTrue();
+
+    rig.report("web", "data", Map.of("mount", VolumeHealthReport.HEALTHY));
+    rig.run(60);
+    rig.report("web", "data", Map.of("mount", degraded("Full:no space")));
+    rig.run(60);
+    JsonNode returned =
+        rig.api.events.values().stream()
+            .filter(event -> event.path("count").asInt() == 3)
+            .findAny()
+            .orElseThrow();
+    assertThat(returned.at(since)).isEqualTo(returned.path("lastTimestamp"));
+  }
+
+  @Test
   void byDefaultAFaultGetsOnlyAnEventOnItsVolumeAndALogLine() {
     rig.report("web", "data", Map.of("mount", degraded("Full:no space")));
     assertThat(rig.controller.pendingEvents()).isOne();

@@ -17,8 +17,16 @@ import java.util.function.Consumer;
  * and count are fixed, so a retry after a lost response duplicates nothing.
  *
  * @param time of the first attempt to send it, on the {@link Timeline}
+ * @param isReturn whether the state comes back after another one, as opposed to being renewed
  */
-record EventOccurrence(HealthEvent event, String name, int count, Instant time) {
+record EventOccurrence(HealthEvent event, String name, int count, Instant time, boolean isReturn) {
+  /** When the state of an Event began, if that was after its {@code firstTimestamp}. */
+  private static final String SINCE = "csihealth.github.io/since";
+
+  EventOccurrence(HealthEvent event, String name, int count, Instant time) {
+    this(event, name, count, time, false);
+  }
+
   static EventOccurrence first(
       EventSubject subject, HealthEvent event, long sequence, Instant now) {
     String prefix =
@@ -35,8 +43,8 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time) 
     return new EventOccurrence(event, prefix + "." + Long.toHexString(suffix), 1, now);
   }
 
-  EventOccurrence next(HealthEvent again, Instant now) {
-    return new EventOccurrence(again, name, count + 1, now);
+  EventOccurrence next(HealthEvent again, HealthEvent announced, Instant now) {
+    return new EventOccurrence(again, name, count + 1, now, !again.isSameState(announced));
   }
 
   boolean isFirst() {
@@ -55,6 +63,9 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time) 
             .put("lastTimestamp", timestamp);
     if (event.isAmbiguous()) {
       json.withObject("/metadata/annotations").put(HealthEvent.CONDITIONS, event.conditions());
+    }
+    if (isReturn) {
+      json.withObject("/metadata/annotations").put(SINCE, timestamp);
     }
     if (!isFirst()) {
       return new Request("PATCH", path + "/" + name, json.toString(), onResponse);

@@ -209,7 +209,7 @@ public final class EventRecorder {
       return series.stream()
           .filter(earlier -> earlier.event().isSameState(event))
           .findFirst()
-          .map(earlier -> earlier.next(event, time.now()))
+          .map(earlier -> earlier.next(event, announced, time.now()))
           .orElseGet(() -> EventOccurrence.first(subject, event, sequence++, time.now()));
     }
 

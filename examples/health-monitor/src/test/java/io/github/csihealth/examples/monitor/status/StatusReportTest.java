@@ -248,6 +248,34 @@ class StatusReportTest {
             header -> assertThat(header).endsWith("AGE NODE PVC MESSAGE"),
             claim -> assertThat(claim).endsWith("node-1 orders " + message),
             pod -> assertThat(pod).startsWith("Pod").endsWith("node-1 orders " + message));
+    assertThat(table("-o", "wide")).containsOnlyOnce(" web ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"renewed, >3d", "returned, >5h", "reused, >10m"})
+  void theAgeOfAnEventCountsFromWhenItsFaultBegan(String history, String age) throws Exception {
+    Instant now = Instant.now();
+    String event =
+        """
+        {"kind": "Event", "metadata": {"namespace": "shop", "generateName": "orders.", "annotations": {%s}},
+         "involvedObject": {"kind": "PersistentVolumeClaim", "namespace": "shop", "name": "orders"},
+         "reason": "%s", "message": "%s", "firstTimestamp": "%s", "lastTimestamp": "%s"}
+        """;
+    if (!history.equals("renewed")) {
+      Instant recovery = now.minus(Duration.ofHours(6));
+      server.create(
+          event.formatted("", "VolumeHealthRecovered", "No condition", recovery, recovery));
+    }
+    String since =
+        "\"csihealth.github.io/since\": \"%s\"".formatted(now.minus(Duration.ofHours(5)));
+    server.create(
+        event.formatted(
+            history.equals("returned") ? since : "",
+            "VolumeHealthAbnormal",
+            "The driver reports Degraded/Slow",
+            now.minus(Duration.ofDays(3)),
+            now.minusSeconds(600)));
+    assertThat(table()).containsPattern("Degraded Slow event " + age.replace("10m", "1\\dm"));
   }
 
   @Test

@@ -21,6 +21,8 @@ public enum Cause {
       "The node agent on {nodes} has not checked them yet. Retry after its next round."),
   NOT_MOUNTED_YET(
       "They are not mounted yet: their pods are starting, or wait for a volume. Retry once they run."),
+  /** Never makes a report incomplete. */
+  JUST_STARTED("Their pods have only just started, and are checked in the agent's next round."),
   TERMINATING(
       "Their pods are terminating, so node agents no longer check them. Retry once those are gone."),
   NOT_MOUNTED(

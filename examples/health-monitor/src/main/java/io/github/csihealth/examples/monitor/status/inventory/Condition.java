@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param place status, annotation, vsphere, csi-addons, event, or agent for a node agent's Lease
  * @param node the reporting node, for csi-addons; otherwise empty
  * @param time the {@code lastTransitionTime}, or when an Event was last seen
+ * @param since the {@code lastTransitionTime}, or since when Events have shown the condition
  */
 public record Condition(
     Kind kind,
@@ -41,7 +42,8 @@ public record Condition(
     HealthCondition<?> value,
     String place,
     String node,
-    @Nullable Instant time) {
+    @Nullable Instant time,
+    @Nullable Instant since) {
 
   private static final String STATUS = "status";
   public static final String EVENT = "event";
@@ -50,6 +52,22 @@ public record Condition(
   public static final Comparator<Condition> WORST_FIRST =
       Comparator.comparing(Condition::severity)
           .thenComparing(condition -> condition.kind == Kind.NODE);
+
+  private Condition(
+      Kind kind,
+      String namespace,
+      String name,
+      String part,
+      HealthCondition<?> value,
+      String place,
+      String node,
+      @Nullable Instant time) {
+    this(kind, namespace, name, part, value, place, node, time, time);
+  }
+
+  public Condition withSince(@Nullable Instant start) {
+    return new Condition(kind, namespace, name, part, value, place, node, time, start);
+  }
 
   public static List<Condition> storedIn(Claim claim) {
     var all = new ArrayList<Condition>();
@@ -96,13 +114,24 @@ public record Condition(
   }
 
   /** Returns the conditions in an Event about a PVC or a pod. */
-  public static List<Condition> announcedBy(AnnouncedHealth event, String part) {
+  public static List<Condition> announcedBy(EventEntry.OfHealth entry, String part) {
+    AnnouncedHealth event = entry.health();
     Kind kind = Kind.named(event.subject().kind()).orElseThrow();
     String namespace = event.subject().namespace();
     String name = event.subject().name();
     return Lists.transform(
         event.conditions(),
-        value -> new Condition(kind, namespace, name, part, value, EVENT, "", event.lastSeen()));
+        value ->
+            new Condition(
+                kind,
+                namespace,
+                name,
+                part,
+                value,
+                EVENT,
+                "",
+                event.lastSeen(),
+                entry.firstSeen()));
   }
 
   public static String nameOf(HealthPlace place) {
@@ -195,6 +224,7 @@ public record Condition(
           .ifPresent(mode -> fields.put("volumeMode", mode.value()));
     }
     fields.put(isEvent() ? "lastSeen" : "lastTransitionTime", Objects.toString(time, ""));
+    fields.put("firstSeen", isEvent() ? Objects.toString(since, "") : "");
     fields.put("nextStep", NextSteps.of(value.reason()));
     fields.values().removeIf(String::isEmpty);
     return fields;

@@ -3,14 +3,37 @@ package io.github.csihealth.examples.monitor.status.inventory;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.examples.monitor.base.JsonFields;
 import io.github.csihealth.reconcile.AnnouncedHealth;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** An Event that {@code status} keeps. */
 public sealed interface EventEntry {
 
-  /** An Event that announces a fault or a recovery. */
-  record OfHealth(AnnouncedHealth health) implements EventEntry {}
+  /**
+   * An Event that announces a fault or a recovery.
+   *
+   * @param firstSeen when its state began, or last came back; null if it does not say
+   */
+  record OfHealth(AnnouncedHealth health, @Nullable Instant firstSeen) implements EventEntry {
+
+    private static final List<String> FIRST_SEEN =
+        List.of(
+            "/metadata/annotations/csihealth.github.io~1since",
+            "/firstTimestamp",
+            "/deprecatedFirstTimestamp",
+            "/eventTime");
+
+    private static OfHealth of(AnnouncedHealth health, JsonNode event) {
+      Stream<Instant> times =
+          FIRST_SEEN.stream()
+              .flatMap(field -> JsonFields.parseTime(event.at(field).asText()).stream());
+      return new OfHealth(health, times.findFirst().orElse(null));
+    }
+  }
 
   /**
    * The kubelet or the attach controller could not provide a volume of a pod.
@@ -52,6 +75,6 @@ public sealed interface EventEntry {
   /** Reads an Event; empty if it is about neither health nor a failed mount. */
   static Optional<EventEntry> of(JsonNode json) {
     return MountFailure.fromEvent(json)
-        .or(() -> AnnouncedHealth.fromEvent(json).map(OfHealth::new));
+        .or(() -> AnnouncedHealth.fromEvent(json).map(health -> OfHealth.of(health, json)));
   }
 }

@@ -8,8 +8,11 @@ import io.github.csihealth.examples.monitor.kubernetes.UpstreamSidecar;
 import io.github.csihealth.model.LabelSelector;
 import io.github.csihealth.model.Pod;
 import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The part of a pod that {@code status} keeps.
@@ -19,6 +22,8 @@ import java.util.Set;
  *     health
  * @param isWaiting whether it is on a node that has yet to mount its volumes
  * @param waitingSince present if it is waiting, and its status says since when
+ * @param started when it got its sandbox, or began to wait for one; the epoch if that is unknown
+ * @param unusedVolumes the volumes that no container mounts, and so the kubelet does not either
  * @param gracePeriodEnd present while it is terminating, until the kubelet has released it
  * @param isNodeAgent whether it is a node agent that is Ready
  * @param runsUpstreamSidecar whether it is running, and has a container with the upstream sidecar
@@ -30,6 +35,8 @@ public record PodEntry(
     boolean hasMounts,
     boolean isWaiting,
     Optional<Instant> waitingSince,
+    Instant started,
+    Set<String> unusedVolumes,
     Optional<Instant> gracePeriodEnd,
     boolean isNodeAgent,
     boolean runsUpstreamSidecar) {
@@ -52,7 +59,9 @@ public record PodEntry(
         hasCompleted && gracePeriodEnd.isEmpty(),
         hasMounts,
         isWaiting,
-        isWaiting ? withoutSandboxSince(json) : Optional.empty(),
+        isWaiting ? lastChangeOfSandbox(json) : Optional.empty(),
+        startOf(json),
+        unusedVolumesOf(json, pod),
         gracePeriodEnd,
         IS_NODE_AGENT.matches(pod.labels()) && pod.isRunning() && isReady(json),
         pod.isRunning() && UpstreamSidecar.runsIn(json));
@@ -89,13 +98,31 @@ public record PodEntry(
     return JsonFields.parseTime(metadata.path("deletionTimestamp").asText());
   }
 
-  private static Optional<Instant> withoutSandboxSince(JsonNode json) {
+  private static Optional<Instant> lastChangeOfSandbox(JsonNode json) {
     JsonNode sandbox = conditionOf(json, "PodReadyToStartContainers");
     if (sandbox.isMissingNode()) {
       return Optional.empty();
     }
     String startTime = json.at("/status/startTime").asText();
     return JsonFields.parseTime(sandbox.path("lastTransitionTime").asText(startTime));
+  }
+
+  private static Instant startOf(JsonNode json) {
+    return lastChangeOfSandbox(json)
+        .or(() -> JsonFields.parseTime(json.at("/status/startTime").asText()))
+        .or(() -> JsonFields.parseTime(json.at("/metadata/creationTimestamp").asText()))
+        .orElse(Instant.EPOCH);
+  }
+
+  private static Set<String> unusedVolumesOf(JsonNode json, Pod pod) {
+    var unused =
+        pod.volumes().stream().map(Pod.Volume::name).collect(Collectors.toCollection(HashSet::new));
+    for (String field : List.of("volumeMounts", "volumeDevices")) {
+      for (JsonNode uses : json.path("spec").findValues(field)) {
+        uses.forEach(use -> unused.remove(use.path("name").asText()));
+      }
+    }
+    return Set.copyOf(unused);
   }
 
   private static boolean isReady(JsonNode json) {

@@ -20,7 +20,7 @@ public record Scope(
     Set<Cause> acceptedCauses) {
 
   public boolean accepts(Gap gap) {
-    return acceptedCauses.contains(gap.cause());
+    return gap.cause() == Cause.JUST_STARTED || acceptedCauses.contains(gap.cause());
   }
 
   public boolean includes(String objectNamespace) {

@@ -25,6 +25,7 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -49,9 +50,10 @@ final class StatusTable {
     } else {
       printTable(CONDITION_COLUMNS + "MESSAGE", conditions, each -> narrowRow(each, now), out);
     }
-    if (!report.affectedPods().isEmpty()) {
+    List<AffectedPod> affected = isWide ? withoutOwnRow(report) : report.affectedPods();
+    if (!affected.isEmpty()) {
       String header = "NAMESPACE POD WORKLOAD NODE VOLUME PVC STATUS REASON";
-      printTable(header, report.affectedPods(), StatusTable::podRow, out);
+      printTable(header, affected, StatusTable::podRow, out);
     }
     if (!report.drivers().isEmpty()) {
       String header = "DRIVER PVCS SIDECAR FRESH NODE-AGENT STORED-IN";
@@ -69,6 +71,13 @@ final class StatusTable {
     }
     printVerdict(report, out);
     printCounts(report, out);
+  }
+
+  /** The affected pods that the first table does not name. Its wide rows have the node and PVC. */
+  private static List<AffectedPod> withoutOwnRow(StatusReport report) {
+    Set<List<?>> rows =
+        report.items().stream().map(StatusTable::subjectOf).collect(Collectors.toSet());
+    return report.affectedPods().stream().filter(pod -> !rows.contains(subjectOf(pod))).toList();
   }
 
   private static void printNextSteps(List<Condition> conditions, PrintWriter out) {
@@ -156,10 +165,14 @@ final class StatusTable {
   private static Multimap<List<?>, AffectedPod> podsBySubject(List<AffectedPod> pods) {
     Multimap<List<?>, AffectedPod> index = ArrayListMultimap.create();
     for (AffectedPod pod : pods) {
-      index.put(List.<Object>of(Kind.POD, pod.namespace(), pod.name(), pod.volume().name()), pod);
+      index.put(subjectOf(pod), pod);
       index.put(List.<Object>of(Kind.CLAIM, pod.namespace(), pod.volume().claimName(), ""), pod);
     }
     return index;
+  }
+
+  private static List<?> subjectOf(AffectedPod pod) {
+    return List.<Object>of(Kind.POD, pod.namespace(), pod.name(), pod.volume().name());
   }
 
   private static List<?> subjectOf(Condition condition) {
@@ -213,7 +226,7 @@ final class StatusTable {
 
   /** Returns the age of a condition; empty if it has no time. An Event gives only a lower bound. */
   private static String ageOf(Condition condition, Instant now) {
-    Instant time = condition.time();
+    Instant time = condition.since();
     if (time == null) {
       return "";
     }

@@ -4,6 +4,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import io.github.csihealth.examples.monitor.node.lease.NodeReport;
 import io.github.csihealth.examples.monitor.status.inventory.Condition;
+import io.github.csihealth.examples.monitor.status.inventory.EventEntry.OfHealth;
 import io.github.csihealth.examples.monitor.status.inventory.Inventory;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatusType;
@@ -19,13 +20,13 @@ final class Backends {
   private final ListMultimap<String, Condition> byNode =
       MultimapBuilder.treeKeys().arrayListValues().build();
 
-  Backends(Inventory objects, NodeAgents agents, List<AnnouncedHealth> events) {
+  Backends(Inventory objects, NodeAgents agents, List<OfHealth> events) {
     objects.nodes.all().forEach(node -> byNode.putAll(node.name(), Condition.storedIn(node)));
     for (String node : agents.nodes()) {
       agents.reportsOf(node).forEach(report -> addReported(node, report));
     }
-    for (AnnouncedHealth event : events) {
-      AnnouncedHealth.Subject subject = event.subject();
+    for (OfHealth event : events) {
+      AnnouncedHealth.Subject subject = event.health().subject();
       if (subject.kind().equals("Node") && agents.reportsOf(subject.name()).isEmpty()) {
         addAnnounced(event);
       }
@@ -43,7 +44,8 @@ final class Backends {
     }
   }
 
-  private void addAnnounced(AnnouncedHealth event) {
+  private void addAnnounced(OfHealth entry) {
+    AnnouncedHealth event = entry.health();
     String node = event.subject().name();
     String driver = event.subject().volume();
     for (VolumeHealthCondition announced : event.conditions()) {
@@ -51,7 +53,9 @@ final class Backends {
       StorageHealthCondition value =
           new StorageHealthCondition(status, announced.reason(), announced.message())
               .since(event.lastSeen());
-      byNode.put(node, Condition.ofBackend(node, driver, value, Condition.EVENT));
+      byNode.put(
+          node,
+          Condition.ofBackend(node, driver, value, Condition.EVENT).withSince(entry.firstSeen()));
     }
   }
 

@@ -5,7 +5,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Multimaps;
 import io.github.csihealth.examples.monitor.status.inventory.Condition;
 import io.github.csihealth.examples.monitor.status.inventory.EventEntry;
-import io.github.csihealth.examples.monitor.status.inventory.Inventory;
+import io.github.csihealth.examples.monitor.status.inventory.EventEntry.OfHealth;
 import io.github.csihealth.examples.monitor.status.inventory.Kind;
 import io.github.csihealth.examples.monitor.status.inventory.Scope;
 import io.github.csihealth.examples.monitor.status.inventory.Snapshot;
@@ -28,19 +28,19 @@ final class ConditionIndex {
 
   private record ObjectName(String kind, String namespace, String name) {
 
-    static ObjectName of(AnnouncedHealth event) {
-      AnnouncedHealth.Subject subject = event.subject();
+    static ObjectName of(OfHealth event) {
+      AnnouncedHealth.Subject subject = event.health().subject();
       return new ObjectName(subject.kind(), subject.namespace(), subject.name());
     }
   }
 
   private static final Comparator<Condition> OLDEST_FIRST =
-      Comparator.comparing(Condition::time, Comparator.nullsLast(Comparator.naturalOrder()));
+      Comparator.comparing(Condition::since, Comparator.nullsLast(Comparator.naturalOrder()));
 
   private final Scope scope;
   private final NodeAgents agents;
   private final Backends backends;
-  private final ImmutableListMultimap<ObjectName, AnnouncedHealth> events;
+  private final ImmutableListMultimap<ObjectName, OfHealth> events;
 
   /** The conditions in Events about objects that were not read, and so may still exist. */
   private final ImmutableListMultimap<ObjectName, Condition> unread;
@@ -51,24 +51,19 @@ final class ConditionIndex {
   ConditionIndex(Snapshot snapshot, Scope scope, NodeAgents agents) {
     this.scope = scope;
     this.agents = agents;
-    List<AnnouncedHealth> latest = latestEvents(snapshot.objects());
+    List<OfHealth> latest = LatestEvents.in(snapshot.objects());
     backends = new Backends(snapshot.objects(), agents, latest);
     events = Multimaps.index(latest, ObjectName::of);
     unread = indexUnread(events.values(), snapshot, scope);
   }
 
-  private static List<AnnouncedHealth> latestEvents(Inventory objects) {
-    return AnnouncedHealth.latest(
-        objects.events(EventEntry.OfHealth.class).map(EventEntry.OfHealth::health).toList());
-  }
-
   private static ImmutableListMultimap<ObjectName, Condition> indexUnread(
-      Collection<AnnouncedHealth> events, Snapshot snapshot, Scope scope) {
+      Collection<OfHealth> events, Snapshot snapshot, Scope scope) {
     var unread = ImmutableListMultimap.<ObjectName, Condition>builder();
-    for (AnnouncedHealth event : events) {
+    for (OfHealth event : events) {
       ObjectName object = ObjectName.of(event);
       if (scope.includes(object.namespace) && isUnread(object, snapshot)) {
-        unread.putAll(object, Condition.announcedBy(event, event.subject().volume()));
+        unread.putAll(object, Condition.announcedBy(event, event.health().subject().volume()));
       }
     }
     return unread.build();
@@ -100,8 +95,7 @@ final class ConditionIndex {
 
   List<Condition> ofClaim(Claim claim) {
     var all = new ArrayList<>(Condition.storedIn(claim));
-    for (AnnouncedHealth event :
-        eventsOf(Kind.CLAIM, claim.namespace(), claim.name(), claim.uid())) {
+    for (OfHealth event : eventsOf(Kind.CLAIM, claim.namespace(), claim.name(), claim.uid())) {
       all.addAll(Condition.announcedBy(event, claim.volumeName()));
     }
     return Condition.distinct(all);
@@ -137,8 +131,8 @@ final class ConditionIndex {
 
   private List<Condition> findConditions(Pod pod) {
     var all = new ArrayList<>(Condition.storedIn(pod));
-    for (AnnouncedHealth event : eventsOf(Kind.POD, pod.namespace(), pod.name(), pod.uid())) {
-      all.addAll(Condition.announcedBy(event, event.subject().volume()));
+    for (OfHealth event : eventsOf(Kind.POD, pod.namespace(), pod.name(), pod.uid())) {
+      all.addAll(Condition.announcedBy(event, event.health().subject().volume()));
     }
     all.addAll(reportedByAgent(pod));
     return Condition.distinct(all);
@@ -157,9 +151,9 @@ final class ConditionIndex {
     return faults;
   }
 
-  private List<AnnouncedHealth> eventsOf(Kind kind, String namespace, String name, String uid) {
+  private List<OfHealth> eventsOf(Kind kind, String namespace, String name, String uid) {
     return events.get(new ObjectName(kind.text, namespace, name)).stream()
-        .filter(event -> EventEntry.matchesUid(event.subject().uid(), uid))
+        .filter(event -> EventEntry.matchesUid(event.health().subject().uid(), uid))
         .toList();
   }
 }

@@ -22,26 +22,36 @@ import java.util.stream.Stream;
 final class MountCoverage {
 
   /** A volume of a pod that is mounted on its node. */
-  record Mount(Pod pod, Pod.Volume volume) {}
+  record Mount(PodEntry entry, Pod.Volume volume) {
+
+    Pod pod() {
+      return entry.pod();
+    }
+  }
 
   /** One instance serves all unmounted PVCs, which can be most of a large dump. */
   private static final Unverified NOT_MOUNTED = Unverified.because(Cause.NOT_MOUNTED);
+
+  private static final Unverified JUST_STARTED = Unverified.because(Cause.JUST_STARTED);
 
   private final Selection selection;
   private final NodeAgents agents;
   private final ListMultimap<ClaimEntry, Mount> mountsByClaim = ArrayListMultimap.create();
   private final Set<ClaimEntry> claimsOfWaitingPods = new HashSet<>();
+  private final Set<ClaimEntry> claimsOfStartingPods = new HashSet<>();
   private final Set<ClaimEntry> claimsOfTerminatingPods = new HashSet<>();
 
   MountCoverage(Inventory objects, Selection selection, NodeAgents agents) {
     this.selection = selection;
     this.agents = agents;
     for (Mount mount : mountsIn(objects.pods.all())) {
-      objects.claimsOf(mount.pod, mount.volume).forEach(claim -> mountsByClaim.put(claim, mount));
+      objects.claimsOf(mount.pod(), mount.volume).forEach(claim -> mountsByClaim.put(claim, mount));
     }
     for (PodEntry entry : selection.unfinishedPods().toList()) {
       if (entry.isWaiting()) {
-        objects.claimsOf(entry.pod()).forEach(claimsOfWaitingPods::add);
+        Set<ClaimEntry> claims =
+            agents.isYetToCheck(entry) ? claimsOfStartingPods : claimsOfWaitingPods;
+        objects.claimsOf(entry.pod()).forEach(claims::add);
       }
       if (entry.gracePeriodEnd().isPresent()) {
         objects.claimsOf(entry.pod()).forEach(claimsOfTerminatingPods::add);
@@ -49,11 +59,21 @@ final class MountCoverage {
     }
   }
 
-  private static List<Mount> mountsIn(Stream<PodEntry> pods) {
+  private List<Mount> mountsIn(Stream<PodEntry> pods) {
     return pods.filter(PodEntry::hasMounts)
-        .map(PodEntry::pod)
-        .flatMap(pod -> pod.volumes().stream().map(volume -> new Mount(pod, volume)))
+        .flatMap(entry -> entry.pod().volumes().stream().map(volume -> new Mount(entry, volume)))
+        .filter(mount -> !isUnused(mount))
         .toList();
+  }
+
+  /** Whether no container mounts the volume, so that the agent has not found it and never will. */
+  private boolean isUnused(Mount mount) {
+    return mount.entry.unusedVolumes().contains(mount.volume.name())
+        && isUnknownToAgent(agents.whyUnchecked(mount.pod(), mount.volume.name()));
+  }
+
+  private static boolean isUnknownToAgent(Optional<Unverified> why) {
+    return why.isPresent() && why.get().cause() == Cause.NOT_CHECKED_YET;
   }
 
   /** Returns the mounts of a PVC, also in pods that are not selected. */
@@ -76,11 +96,14 @@ final class MountCoverage {
     if (claimsOfWaitingPods.contains(claim)) {
       return Optional.of(Unverified.because(Cause.NOT_MOUNTED_YET));
     }
-    return Optional.of(NOT_MOUNTED);
+    return Optional.of(claimsOfStartingPods.contains(claim) ? JUST_STARTED : NOT_MOUNTED);
   }
 
   private Optional<Unverified> whyUnchecked(Mount mount) {
-    return agents.whyUnchecked(mount.pod, mount.volume.name());
+    Optional<Unverified> why = agents.whyUnchecked(mount.pod(), mount.volume.name());
+    return isUnknownToAgent(why) && agents.isYetToCheck(mount.entry)
+        ? Optional.of(JUST_STARTED)
+        : why;
   }
 
   /**
@@ -93,7 +116,7 @@ final class MountCoverage {
       if (mount.volume.claimName().isEmpty()) {
         whyUnchecked(mount)
             .filter(why -> why.cause().isAgentFailure())
-            .ifPresent(why -> failures.put(mount.pod, why));
+            .ifPresent(why -> failures.put(mount.pod(), why));
       }
     }
     var pods = new UnverifiedObjects<Pod>(Subject::of);

@@ -13,6 +13,7 @@ import io.github.csihealth.examples.monitor.status.inventory.Scope;
 import io.github.csihealth.examples.monitor.status.inventory.Snapshot;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthCondition;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -102,6 +103,18 @@ final class NodeAgents {
       }
     }
     return Optional.of(Unverified.onNode(Cause.NOT_CHECKED_YET, node));
+  }
+
+  /**
+   * Whether a pod is so new that its running agent may not have had a round since. The duration of
+   * the Lease is at least three rounds.
+   */
+  boolean isYetToCheck(PodEntry entry) {
+    List<LeaseEntry> leases = leasesByNode.get(entry.pod().nodeName());
+    Duration age = Duration.between(entry.started(), now).abs();
+    return !leases.isEmpty()
+        && leases.stream()
+            .allMatch(lease -> lease.isHeld(now) && age.compareTo(lease.duration()) < 0);
   }
 
   private static Cause causeOf(VolumeHealthCondition unknown) {
