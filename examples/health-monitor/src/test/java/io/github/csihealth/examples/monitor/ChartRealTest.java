@@ -219,6 +219,14 @@ class ChartRealTest {
   }
 
   @Test
+  void theNotesNameTheGroupForFuseMountsUnlessItIsSet() throws Exception {
+    String install = "\"$HELM\" install --dry-run=client agent chart " + IMAGE;
+    assertThat(shell.run(install)).contains("set securityContext.runAsGroup=0");
+    assertThat(shell.run(install + "--set securityContext.runAsGroup=0"))
+        .doesNotContain("allow_other");
+  }
+
+  @Test
   void aParentChartEnablesAndDisablesTheAgent(@TempDir Path parent) throws Exception {
     Files.writeString(
         parent.resolve("Chart.yaml"),

@@ -77,14 +77,33 @@ final class MountChecks {
   }
 
   private Map<Path, VolumeHealthReport> checkNow(Set<Path> paths) {
-    return Maps.transformEntries(
-        mounts.checkAll(paths),
-        (path, report) ->
-            (MountFault.SOURCE_DELETED.isIn(report) || MountFault.DEVICE_MISSING.isIn(report))
-                    && isDanglingLink(path)
-                ? MountFault.CHECK_FAILED.report(
-                    "the driver publishes a link whose target the agent cannot see")
-                : report);
+    return Maps.transformEntries(mounts.checkAll(paths), this::asSeenFromAContainer);
+  }
+
+  /** Explains the results that come from what the agent's own container can see and do. */
+  private VolumeHealthReport asSeenFromAContainer(Path path, VolumeHealthReport report) {
+    if ((MountFault.SOURCE_DELETED.isIn(report) || MountFault.DEVICE_MISSING.isIn(report))
+        && isDanglingLink(path)) {
+      return MountFault.CHECK_FAILED.report(
+          "the driver publishes a link whose target the agent cannot see");
+    }
+    if (isDenied(report) && isFuse(path)) {
+      return MountFault.CHECK_FAILED.report(
+          "Permission denied: a FUSE mount without allow_other admits only the user and group that mounted it. For root's, set the chart's securityContext.runAsGroup=0");
+    }
+    return report;
+  }
+
+  private static boolean isDenied(VolumeHealthReport report) {
+    return report.conditions().isEmpty()
+        && report.unknownConditions().stream()
+            .anyMatch(condition -> condition.message().contains("Permission denied"));
+  }
+
+  private boolean isFuse(Path path) {
+    return mounts.inspectAll(List.of(path)).values().stream()
+        .flatMap(inspection -> inspection.layers().stream())
+        .anyMatch(layer -> layer.type().startsWith("fuse"));
   }
 
   /**

@@ -163,6 +163,7 @@ public final class NodeAgent implements AutoCloseable {
     var results = new RoundResults(controller, reminder);
     checks.run(results);
     List<NodeMetrics.Volume> volumes = results.monitored();
+    metrics.failedToMount(results.unmounted());
     metrics.checked(volumes);
     LOG.debug("checked {} volumes", volumes.size());
     ProbeResult next = stateAfterRound();

@@ -28,10 +28,11 @@ public final class NodeMetrics implements MultiCollector {
   /**
    * A monitored volume.
    *
-   * @param unknown why its last checks were inconclusive
+   * @param findings what its health in the controller lacks: why its last checks were inconclusive,
+   *     or that it could not be mounted
    */
   public record Volume(
-      Pod pod, Pod.Volume spec, String driver, List<VolumeHealthCondition> unknown) {}
+      Pod pod, Pod.Volume spec, String driver, List<VolumeHealthCondition> findings) {}
 
   private final Labels node;
   private final NodeHealthController controller;
@@ -39,6 +40,7 @@ public final class NodeMetrics implements MultiCollector {
   private final BooleanSupplier isReady;
   private final AtomicLong rounds = new AtomicLong();
   private volatile List<Volume> volumes = List.of();
+  private volatile List<Volume> unmounted = List.of();
 
   public NodeMetrics(
       String node,
@@ -56,6 +58,11 @@ public final class NodeMetrics implements MultiCollector {
     var registry = new PrometheusRegistry();
     registry.register(this);
     return registry;
+  }
+
+  /** Sets the volumes that keep their pods from starting. */
+  void failedToMount(List<Volume> failed) {
+    unmounted = List.copyOf(failed);
   }
 
   /** Records the end of a round. */
@@ -82,7 +89,7 @@ public final class NodeMetrics implements MultiCollector {
         conditions(
             "csi_health_node_volume_status",
             "1 while a volume of a pod has this condition.",
-            current.stream().flatMap(this::ofVolume)),
+            Stream.concat(current.stream(), unmounted.stream()).flatMap(this::ofVolume)),
         conditions(
             "csi_health_node_storage_status",
             "1 while a storage backend has this condition.",
@@ -111,7 +118,7 @@ public final class NodeMetrics implements MultiCollector {
   private Stream<Labels> ofVolume(Volume volume) {
     return Stream.concat(
             controller.health(volume.pod.uid(), volume.spec.name()).conditions().stream(),
-            volume.unknown.stream())
+            volume.findings.stream())
         .map(
             condition ->
                 labels(volume.driver, condition.status().value(), condition.reason())

@@ -24,6 +24,7 @@ final class RoundResults implements VolumeDiscovery.Listener {
   private final NodeHealthController controller;
   private final LogThrottle reminder;
   private final List<NodeMetrics.Volume> monitored = new ArrayList<>();
+  private final List<NodeMetrics.Volume> unmounted = new ArrayList<>();
   private final NodeReport.Builder report = new NodeReport.Builder();
 
   RoundResults(NodeHealthController controller, LogThrottle reminder) {
@@ -57,6 +58,18 @@ final class RoundResults implements VolumeDiscovery.Listener {
     }
   }
 
+  /** Records a volume that keeps its pod from starting. The kubelet emits the Events for that. */
+  void failedToMount(NodeMetrics.Volume volume) {
+    unmounted.add(volume);
+    report.add(volume.pod(), volume.spec().name(), volume.findings());
+    String what =
+        "volume %s of Pod %s/%s"
+            .formatted(volume.spec().name(), volume.pod().namespace(), volume.pod().name());
+    if (reminder.isDue(what)) {
+      LOG.info("the kubelet has not mounted {}", what);
+    }
+  }
+
   @Override
   public void lookupFailed(Pod pod, Pod.Volume volume, List<VolumeHealthCondition> unknown) {
     checked(new NodeMetrics.Volume(pod, volume, volume.inlineDriver(), unknown), unknown);
@@ -72,6 +85,10 @@ final class RoundResults implements VolumeDiscovery.Listener {
 
   List<NodeMetrics.Volume> monitored() {
     return monitored;
+  }
+
+  List<NodeMetrics.Volume> unmounted() {
+    return unmounted;
   }
 
   NodeReport report() {

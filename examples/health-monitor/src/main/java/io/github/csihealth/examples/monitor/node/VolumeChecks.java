@@ -2,6 +2,7 @@ package io.github.csihealth.examples.monitor.node;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.csi.mount.VolumeAccess;
@@ -9,6 +10,7 @@ import io.github.csihealth.examples.monitor.base.Errors;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.node.containers.HeldMounts;
 import io.github.csihealth.examples.monitor.node.containers.HostMounts;
+import io.github.csihealth.examples.monitor.node.discovery.AwaitedVolume;
 import io.github.csihealth.examples.monitor.node.discovery.NodeVolume;
 import io.github.csihealth.examples.monitor.node.discovery.VolumeDiscovery;
 import io.github.csihealth.examples.monitor.node.lease.AgentReason;
@@ -44,6 +46,7 @@ final class VolumeChecks implements AutoCloseable {
   private final HeldMounts held;
   private final Map<String, NodePlugin> plugins;
   private final Duration wait;
+  private final FailedMounts failedMounts = new FailedMounts();
 
   VolumeChecks(
       NodeHealthController controller, VolumeDiscovery discovery, NodeAgent.Settings settings) {
@@ -79,6 +82,7 @@ final class VolumeChecks implements AutoCloseable {
     for (NodeVolume volume : volumes) {
       VolumeHealthReport mount =
           keepHung(volume, Objects.requireNonNull(reports.get(volume.path())));
+      failedMounts.forgetIfUsable(volume, mount);
       NodePlugin plugin = plugins.get(volume.driver());
       if (plugin == null) {
         reportMount(volume, mount, now, results);
@@ -87,6 +91,28 @@ final class VolumeChecks implements AutoCloseable {
       }
     }
     reportTerminating(Objects.requireNonNull(byTermination.get(true)), now, results);
+    for (NodeVolume volume : Iterables.concat(byTermination.values())) {
+      failedMounts.rememberFault(
+          volume, controller.health(volume.pod().uid(), volume.spec().name()), now);
+    }
+    reportFailedMounts(now, results);
+  }
+
+  private void reportFailedMounts(Instant now, RoundResults results) throws InterruptedException {
+    failedMounts.forgetOldFaults(now);
+    List<AwaitedVolume> volumes = discovery.awaited();
+    if (volumes.isEmpty()) {
+      return;
+    }
+    HostMounts host;
+    try {
+      host = held.hostMounts();
+    } catch (IOException e) {
+      return; // The checks of the other volumes report the error.
+    }
+    for (AwaitedVolume volume : volumes) {
+      failedMounts.judge(volume, host, now).ifPresent(results::failedToMount);
+    }
   }
 
   private void reportTerminating(List<NodeVolume> volumes, Instant now, RoundResults results) {

@@ -46,6 +46,15 @@ final class ClaimCache {
   record Entry(String volumeName, boolean isReadOnly, Map<String, String> labels, Stopwatch age) {}
 
   /**
+   * A cached PV.
+   *
+   * @param driver empty if it is no CSI volume, or could not be read
+   */
+  private record Volume(VolumeAccess access, String driver) {
+    static final Volume UNKNOWN = new Volume(VolumeAccess.AS_MOUNTED, "");
+  }
+
+  /**
    * A rejected read. The message omits the object's name, so that each cause is logged and
    * published only once.
    */
@@ -64,8 +73,8 @@ final class ClaimCache {
   /** The PVCs by pod UID and PVC name, because a new pod may have a new PVC with the old name. */
   private final Map<String, Map<String, Entry>> entries = new HashMap<>();
 
-  /** The access that each PV specifies, by PV name, for those that could be read. */
-  private final Map<String, VolumeAccess> accessByVolume = new HashMap<>();
+  /** The PVs that could be read, by name. */
+  private final Map<String, Volume> volumes = new HashMap<>();
 
   private final Stopwatch sinceRejection = Stopwatch.createUnstarted();
   private final Stopwatch round = Stopwatch.createUnstarted();
@@ -76,7 +85,7 @@ final class ClaimCache {
 
   void startRound(List<Pod> pods) {
     entries.keySet().retainAll(pods.stream().map(Pod::uid).collect(Collectors.toSet()));
-    accessByVolume
+    volumes
         .keySet()
         .retainAll(
             entries.values().stream()
@@ -114,20 +123,25 @@ final class ClaimCache {
    * options decide.
    */
   VolumeAccess accessOf(Entry claim) throws InterruptedException {
-    if (claim.isReadOnly) {
-      return VolumeAccess.READ_ONLY;
-    }
-    if (!accessByVolume.containsKey(claim.volumeName)
+    return claim.isReadOnly ? VolumeAccess.READ_ONLY : volumeOf(claim).access;
+  }
+
+  /** Returns the CSI driver of a PVC's PV; empty if it has none, or the PV cannot be read. */
+  String driverOf(Entry claim) throws InterruptedException {
+    return volumeOf(claim).driver;
+  }
+
+  private Volume volumeOf(Entry claim) throws InterruptedException {
+    if (!volumes.containsKey(claim.volumeName)
         && (!sinceRejection.isRunning()
             || sinceRejection.elapsed().compareTo(AFTER_REJECTION) > 0)) {
       try {
-        accessByVolume.put(
-            claim.volumeName,
-            accessOf(get("PV", "persistentvolumes/" + claim.volumeName).path("spec")));
+        JsonNode spec = get("PV", "persistentvolumes/" + claim.volumeName).path("spec");
+        volumes.put(claim.volumeName, new Volume(accessOf(spec), spec.at("/csi/driver").asText()));
       } catch (IOException e) {
         int status = e instanceof RejectedException rejected ? rejected.status : 0;
         if (status == 404) {
-          accessByVolume.put(claim.volumeName, VolumeAccess.AS_MOUNTED);
+          volumes.put(claim.volumeName, Volume.UNKNOWN);
         } else if (status == 403) {
           if (!sinceRejection.isRunning()) {
             LOG.info(
@@ -137,7 +151,7 @@ final class ClaimCache {
         }
       }
     }
-    return accessByVolume.getOrDefault(claim.volumeName, VolumeAccess.AS_MOUNTED);
+    return volumes.getOrDefault(claim.volumeName, Volume.UNKNOWN);
   }
 
   private static VolumeAccess accessOf(JsonNode volume) {

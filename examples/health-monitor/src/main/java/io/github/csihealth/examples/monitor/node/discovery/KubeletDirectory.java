@@ -33,7 +33,13 @@ public final class KubeletDirectory {
    *
    * @param subPaths has a directory for each container, with a mount for each of its subPaths
    */
-  public record Location(String driver, NodeHealthPoller.Volume published, Path subPaths) {}
+  public record Location(String driver, NodeHealthPoller.Volume published, Path subPaths) {
+
+    /** The name of the PV, or of an inline volume. */
+    public String name() {
+      return String.valueOf(subPaths.getFileName());
+    }
+  }
 
   private final Path root;
 
@@ -113,10 +119,7 @@ public final class KubeletDirectory {
     if (driver.isEmpty() || handle.isEmpty()) {
       throw new IOException(file + " lacks driverName or volumeHandle");
     }
-    Path published =
-        isDevice
-            ? devices.resolve("publish/" + name + "/" + pod.uid())
-            : directory.resolve("mount");
+    Path published = isDevice ? devicePath(pod, name) : mountPath(pod, name);
     Path staged =
         isDevice
             ? devices.resolve("staging/" + name)
@@ -134,6 +137,19 @@ public final class KubeletDirectory {
                 published.toString(),
                 volume.claimName().isEmpty() ? "" : staged.toString()),
             podDirectory(pod).resolve("volume-subpaths").resolve(name)));
+  }
+
+  /** Returns where a volume would be published, as a file system or as a raw block device. */
+  List<Path> publishPaths(Pod pod, String name) {
+    return List.of(mountPath(pod, name), devicePath(pod, name));
+  }
+
+  private Path mountPath(Pod pod, String name) {
+    return podDirectory(pod).resolve(FILE_SYSTEMS).resolve(name).resolve("mount");
+  }
+
+  private Path devicePath(Pod pod, String name) {
+    return root.resolve(PLUGIN).resolve("volumeDevices/publish/" + name + "/" + pod.uid());
   }
 
   /** Returns the directory from which the kubelet mounts the termination log of a container. */

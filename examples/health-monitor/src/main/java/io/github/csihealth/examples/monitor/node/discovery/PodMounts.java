@@ -7,6 +7,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import io.github.csihealth.csi.mount.VolumeAccess;
 import io.github.csihealth.examples.monitor.base.JsonFields;
+import io.github.csihealth.model.Pod;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  * @param firstStarts when each container first started; {@link Instant#MAX} for one that has never
  *     started
  * @param gracePeriodEnd present if the pod is terminating
+ * @param waitingSince present while the kubelet has yet to mount the volumes or create the sandbox
  * @param readOnlySources the volumes whose source in the pod sets {@code readOnly}
  */
 public record PodMounts(
@@ -32,6 +34,7 @@ public record PodMounts(
     List<Use> completedUses,
     Map<String, Instant> firstStarts,
     Optional<Instant> gracePeriodEnd,
+    Optional<Instant> waitingSince,
     Set<String> readOnlySources,
     String runtimeClass) {
 
@@ -91,6 +94,7 @@ public record PodMounts(
         Optional.of(pod.at("/metadata/deletionTimestamp"))
             .filter(JsonNode::isTextual)
             .map(PodMounts::timeOf),
+        waitingSince(pod),
         Streams.stream(pod.at("/spec/volumes"))
             .filter(
                 volume ->
@@ -99,6 +103,23 @@ public record PodMounts(
             .map(volume -> volume.path("name").asText())
             .collect(ImmutableSet.toImmutableSet()),
         pod.at("/spec/runtimeClassName").asText());
+  }
+
+  private static Optional<Instant> waitingSince(JsonNode pod) {
+    JsonNode status = pod.path("status");
+    if (!Set.of("Pending", "Running").contains(status.path("phase").asText())
+        || pod.path("metadata").hasNonNull("deletionTimestamp")
+        || Pod.hasMountedVolumes(pod)) {
+      return Optional.empty();
+    }
+    JsonNode since = status.path("startTime");
+    for (JsonNode condition : status.path("conditions")) {
+      if (condition.path("type").asText().equals("PodReadyToStartContainers")
+          && condition.hasNonNull("lastTransitionTime")) {
+        since = condition.path("lastTransitionTime");
+      }
+    }
+    return JsonFields.parseTime(since.asText());
   }
 
   private static JsonNode statusOf(JsonNode spec, JsonNode statuses) {
@@ -148,6 +169,12 @@ public record PodMounts(
                 !mount.path("mountPropagation").asText("None").equals("None")));
       }
     }
+  }
+
+  /** Whether a container mounts the volume. The kubelet mounts no other. */
+  boolean needs(String volume) {
+    return Stream.concat(uses.stream(), completedUses.stream())
+        .anyMatch(use -> use.volume.equals(volume));
   }
 
   Stream<Use> usesOf(String volume) {

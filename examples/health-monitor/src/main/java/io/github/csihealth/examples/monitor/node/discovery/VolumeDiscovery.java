@@ -54,7 +54,7 @@ public final class VolumeDiscovery {
   public List<NodeVolume> run(Listener listener) throws ExitException, InterruptedException {
     List<Pod> pods = controller.podsWithMounts();
     kubelet.startRound(controller.pods());
-    claims.startRound(pods);
+    claims.startRound(controller.pods());
     var volumes = new ArrayList<NodeVolume>();
     for (Pod pod : pods) {
       for (Pod.Volume volume : pod.volumes()) {
@@ -73,6 +73,46 @@ public final class VolumeDiscovery {
       }
     }
     return volumes;
+  }
+
+  /** Returns the volumes of the pods that wait to start, except those that are excluded. */
+  public List<AwaitedVolume> awaited() throws InterruptedException {
+    var volumes = new ArrayList<AwaitedVolume>();
+    for (Pod pod : controller.pods()) {
+      PodMounts mounts = mountsByUid.get(pod.uid());
+      if (mounts == null || mounts.waitingSince().isEmpty() || exclusions.matches(pod.labels())) {
+        continue;
+      }
+      for (Pod.Volume volume : pod.volumes()) {
+        if (mounts.needs(volume.name())) {
+          findAwaited(pod, volume, mounts)
+              .filter(awaited -> !exclusions.drivers().contains(awaited.driver()))
+              .ifPresent(volumes::add);
+        }
+      }
+    }
+    return volumes;
+  }
+
+  private Optional<AwaitedVolume> findAwaited(Pod pod, Pod.Volume volume, PodMounts mounts)
+      throws InterruptedException {
+    String name = volume.name();
+    String driver = volume.inlineDriver();
+    if (!volume.claimName().isEmpty()) {
+      ClaimCache.Entry claim;
+      try {
+        claim = claims.get(pod, volume.claimName(), known -> !exclusions.labels().isEmpty());
+      } catch (IOException e) {
+        return Optional.empty(); // Without a bound PVC, there is no volume that could have failed.
+      }
+      if (exclusions.matches(claim.labels())) {
+        return Optional.empty();
+      }
+      name = claim.volumeName();
+      driver = claims.driverOf(claim);
+    }
+    return Optional.of(
+        new AwaitedVolume(pod, volume, mounts, name, driver, kubelet.publishPaths(pod, name)));
   }
 
   private Optional<NodeVolume> find(Pod pod, Pod.Volume volume, Listener listener)

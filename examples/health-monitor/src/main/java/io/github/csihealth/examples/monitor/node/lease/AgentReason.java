@@ -15,6 +15,8 @@ public enum AgentReason {
   STARTING("MountStarting"),
   /** The pod should have terminated long ago, and the volume is still mounted. */
   UNMOUNT_STUCK("UnmountStuck"),
+  /** The pod cannot start, because the kubelet has not been able to mount the volume. */
+  MOUNT_FAILED("MountFailed"),
   /** A flag excludes the volume. */
   EXCLUDED("Excluded");
 

@@ -10,6 +10,12 @@ import java.util.stream.Stream;
 /** What to do about the reasons that this project defines. Drivers document their own. */
 public final class NextSteps {
 
+  /**
+   * The pods of a node share the staging mount, which the kubelet keeps while one of them is left.
+   */
+  private static final String IF_STILL_DEAD =
+      " If the new pod gets the same dead mount, stop all pods of the volume on that node until it is unstaged, or move them to another node.";
+
   private static final Map<String, String> BY_REASON =
       ImmutableMap.<String, String>builder()
           .putAll(
@@ -24,6 +30,9 @@ public final class NextSteps {
           .put(
               AgentReason.UNMOUNT_STUCK.reason(),
               "Read the logs of the kubelet and the driver's node plugin, and restore the backend or unmount the volume by force.")
+          .put(
+              AgentReason.MOUNT_FAILED.reason(),
+              "Read the pod's Events with kubectl describe, and repair the backend or the driver. The kubelet keeps retrying.")
           .put(
               MountReasons.SOURCE_REPLACED,
               "Restart the container if it needs the new content. A subPath never receives updates.")
@@ -53,16 +62,19 @@ public final class NextSteps {
       case MISSING ->
           "Save what the pod has written meanwhile, then recreate it so that the driver mounts the volume again.";
       case STALE, ACCESS_LOST ->
-          "Check the export and the node's access on the server, then recreate the pod.";
-      case DISCONNECTED -> "Check the driver's node plugin and the server, then recreate the pod.";
+          "Check the export and the node's access on the server, then recreate the pod."
+              + IF_STILL_DEAD;
+      case DISCONNECTED ->
+          "Check the driver's node plugin and the server, then recreate the pod." + IF_STILL_DEAD;
       case UNRESPONSIVE, HUNG -> "Check the server or array, and the node's storage network.";
-      case SOURCE_DELETED -> "Restore the deleted directory or share, then recreate the pod.";
+      case SOURCE_DELETED ->
+          "Restore the deleted directory or share, then recreate the pod." + IF_STILL_DEAD;
       case SHUT_DOWN, UNREADABLE, ERRORS, READ_ONLY ->
           "Read the node's kernel log. Stop the pod and repair the disk or file system before it is mounted again.";
       case FULL -> "Delete data, or expand the PVC.";
       case WRITE_FAILED -> "Check the thin pool, inodes, quotas and write protection.";
       case DEVICE_MISSING, DEVICE_UNREADABLE ->
-          "Check that the disk is attached and online, then recreate the pod.";
+          "Check that the disk is attached and online, then recreate the pod." + IF_STILL_DEAD;
       case PATH_DOWN, RAID_DEGRADED, MEMBER_FAILED ->
           "Run health-monitor check on the node, and restore the path or disk that it names.";
       case PATH_NOT_FOUND, CHECK_FAILED -> "Read the log of the node agent or the driver.";

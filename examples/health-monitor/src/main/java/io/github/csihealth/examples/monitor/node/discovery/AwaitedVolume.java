@@ -1,0 +1,15 @@
+package io.github.csihealth.examples.monitor.node.discovery;
+
+import io.github.csihealth.model.Pod;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A volume of a pod that has no sandbox yet. The kubelet may or may not have mounted it.
+ *
+ * @param name the name of the PV, or of an inline volume
+ * @param driver empty if it is not known to be a CSI volume
+ * @param paths where it would be mounted on the host
+ */
+public record AwaitedVolume(
+    Pod pod, Pod.Volume spec, PodMounts mounts, String name, String driver, List<Path> paths) {}
