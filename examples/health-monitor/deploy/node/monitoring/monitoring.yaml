@@ -51,6 +51,28 @@ spec:
                 "pod", "$1", "exported_pod", "(.+)"
               )
             )
+        # The PVCs that have a status in any pod.
+        - record: claim:node_volume_health:max
+          expr: max by (namespace, persistentvolumeclaim, status) (pod_volume:volume_health:max{persistentvolumeclaim!=""})
+        # The alerts that are firing for a PVC, if none of their pods has the fault any more.
+        - record: pod_volume:earlier_alert:max
+          expr: >-
+            max by (node, namespace, pod, volume, persistentvolumeclaim, driver_name, status) (
+              ALERTS{alertstate="firing", alertname=~"NodeVolume(DataLoss|Inaccessible|Degraded|Unknown)", persistentvolumeclaim!=""}
+            )
+            unless on (namespace, persistentvolumeclaim, status) (
+              ALERTS{alertstate="firing", alertname=~"NodeVolume(DataLoss|Inaccessible|Degraded|Unknown)"}
+              and on (node, namespace, pod, volume, persistentvolumeclaim, driver_name, status) pod_volume:volume_health:max
+            )
+        # An alert follows its PVC: it goes on while a later pod has the fault, and that pod raises no other.
+        - record: pod_volume:alerting:max
+          expr: >-
+            (
+              pod_volume:volume_health:max
+              unless on (namespace, persistentvolumeclaim, status) pod_volume:earlier_alert:max
+              unless on (namespace, persistentvolumeclaim, status) ALERTS{alertstate="firing", alertname=~"NodeClaim(Inaccessible|Degraded)"}
+            )
+            or (pod_volume:earlier_alert:max and on (namespace, persistentvolumeclaim, status) claim:node_volume_health:max)
         # From the agent or the kubelet. The kubelet's series has a node only if Prometheus adds it.
         - record: node_driver:storage_health:max
           expr: >-
@@ -60,7 +82,7 @@ spec:
               or label_replace(csi_node_storage_health_status{node=""}, "node", "$1", "instance", "(.+)")
             )
         - alert: NodeVolumeDataLoss
-          expr: pod_volume:volume_health:max{status="DataLoss"} == 1
+          expr: pod_volume:alerting:max{status="DataLoss"} == 1
           keep_firing_for: 5m
           labels:
             severity: critical
@@ -68,7 +90,7 @@ spec:
             summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ $labels.namespace }}/{{ $labels.pod }} has lost data
             runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodevolumedataloss
         - alert: NodeVolumeInaccessible
-          expr: pod_volume:volume_health:max{status="Inaccessible"} == 1
+          expr: pod_volume:alerting:max{status="Inaccessible"} == 1
           for: 5m
           keep_firing_for: 5m
           labels:
@@ -77,7 +99,7 @@ spec:
             summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ $labels.namespace }}/{{ $labels.pod }} is inaccessible
             runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodevolumeinaccessible
         - alert: NodeVolumeDegraded
-          expr: pod_volume:volume_health:max{status="Degraded"} == 1
+          expr: pod_volume:alerting:max{status="Degraded"} == 1
           for: 15m
           keep_firing_for: 5m
           labels:
@@ -86,7 +108,7 @@ spec:
             summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ $labels.namespace }}/{{ $labels.pod }} is degraded
             runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodevolumedegraded
         - alert: NodeVolumeUnknown
-          expr: pod_volume:volume_health:max{status="Unknown"} == 1
+          expr: pod_volume:alerting:max{status="Unknown"} == 1
           for: 15m
           keep_firing_for: 5m
           labels:
@@ -94,6 +116,54 @@ spec:
           annotations:
             summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ $labels.namespace }}/{{ $labels.pod }} cannot be checked
             runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodevolumeunknown
+        - alert: NodeClaimInaccessible
+          # The fault is older than the delay of NodeVolumeInaccessible, but no pod was seen with it for that long.
+          # It was in three pods in turn, or has been there most of the time, or this alert is firing already.
+          expr: >-
+            claim:node_volume_health:max{status="Inaccessible"}
+            and on (namespace, persistentvolumeclaim, status) (
+              (
+                (last_over_time(pod_volume:volume_health:max[15m] offset 7m) unless pod_volume:volume_health:max)
+                and on (namespace, persistentvolumeclaim, status)
+                count by (namespace, persistentvolumeclaim, status) (last_over_time(pod_volume:volume_health:max[32m])) >= 3
+              )
+              or (
+                count_over_time(claim:node_volume_health:max[7m:1m]) > 3
+                and last_over_time(claim:node_volume_health:max[3m] offset 7m)
+              )
+              or ALERTS{alertstate="firing", alertname="NodeClaimInaccessible"}
+            )
+            unless on (namespace, persistentvolumeclaim, status) ALERTS{alertstate="firing", alertname="NodeVolumeInaccessible"}
+          keep_firing_for: 15m
+          labels:
+            severity: critical
+          annotations:
+            summary: PVC {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} keeps being inaccessible in its pods
+            runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodeclaiminaccessible
+        - alert: NodeClaimDegraded
+          # The fault is older than the delay of NodeVolumeDegraded, but no pod was seen with it for that long.
+          # It was in three pods in turn, or has been there most of the time, or this alert is firing already.
+          expr: >-
+            claim:node_volume_health:max{status="Degraded"}
+            and on (namespace, persistentvolumeclaim, status) (
+              (
+                (last_over_time(pod_volume:volume_health:max[15m] offset 17m) unless pod_volume:volume_health:max)
+                and on (namespace, persistentvolumeclaim, status)
+                count by (namespace, persistentvolumeclaim, status) (last_over_time(pod_volume:volume_health:max[32m])) >= 3
+              )
+              or (
+                count_over_time(claim:node_volume_health:max[17m:1m]) > 8
+                and last_over_time(claim:node_volume_health:max[3m] offset 17m)
+              )
+              or ALERTS{alertstate="firing", alertname="NodeClaimDegraded"}
+            )
+            unless on (namespace, persistentvolumeclaim, status) ALERTS{alertstate="firing", alertname="NodeVolumeDegraded"}
+          keep_firing_for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: PVC {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} keeps being degraded in its pods
+            runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodeclaimdegraded
         - alert: NodeStorageUnreachable
           expr: node_driver:storage_health:max{status="StorageUnreachable"} == 1
           for: 5m

@@ -8,10 +8,15 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
+import com.google.common.collect.Streams;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AlertsRealTest {
 
   @ParameterizedTest
-  @ValueSource(strings = {"claims", "monitors", "writes", "node-volumes", "node-agents"})
+  @ValueSource(
+      strings = {"claims", "monitors", "writes", "node-volumes", "node-claims", "node-agents"})
   void alertsFireOnlyWhenTheirConditionHolds(String histories) throws Exception {
     assertPasses("src/test/resources/alerts/" + histories + ".yaml");
   }
@@ -38,7 +44,9 @@ class AlertsRealTest {
     "agent, 1",
     "sidecar, 1",
     "agent sidecar exported, 1",
-    "agent other, 2"
+    "agent other, 2",
+    "missing, 1",
+    "missing agent, 1"
   })
   void aTileCountsEachPvcOnceAndNothingWithoutASource(
       String sources, String count, @TempDir Path folder) throws Exception {
@@ -51,6 +59,8 @@ class AlertsRealTest {
                 "csi_health_node_volume_status{namespace=\"x\", exported_namespace=\"shop\", "
                     + fault,
             "sidecar", "csi_controller_volume_health_status{namespace=\"shop\", " + fault,
+            "missing",
+                "csi_health_monitor_volume_missing{namespace=\"shop\", persistentvolumeclaim=\"orders\"}",
             "other", "csi_controller_volume_health_status{namespace=\"bank\", " + fault);
     var json = new JsonMapper();
     JsonNode tile = json.readTree(Path.of("deploy/dashboard.json").toFile()).at("/panels/1");
@@ -72,6 +82,67 @@ class AlertsRealTest {
     if (!count.isEmpty()) {
       expected.addObject().put("labels", "{}").put("value", Integer.parseInt(count));
     }
+    assertPasses(Files.writeString(folder.resolve("test.yaml"), file.toString()).toString());
+  }
+
+  /** The volume has every fault for an hour, and alerts outlast it. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"namespace=\"shop\"", "namespace=\"storage\", exported_namespace=\"shop\""})
+  void theDashboardShowsAVolumeWheneverAnAlertOnItFires(String namespace, @TempDir Path folder)
+      throws Exception {
+    var json = new JsonMapper();
+    ObjectNode file = json.createObjectNode();
+    var alerts = new TreeSet<String>();
+    for (String rules : List.of("chart/alerts.yaml", "deploy/alerts.yaml")) {
+      file.withArray("rule_files").add(Path.of(rules).toAbsolutePath().toString());
+      for (String rule : Splitter.on("- alert: ").split(Files.readString(Path.of(rules)))) {
+        if (rule.contains("$labels.persistentvolumeclaim")) {
+          alerts.add(rule.lines().findFirst().orElseThrow());
+        }
+      }
+    }
+    ObjectNode test = file.putArray("tests").addObject().put("interval", "1m");
+    BiConsumer<String, String> addSeries =
+        (start, values) ->
+            test.withArray("input_series")
+                .addObject()
+                .put("series", start.replace("}", ", " + namespace + "}"))
+                .put("values", values);
+    addSeries.accept("csi_health_monitor_volume_missing{persistentvolumeclaim=\"a\"}", "1x60");
+    addSeries.accept(
+        "kubelet_volume_stats_health_status_abnormal{persistentvolumeclaim=\"b\"}", "1x60");
+    for (String status : List.of("DataLoss", "Inaccessible", "Degraded", "Unknown")) {
+      String labels = "{status=\"" + status + "\", persistentvolumeclaim=\"%s\", pod=\"%s\"}";
+      addSeries.accept("csi_controller_volume_health_status" + labels.formatted("c", ""), "1x60");
+      addSeries.accept("csi_health_node_volume_status" + labels.formatted("d", "db"), "1x60");
+      for (int run = 1; run <= 6; run++) {
+        addSeries.accept(
+            "csi_health_node_volume_status" + labels.formatted("e", "job-" + run),
+            "_x%d 1 stale".formatted(run * 10));
+      }
+    }
+    String firing = "ALERTS{alertstate=\"firing\", persistentvolumeclaim!=\"\"}";
+    String shown =
+        Streams.stream(json.readTree(Path.of("deploy/dashboard.json").toFile()).path("panels"))
+            .filter(panel -> panel.path("type").asText().equals("table"))
+            .map(panel -> "(" + panel.findValue("expr").asText() + ")")
+            .collect(Collectors.joining(" or "))
+            .replace("$namespace", "shop")
+            .replace("$driver", ".*");
+    String hidden = "%s unless on (namespace, persistentvolumeclaim) (%s)".formatted(firing, shown);
+    ArrayNode checks = test.putArray("promql_expr_test");
+    for (int minute = 0; minute < 90; minute++) {
+      checks.addObject().put("expr", hidden).put("eval_time", minute + "m").putArray("exp_samples");
+    }
+    ArrayNode fired =
+        checks
+            .addObject()
+            .put("expr", "group by (alertname) (count_over_time(" + firing + "[2h]))")
+            .put("eval_time", "90m")
+            .putArray("exp_samples");
+    alerts.forEach(
+        name -> fired.addObject().put("labels", "{alertname=\"" + name + "\"}").put("value", 1));
     assertPasses(Files.writeString(folder.resolve("test.yaml"), file.toString()).toString());
   }
 
