@@ -52,9 +52,9 @@ repair() {
   mount "$1.pool/image" "$1"
 }
 
-fuse() { # <name> [seconds]. With a long attribute cache, stat alone would miss a dead daemon.
+fuse() { # <name> [seconds [flag]]. With a long attribute cache, stat alone would miss a dead daemon.
   mkdir -p "$1" "$1.source"
-  bindfs -f -o "attr_timeout=${2-600}" "$1.source" "$1" &>"$1.log" &
+  bindfs -f -o "attr_timeout=${2-600}" "${@:3}" "$1.source" "$1" &>"$1.log" &
   echo $! >"$1.pid"
   until mountpoint -q "$1"; do kill -0 $!; sleep 0.05; done
 }

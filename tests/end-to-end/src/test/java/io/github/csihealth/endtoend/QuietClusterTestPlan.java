@@ -3,12 +3,12 @@ package io.github.csihealth.endtoend;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.endtoend.alerts.MetricHistory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An ordinary cluster raises no alarm, and a fault does not vanish when its pod is deleted. */
+/** An ordinary cluster raises no alarm, and a fault does not vanish when its pod is replaced. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(300)
@@ -28,7 +28,7 @@ class QuietClusterTestPlan {
 
   /** As in docs/status.md. */
   private static final String DOCUMENTED_FLAGS =
-      "--fail-on=Inaccessible --fail-on-gaps --accept-gap=not-mounted,not-csi";
+      "--fail-on=Inaccessible --fail-on-gaps --accept-gap=not-mounted,not-csi,terminating";
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private static Path folder;
@@ -64,34 +64,15 @@ class QuietClusterTestPlan {
       assertThat(reasons()).containsExactly("MountSourceReplaced");
       assertThat(agent.value("volumes")).isEqualTo(2);
       assertThat(cluster.status(DOCUMENTED_FLAGS)).contains("not-mounted (2)").endsWith("exit 0\n");
-      assertNoAlertWithinAnHour();
+      var history = new MetricHistory(cluster.shell, this::scrapeAfterAWholeRound);
+      history.record(60);
+      history.assertNoAlert(folder);
 
       pods.delete("folder");
       pods.delete("secrets");
       pods.awaitRemoval("folder");
       pods.awaitRemoval("secrets");
     }
-  }
-
-  /** Evaluates the chart's alerts as if the agent's metrics stayed as they are. */
-  private void assertNoAlertWithinAnHour() throws Exception {
-    ObjectNode file = new JsonMapper().createObjectNode();
-    file.putArray("rule_files").add(Path.of("chart/alerts.yaml").toAbsolutePath().toString());
-    ObjectNode test = file.putArray("tests").addObject().put("interval", "1m");
-    for (String line : agent.samples().toList()) {
-      int blank = line.lastIndexOf(' ');
-      test.withArray("input_series")
-          .addObject()
-          .put("series", line.substring(0, blank))
-          .put("values", line.contains("_total") ? "0+2x60" : line.substring(blank + 1) + "x60");
-    }
-    test.putArray("promql_expr_test")
-        .addObject()
-        .put("expr", "ALERTS")
-        .put("eval_time", "55m")
-        .putArray("exp_samples");
-    Path path = Files.writeString(folder.resolve("alerts-test.yaml"), file.toString());
-    assertThat(cluster.shell.run("promtool test rules " + path + " 2>&1")).contains("SUCCESS");
   }
 
   @Test
@@ -118,6 +99,90 @@ class QuietClusterTestPlan {
     }
     cluster.pods.awaitRemoval("busy");
     assertThat(reasons()).isEmpty();
+  }
+
+  @Test
+  @Order(3)
+  void podsThatComeAndGoRaiseNoAlertAndLeaveNoGap() throws Exception {
+    cluster.disks.run("memory reports");
+    cluster.pods.bind("reports", BindDriver.NAME);
+    var history = new MetricHistory(cluster.shell, this::scrapeAfterAWholeRound);
+    for (String pod : List.of("report-1", "report-2", "report-3")) {
+      cluster.pods.createWithShell(pod, "reports", spec -> {});
+      assertThat(cluster.status(DOCUMENTED_FLAGS)).endsWith("exit 0\n");
+      history.record(10);
+      cluster.pods.awaitPhase(pod, "Running");
+      cluster.pods.delete(pod);
+      assertThat(cluster.status(DOCUMENTED_FLAGS)).endsWith("exit 0\n");
+      history.record(10);
+      cluster.pods.awaitRemoval(pod);
+    }
+    history.assertNoAlert(folder);
+  }
+
+  @Test
+  @Order(4)
+  void thePodsOfACronJobOnAFullVolumeKeepOneAlertFiring() throws Exception {
+    cluster.disks.run("memory backups size=1m; fill backups");
+    cluster.pods.bind("backups", BindDriver.NAME);
+    var history = new MetricHistory(cluster.shell, this::scrapeAfterAWholeRound);
+    for (int run = 0; run < 5; run++) {
+      String pod = "backup-" + run;
+      cluster.pods.createWithShell(pod, "backups", spec -> {});
+      cluster.pods.awaitPhase(pod, "Running");
+      assertThat(reasons()).containsExactly("VolumeFull");
+      history.record(1);
+      cluster.pods.delete(pod);
+      cluster.pods.awaitRemoval(pod);
+      history.record(9);
+    }
+    history.assertOneAlertFrom(20, folder);
+  }
+
+  @Test
+  @Order(5)
+  void aPodThatIsRecreatedDuringAnOutageKeepsOneAlertFiring() throws Exception {
+    cluster.disks.run("fuse ledger 0");
+    cluster.pods.createWithShell("ledger", spec -> {});
+    cluster.pods.awaitPhase("ledger", "Running");
+    cluster.disks.run("kill_daemon ledger; umount -cil ledger; rmdir ledger");
+    assertThat(reasons()).containsExactly("MountDisconnected");
+    var history = new MetricHistory(cluster.shell, this::scrapeAfterAWholeRound);
+    history.record(10);
+
+    cluster.pods.delete("ledger");
+    cluster.pods.awaitRemoval("ledger");
+    history.record(1);
+    cluster.pods.createWithShell("ledger-next", "ledger", spec -> {});
+    eventually(
+        "the kubelet fails",
+        () -> cluster.pods.events("FailedMount").toString().contains("pv-ledger"));
+    assertThat(reasons()).containsExactly("MountFailed");
+    history.record(60);
+    history.assertOneAlertFrom(5, folder);
+    assertThat(cluster.status(DOCUMENTED_FLAGS))
+        .containsPattern("ledger-next .*MountFailed")
+        .endsWith("exit 13\n");
+
+    cluster.disks.run("memory ledger");
+    cluster.pods.awaitPhase("ledger-next", "Running");
+    assertThat(reasons()).isEmpty();
+  }
+
+  @Test
+  @Order(6)
+  void statusNamesTheSettingForAFuseMountThatDeniesTheAgent() {
+    cluster.disks.run("fuse private 0 --no-allow-other");
+    cluster.pods.createWithShell("private", spec -> {});
+    cluster.pods.awaitPhase("private", "Running");
+    assertThat(reasons()).containsExactly("MountCheckFailed");
+    assertThat(cluster.status()).contains("securityContext.runAsGroup=0");
+  }
+
+  private Stream<String> scrapeAfterAWholeRound() {
+    agent.awaitRound();
+    agent.awaitRound();
+    return agent.samples();
   }
 
   private List<String> reasons() {

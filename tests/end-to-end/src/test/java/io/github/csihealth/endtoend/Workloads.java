@@ -57,7 +57,13 @@ record Workloads(KubernetesClient client) {
   /** Creates a pod whose container has a shell and the PVC of the same name at /data. */
   void createWithShell(String name, Consumer<PodSpec> change) {
     bind(name, BindDriver.NAME);
+    createWithShell(name, name, change);
+  }
+
+  /** Creates a pod whose container has a shell and an existing PVC at /data. */
+  void createWithShell(String name, String claim, Consumer<PodSpec> change) {
     Pod pod = read("pod.yaml", name);
+    pod.getSpec().getVolumes().get(0).getPersistentVolumeClaim().setClaimName(claim);
     Container app = pod.getSpec().getContainers().get(0);
     app.setImage(AgentChart.IMAGE + ":latest");
     app.setCommand(List.of("sh"));

@@ -1,0 +1,98 @@
+package io.github.csihealth.endtoend.alerts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
+import io.github.csihealth.examples.monitor.Shell;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The metrics of an agent, on which the chart's alerts run as if each scrape lasted for minutes.
+ */
+public final class MetricHistory {
+
+  private static final String FIRING = "ALERTS{alertstate=\"firing\"}";
+
+  private final Shell shell;
+  private final Supplier<Stream<String>> scrape;
+  private final Table<String, Integer, String> values = TreeBasedTable.create();
+  private int minutes;
+
+  /** The scrape returns the lines of the metrics that have a value. */
+  public MetricHistory(Shell shell, Supplier<Stream<String>> scrape) {
+    this.shell = shell;
+    this.scrape = scrape;
+  }
+
+  /** Scrapes once, and records the result for so many minutes. */
+  public void record(int length) {
+    for (String line : scrape.get().toList()) {
+      int blank = line.lastIndexOf(' ');
+      for (int minute = minutes; minute < minutes + length; minute++) {
+        String value = line.contains("_total") ? "" + minute : line.substring(blank + 1);
+        values.put(line.substring(0, blank), minute, value);
+      }
+    }
+    minutes += length;
+  }
+
+  public void assertNoAlert(Path folder) throws Exception {
+    ObjectNode file = toTestFile();
+    check(file, "count_over_time(ALERTS[1d])", minutes - 1);
+    assertPasses(file, folder);
+  }
+
+  /** Asserts that one alert fires from this minute to the end, and that no other ever does. */
+  public void assertOneAlertFrom(int start, Path folder) throws Exception {
+    ObjectNode file = toTestFile();
+    for (int minute = start; minute < minutes; minute++) {
+      for (String alerts : new String[] {FIRING, "count_over_time(" + FIRING + "[1d])"}) {
+        check(file, "count(" + alerts + ")", minute)
+            .addObject()
+            .put("labels", "{}")
+            .put("value", 1);
+      }
+    }
+    assertPasses(file, folder);
+  }
+
+  private ObjectNode toTestFile() {
+    ObjectNode file = new JsonMapper().createObjectNode();
+    file.putArray("rule_files").add(Path.of("chart/alerts.yaml").toAbsolutePath().toString());
+    ObjectNode test = file.putArray("tests").addObject().put("interval", "1m");
+    for (Map.Entry<String, Map<Integer, String>> series : values.rowMap().entrySet()) {
+      var text = new StringJoiner(" ");
+      for (int minute = 0; minute < minutes; minute++) {
+        text.add(series.getValue().getOrDefault(minute, "stale"));
+      }
+      test.withArray("input_series")
+          .addObject()
+          .put("series", series.getKey())
+          .put("values", text.toString());
+    }
+    return file;
+  }
+
+  /** Adds a query, and returns its expected samples. */
+  private static ArrayNode check(ObjectNode file, String query, int minute) {
+    return file.withArray("/tests/0/promql_expr_test")
+        .addObject()
+        .put("expr", query)
+        .put("eval_time", minute + "m")
+        .putArray("exp_samples");
+  }
+
+  private void assertPasses(ObjectNode file, Path folder) throws Exception {
+    Path path = Files.writeString(folder.resolve("alerts-test.yaml"), file.toString());
+    assertThat(shell.run("promtool test rules " + path + " 2>&1 || true")).contains("SUCCESS");
+  }
+}
