@@ -59,6 +59,7 @@ class QueuingDevicesTest {
   @ParameterizedTest
   @CsvSource({
     "pci/host0/block/sda, true",
+    "pci/host0/target0/block/sda, true",
     "pci/virtio2/host0/block/sda, false",
     "VMBUS:01/host0/block/sda, false",
     "vscsi-0/host0/block/sda, false",
@@ -193,6 +194,16 @@ class QueuingDevicesTest {
     Path volume = mount("9:9", "sda");
     keepLoaded();
     assertIsRead(volume, "9:9", false);
+  }
+
+  @Test
+  void anIdleVolumeOnALoadedDiskIsRead() throws IOException {
+    addDisk("sda");
+    Path volume = mount("9:9", "dm-0");
+    Path slaves = Files.createDirectory(node.root.resolve("sys/devices/dm-0/slaves"));
+    Files.createSymbolicLink(slaves.resolve("sda"), Path.of("../../sda"));
+    keepLoaded();
+    assertIsRead(volume, "9:9", true);
   }
 
   @Test

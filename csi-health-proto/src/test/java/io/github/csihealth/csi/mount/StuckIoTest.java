@@ -200,6 +200,8 @@ class StuckIoTest {
     node.write(home + "/../mq/0", "");
     requests(home + "/", 5, 1, 0);
     assertThat(text(mounts.check(partition))).isEqualTo("Healthy");
+    node.advance(600);
+    assertThat(text(mounts.check(partition))).isEqualTo("Healthy");
   }
 
   @Test
@@ -265,6 +267,30 @@ class StuckIoTest {
     check();
     node.freeze(120);
     assertThat(check()).contains(reason);
+  }
+
+  @Test
+  void aRequestThatCameLaterSaysNothingAboutTheTimeBefore() throws IOException {
+    node.change("dm-1/dm/suspended=1");
+    check();
+    node.freeze(120);
+    requests(0, 1, 0);
+    assertThat(check()).contains("MountUnresponsive");
+  }
+
+  @Test
+  void theRequestsOfOtherVolumesDoNotEndASuspension() throws IOException {
+    node.change("dm-1/dm/suspended=1");
+    node.inEachWait = () -> requests(PATHS + "sda/", ++count, 0, 0);
+    assertThat(check()).contains("MountUnresponsive");
+  }
+
+  /** Linux 6.12 counts them in stat, but not in inflight. */
+  @Test
+  void requestsThatAMultipathDeviceQueuesMayBeReads() throws IOException {
+    requests(5, 1, 0);
+    node.change("inflight=0 0");
+    assertThat(check()).contains("MountUnresponsive");
   }
 
   @Test
