@@ -124,13 +124,15 @@ public final class ReportPublisher {
   private void write(NodeReport report) throws IOException, InterruptedException {
     ApiAnswer response = patch(lease(report, node, mayChangeOwner));
     if (response.status() == 409) {
-      JsonNode current =
-          JSON.readTree(patch("{}").body()); // The agent has no permission to get it.
-      if (isHeldByASuccessor(current)) {
-        return;
+      response = patch("{}"); // Reads the Lease, which the agent has no permission to get.
+      if (response.status() == 200) {
+        JsonNode current = JSON.readTree(response.body());
+        if (isHeldByASuccessor(current)) {
+          return;
+        }
+        version = current.at("/metadata/resourceVersion").asText();
+        response = patch(lease(report, node, mayChangeOwner));
       }
-      version = current.at("/metadata/resourceVersion").asText();
-      response = patch(lease(report, node, mayChangeOwner));
     }
     if (response.status() == 403 && mayChangeOwner && response.body().contains("ownerRef")) {
       mayChangeOwner = false;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
+import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +46,17 @@ class ReportPublisherTest {
     old.publish(report("second of old"));
     old.release();
     assertThat(lease()).isEqualTo(ofSuccessor).contains("first of new");
+  }
+
+  @Test
+  void theOldAgentLeavesALeaseAloneThatItCannotReadAfterAConflict() throws Exception {
+    ReportPublisher old = start("old");
+    start("new");
+    String ofSuccessor = lease();
+    server.failNext(1, request -> request.body().equals("{}"), Fault.status(500, "InternalError"));
+    old.publish(report("second of old"));
+    old.release();
+    assertThat(lease()).isEqualTo(ofSuccessor);
   }
 
   @Test
