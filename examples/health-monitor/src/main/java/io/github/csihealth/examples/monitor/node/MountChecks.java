@@ -77,17 +77,18 @@ final class MountChecks {
   }
 
   private Map<Path, VolumeHealthReport> checkNow(Set<Path> paths) {
-    return Maps.transformEntries(mounts.checkAll(paths), this::asSeenFromAContainer);
+    return Maps.transformEntries(mounts.inspectAll(paths), this::asSeenFromAContainer);
   }
 
   /** Explains the results that come from what the agent's own container can see and do. */
-  private VolumeHealthReport asSeenFromAContainer(Path path, VolumeHealthReport report) {
+  private VolumeHealthReport asSeenFromAContainer(Path path, MountInspection inspection) {
+    VolumeHealthReport report = inspection.report();
     if ((MountFault.SOURCE_DELETED.isIn(report) || MountFault.DEVICE_MISSING.isIn(report))
         && isDanglingLink(path)) {
       return MountFault.CHECK_FAILED.report(
           "the driver publishes a link whose target the agent cannot see");
     }
-    if (isDenied(report) && isFuse(path)) {
+    if (isDenied(report) && isFuse(inspection)) {
       return MountFault.CHECK_FAILED.report(
           "Permission denied: a FUSE mount without allow_other admits only the user and group that mounted it. For root's, set the chart's securityContext.runAsGroup=0");
     }
@@ -100,10 +101,8 @@ final class MountChecks {
             .anyMatch(condition -> condition.message().contains("Permission denied"));
   }
 
-  private boolean isFuse(Path path) {
-    return mounts.inspectAll(List.of(path)).values().stream()
-        .flatMap(inspection -> inspection.layers().stream())
-        .anyMatch(layer -> layer.type().startsWith("fuse"));
+  private static boolean isFuse(MountInspection inspection) {
+    return inspection.layers().stream().anyMatch(layer -> layer.type().startsWith("fuse"));
   }
 
   /**
