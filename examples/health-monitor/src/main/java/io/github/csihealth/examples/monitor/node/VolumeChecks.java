@@ -90,7 +90,9 @@ final class VolumeChecks implements AutoCloseable {
         reportMountAndDriver(volume, mount, plugin, now, results);
       }
     }
-    reportTerminating(Objects.requireNonNull(byTermination.get(true)), now, results);
+    List<NodeVolume> terminating = Objects.requireNonNull(byTermination.get(true));
+    hostMountsFor(terminating)
+        .ifPresent(host -> reportTerminating(terminating, host, now, results));
     for (NodeVolume volume : Iterables.concat(byTermination.values())) {
       failedMounts.rememberFault(
           volume, controller.health(volume.pod().uid(), volume.spec().name()), now);
@@ -101,30 +103,32 @@ final class VolumeChecks implements AutoCloseable {
   private void reportFailedMounts(Instant now, RoundResults results) throws InterruptedException {
     failedMounts.forgetOldFaults(now);
     List<AwaitedVolume> volumes = discovery.awaited();
-    if (volumes.isEmpty()) {
+    HostMounts host = hostMountsFor(volumes).orElse(null);
+    if (host == null) {
       return;
-    }
-    HostMounts host;
-    try {
-      host = held.hostMounts();
-    } catch (IOException e) {
-      return; // The checks of the other volumes report the error.
     }
     for (AwaitedVolume volume : volumes) {
       failedMounts.judge(volume, host, now).ifPresent(results::failedToMount);
     }
   }
 
-  private void reportTerminating(List<NodeVolume> volumes, Instant now, RoundResults results) {
+  /**
+   * Reads the mount table, unless there is no volume to judge by it. If it cannot be read, these
+   * volumes keep their health, and the checks of the others report the error.
+   */
+  private Optional<HostMounts> hostMountsFor(List<?> volumes) {
     if (volumes.isEmpty()) {
-      return;
+      return Optional.empty();
     }
-    HostMounts host;
     try {
-      host = held.hostMounts();
+      return Optional.of(held.hostMounts());
     } catch (IOException e) {
-      return; // They keep their health, and the checks of the other volumes report the error.
+      return Optional.empty();
     }
+  }
+
+  private void reportTerminating(
+      List<NodeVolume> volumes, HostMounts host, Instant now, RoundResults results) {
     for (NodeVolume volume : volumes) {
       String pod = volume.pod().uid();
       String name = volume.spec().name();
