@@ -7,6 +7,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import io.github.csihealth.csi.mount.VolumeAccess;
 import io.github.csihealth.examples.monitor.base.JsonFields;
+import io.github.csihealth.examples.monitor.base.PodSandbox;
 import io.github.csihealth.model.Pod;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -106,20 +107,12 @@ public record PodMounts(
   }
 
   private static Optional<Instant> waitingSince(JsonNode pod) {
-    JsonNode status = pod.path("status");
-    if (!Set.of("Pending", "Running").contains(status.path("phase").asText())
+    if (!Set.of("Pending", "Running").contains(pod.at("/status/phase").asText())
         || pod.path("metadata").hasNonNull("deletionTimestamp")
         || Pod.hasMountedVolumes(pod)) {
       return Optional.empty();
     }
-    JsonNode since = status.path("startTime");
-    for (JsonNode condition : status.path("conditions")) {
-      if (condition.path("type").asText().equals("PodReadyToStartContainers")
-          && condition.hasNonNull("lastTransitionTime")) {
-        since = condition.path("lastTransitionTime");
-      }
-    }
-    return JsonFields.parseTime(since.asText());
+    return PodSandbox.lastChange(pod);
   }
 
   private static JsonNode statusOf(JsonNode spec, JsonNode statuses) {

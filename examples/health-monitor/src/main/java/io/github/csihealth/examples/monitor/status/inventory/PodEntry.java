@@ -1,9 +1,8 @@
 package io.github.csihealth.examples.monitor.status.inventory;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.google.common.collect.Streams;
 import io.github.csihealth.examples.monitor.base.JsonFields;
+import io.github.csihealth.examples.monitor.base.PodSandbox;
 import io.github.csihealth.examples.monitor.kubernetes.UpstreamSidecar;
 import io.github.csihealth.model.LabelSelector;
 import io.github.csihealth.model.Pod;
@@ -53,14 +52,15 @@ public record PodEntry(
     boolean hasCompleted =
         Set.of("Succeeded", "Failed").contains(json.at("/status/phase").asText());
     Optional<Instant> gracePeriodEnd = isScheduled ? gracePeriodEndOf(json) : Optional.empty();
+    Optional<Instant> sandboxChange = PodSandbox.lastChange(json);
     return new PodEntry(
         pod,
         workloadOf(json, pod).intern(),
         hasCompleted && gracePeriodEnd.isEmpty(),
         hasMounts,
         isWaiting,
-        isWaiting ? lastChangeOfSandbox(json) : Optional.empty(),
-        startOf(json),
+        isWaiting && PodSandbox.isReported(json) ? sandboxChange : Optional.empty(),
+        sandboxChange.orElseGet(() -> creationOf(json)),
         unusedVolumesOf(json, pod),
         gracePeriodEnd,
         IS_NODE_AGENT.matches(pod.labels()) && pod.isRunning() && isReady(json),
@@ -98,19 +98,8 @@ public record PodEntry(
     return JsonFields.parseTime(metadata.path("deletionTimestamp").asText());
   }
 
-  private static Optional<Instant> lastChangeOfSandbox(JsonNode json) {
-    JsonNode sandbox = conditionOf(json, "PodReadyToStartContainers");
-    if (sandbox.isMissingNode()) {
-      return Optional.empty();
-    }
-    String startTime = json.at("/status/startTime").asText();
-    return JsonFields.parseTime(sandbox.path("lastTransitionTime").asText(startTime));
-  }
-
-  private static Instant startOf(JsonNode json) {
-    return lastChangeOfSandbox(json)
-        .or(() -> JsonFields.parseTime(json.at("/status/startTime").asText()))
-        .or(() -> JsonFields.parseTime(json.at("/metadata/creationTimestamp").asText()))
+  private static Instant creationOf(JsonNode json) {
+    return JsonFields.parseTime(json.at("/metadata/creationTimestamp").asText())
         .orElse(Instant.EPOCH);
   }
 
@@ -126,13 +115,6 @@ public record PodEntry(
   }
 
   private static boolean isReady(JsonNode json) {
-    return conditionOf(json, "Ready").path("status").asText().equals("True");
-  }
-
-  private static JsonNode conditionOf(JsonNode json, String type) {
-    return Streams.stream(json.at("/status/conditions"))
-        .filter(condition -> condition.path("type").asText().equals(type))
-        .findFirst()
-        .orElse(MissingNode.getInstance());
+    return JsonFields.conditionOf(json, "Ready").path("status").asText().equals("True");
   }
 }
