@@ -32,11 +32,20 @@ public final class RedactedText {
   /**
    * Returns the text with these secrets, and parts of them, replaced by {@code ***}.
    *
-   * <p>A part is eight random letters or digits in a row, a longer run of words, or the first four
-   * characters of a secret at the end of a text that may have been truncated. Matching ignores case
-   * and punctuation. Words that only resemble a secret are kept. A secret of fewer than four
-   * characters is redacted only where it stands alone. An encoded secret, for example in Base64, is
-   * not recognized.
+   * <p>A secret of fewer than four characters is redacted only where it stands alone, or after a
+   * short option such as {@code -p}. Text gets truncated and reasons lose their punctuation, so
+   * these forms of a longer secret are redacted too:
+   *
+   * <ul>
+   *   <li>the secret with different case or punctuation
+   *   <li>its first four characters or more, at the end of a text that may have been truncated
+   *   <li>any 8 consecutive letters and digits of a random-looking part
+   *   <li>any 16 consecutive letters of a word-like part, 8 before an ellipsis, or a phrase of 10
+   *   <li>its fields of 8 or more characters, as in a URL, where they stand alone
+   * </ul>
+   *
+   * <p>Words that only resemble a secret are kept. An encoded secret, for example in Base64, is not
+   * recognized.
    */
   public static String of(String text, Collection<String> secrets) {
     return without(secrets).apply(text);
@@ -63,7 +72,8 @@ public final class RedactedText {
 
   /**
    * Returns whether an entry of a Secret may be a credential. It is false only if the key denotes a
-   * name, as {@code pool} and {@code userID} do, and the value is short and made of plain words.
+   * name, as {@code pool} and {@code userID} do, and the value has at most 24 characters of plain
+   * words.
    */
   public static boolean isCredential(String key, String value) {
     return Redactor.isCredential(key, value);

@@ -55,7 +55,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The monitor keeps retrying while the API server or the source is unreachable. It stops with a
  * {@link MonitorException} if retrying cannot help, such as when a permission is missing at
- * startup. It is thread-safe, and keeps the JVM running until it stops.
+ * startup. It logs what your source, callbacks, logger or client throw, and goes on; an {@link
+ * Error} in its own code stops it. It is thread-safe, and keeps the JVM running until it stops.
  */
 public final class HealthMonitor implements AutoCloseable {
   final Supervisor supervisor;
@@ -167,7 +168,9 @@ public final class HealthMonitor implements AutoCloseable {
    * Returns the result for a liveness probe, which fails if a restart may help. That is the case if
    * the monitor has stopped, if eight calls to its source hang, or if one of its threads, callbacks
    * or watches has made no progress for two minutes. A leader then also releases its Lease, and
-   * rejoins the election once it has recovered.
+   * rejoins the election once it has recovered. After failed watches it rejoins 10 seconds later,
+   * and its probes fail for six more minutes. Without leader election, an API server outage is
+   * tolerated for an hour.
    */
   public ProbeResult liveness() {
     return whenStopped().orElseGet(lifecycle::liveness);
@@ -266,8 +269,9 @@ public final class HealthMonitor implements AutoCloseable {
      * Sets the source to a call that returns the health of all volumes, by volume handle.
      *
      * <p>A volume whose report is omitted or null keeps its last known health, so return {@link
-     * VolumeHealthReport#HEALTHY} for a healthy one. If the call throws or exceeds the {@linkplain
-     * #timeout timeout}, the poll fails, and no PVC changes.
+     * VolumeHealthReport#HEALTHY} for a healthy one. After three omissions in a row, the volume is
+     * logged and counted in a metric. If the call throws or exceeds the {@linkplain #timeout
+     * timeout}, the poll fails, and no PVC changes.
      */
     public Builder source(Callable<? extends Map<String, VolumeHealthReport>> health) {
       requireNonNull(health, "health");

@@ -47,8 +47,30 @@ import java.util.function.Supplier;
  * of one workload run one at a time, even across processes: the next waits until a pod is Ready on
  * the new volume.
  *
- * <p>A wait without progress becomes {@code BLOCKED} after 10 minutes. After two replacements of a
- * PVC that gave no Ready pod, no third begins.
+ * <p>Until the PVC is deleted, the replacement waits or is abandoned if a check no longer passes.
+ * If {@code Retain} is undone, the reason is {@code NOT_REVERSIBLE}. The failed local volumes of
+ * one pod go with one eviction, so reconcile all its PVCs: an eviction waits up to 10 minutes for
+ * the others.
+ *
+ * <p>A wait without progress becomes {@code BLOCKED} after 10 minutes. These are reported sooner:
+ *
+ * <ul>
+ *   <li>The pod's node is lost, its eviction is rejected, or another client has deleted another of
+ *       its PVCs.
+ *   <li>The pods that follow keep holding the PVC. A replacement evicts at most two pods more than
+ *       used it.
+ *   <li>The new PVC requests less storage than the old one, has another StorageClass or volume
+ *       mode, or lacks one of its access modes.
+ *   <li>The old PV has vanished. The record goes with it, so this is reported only for an hour, by
+ *       the processes that had seen it, and no pod is evicted.
+ *   <li>Two replacements of the PVC gave no Ready pod, so no third begins. Generic ephemeral
+ *       volumes are not counted.
+ * </ul>
+ *
+ * <p>A PV is static if no provisioner created it, and Kubernetes did not pick it from a pool. Its
+ * replacement is rejected if the PVC's manifest, as {@code kubectl apply} stored it, names the PV,
+ * or if {@link #recreatingClaims} has no StorageClass with a provisioner. It proceeds once another
+ * PV is reserved for the PVC.
  *
  * <p>In addition to the permissions of the {@link HealthWatcher}, the replacer needs {@code get}
  * and {@code update} on PVs, {@code get} and {@code delete} on PVCs, and {@code create} on {@code
@@ -75,6 +97,9 @@ public final class VolumeReplacer {
    * Returns a replacer that also creates the new PVC, as a copy of the old one. That requires the
    * {@code create} permission on PVCs. By default, the replacer waits for the PVC's owner, such as
    * a StatefulSet or your operator, to create it.
+   *
+   * <p>The copy has no selector if the old volume was provisioned, or restored by Velero. It keeps
+   * its data source, unless that is gone or Velero restored the PVC. The step's message says which.
    */
   public VolumeReplacer recreatingClaims() {
     return new VolumeReplacer(health, engine.recreatingClaims());

@@ -48,6 +48,12 @@ import org.jspecify.annotations.Nullable;
  * matching capabilities. If a source {@linkplain HealthSource#get throws}, the RPC fails; the
  * volume is never reported healthy.
  *
+ * <p>If a report is only partly unknown, as after {@link VolumeHealthReport#combine}, the response
+ * has its faults and a last entry with status 0 and the reason {@code HealthUnknown}. The kubelet
+ * ignores that entry, so the service also repeats the volume's earlier conditions until all checks
+ * succeed. A wholly unknown report fails the RPC for one volume, because kubelet v1.37 would treat
+ * it as healthy.
+ *
  * <p>A source runs in the gRPC {@code Context} of the RPC that started it, without its deadline and
  * cancellation, because equal requests share one call. If it exceeds its timeout, it is
  * interrupted, the RPC fails with {@code DEADLINE_EXCEEDED}, and a later result is dropped.
@@ -191,7 +197,8 @@ public final class HealthService {
 
   /**
    * Returns a service that also implements {@code NodeGetStorageHealth} with this source. At most
-   * the 16 worst conditions are sent, because the kubelet accepts no more.
+   * the 16 worst conditions are sent, because the kubelet accepts no more. One that names only an
+   * access mode or a volume mode counts several times, because CSI expresses modes in pairs.
    *
    * @param source returns the health of the driver's storage backends as seen from this node
    */

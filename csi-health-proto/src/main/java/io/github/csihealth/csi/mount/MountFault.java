@@ -14,7 +14,11 @@ import io.github.csihealth.model.VolumeHealthStatusType;
  * DataLoss}, because a node cannot know which data the backend still has.
  */
 public enum MountFault {
-  /** The directory exists, but nothing is mounted on it, or only the node's staging directory. */
+  /**
+   * The directory exists, but nothing is mounted on it, or only the node's staging directory, so
+   * that the pod writes to the node's disk. A bind mount of any other host directory is healthy. Of
+   * stacked mounts, the top one counts.
+   */
   MISSING(INACCESSIBLE, "MountMissing"),
   /** The server no longer recognizes the file handle (ESTALE). */
   STALE(INACCESSIBLE, "MountStale"),
@@ -32,13 +36,19 @@ public enum MountFault {
   UNREADABLE(INACCESSIBLE, "FilesystemUnreadable"),
   /** The volume should be writable, but the kernel or the server has made it read-only. */
   READ_ONLY(DEGRADED, "FilesystemReadOnly"),
-  /** The file system has recorded errors, or fails in a way that no other constant covers. */
+  /**
+   * The file system has recorded errors since the last fsck, or fails in a way that no other
+   * constant covers. On Linux 6.1, this is the only sign that ext4 has turned read-only.
+   */
   ERRORS(DEGRADED, "FilesystemErrors"),
-  /** There is no usable space left. */
+  /**
+   * The usable space is below both 2 MiB and 1%. A read-only volume and the FUSE client of an
+   * object store are never full.
+   */
   FULL(DEGRADED, "VolumeFull"),
   /** The write probe could not create, write or sync its file. */
   WRITE_FAILED(DEGRADED, "WriteProbeFailed"),
-  /** The device behind a raw block volume or a file system is gone. */
+  /** The device behind a raw block volume or a file system is gone, or the path is a plain file. */
   DEVICE_MISSING(INACCESSIBLE, "BlockDeviceMissing"),
   /** The device is offline, or reading it fails. */
   DEVICE_UNREADABLE(INACCESSIBLE, "BlockDeviceUnreadable"),
@@ -46,11 +56,21 @@ public enum MountFault {
   PATH_NOT_FOUND(UNKNOWN, "PathNotFound"),
   /** A check could not run, for example for lack of permission, so the health is unknown. */
   CHECK_FAILED(UNKNOWN, "MountCheckFailed"),
-  /** The server or FUSE daemon denies access that it allowed before, as after a client eviction. */
+  /**
+   * The server or FUSE daemon denies access that it allowed before, as after a client eviction.
+   *
+   * <p>A user without permission gets the same error, so it is a fault only if the same call worked
+   * before, and the directory's owner and mode have not changed. NFS root squash never is. An
+   * instance remembers that for up to 10,000 volumes, each while it stays mounted. A new one
+   * reports a mount that denies even {@code stat} as unknown.
+   */
   ACCESS_LOST(INACCESSIBLE, "MountAccessLost"),
   /** A path of a multipath device is down, and another one works. */
   PATH_DOWN(DEGRADED, "StoragePathDown"),
-  /** An MD, LVM or btrfs array has lost redundancy, or a DRBD device its local disk. */
+  /**
+   * An MD, LVM or btrfs array has lost redundancy or is rebuilding, or a DRBD device has lost its
+   * local disk. A RAID check is no fault.
+   */
   RAID_DEGRADED(DEGRADED, "RaidDegraded"),
   /** One of several devices that each hold a part of the volume, such as an LVM PV, is down. */
   MEMBER_FAILED(DEGRADED, "MemberDeviceFailed");

@@ -57,6 +57,53 @@ import org.jspecify.annotations.Nullable;
  * has allowed, so that it can detect lost access, and it starts no second thread for a volume that
  * hangs. A method that sets an option returns a new instance without that state, so set all options
  * before the first check.
+ *
+ * <h2>What a check touches</h2>
+ *
+ * <p>A check reads the mount table and sysfs. On a file system, it then calls {@code stat} and
+ * {@code statfs} and opens the root directory; on ext4 and overlayfs it may also look up an
+ * extended attribute. It does not call a file system whose device is known to be stuck.
+ *
+ * <p>If it has permission, it also reads 64 KiB of the block device with {@code O_DIRECT}, but only
+ * if sysfs shows these timeouts as at most 2 minutes for each disk below. One that is missing or
+ * {@code off} does not count as short.
+ *
+ * <ul>
+ *   <li>{@code queue/io_timeout} of a SCSI or PCIe NVMe disk, which cloud images often raise. A
+ *       SCSI disk's {@code max_retries} must not be -1.
+ *   <li>{@code recovery_tmo} of an iSCSI session.
+ *   <li>Either {@code fast_io_fail_tmo} or {@code dev_loss_tmo} of a Fibre Channel or SRP port.
+ * </ul>
+ *
+ * <p>Partitions, device-mapper, MD and loop devices are read if they sit only on such disks or on
+ * tmpfs. Other devices are judged by their state and their request counters, because they can queue
+ * a request whatever their timeout is. A device that is completing requests is not read either,
+ * unless its last read failed. A read keeps the device busy until the kernel completes or fails it,
+ * which can take six timeouts. A raw block volume is opened in {@code /dev} if it exists there, so
+ * that it can still be unpublished.
+ *
+ * <p>A healthy raw block volume is unknown if its first block cannot be read, as when another host
+ * has reserved it, or it is a dm-integrity device that was never wiped.
+ *
+ * <h2>Hangs</h2>
+ *
+ * <p>A system call on a hung mount cannot be interrupted. It holds one daemon thread, which all
+ * paths to that volume share. If it fails after the {@linkplain #withTimeout timeout}, that error
+ * counts from the next check on.
+ *
+ * <p>If a block device has requests in flight or is suspended, the check watches its counters until
+ * one request completes or the timeout passes. Requests that the disks below complete count too,
+ * unless one of those disks is stuck. A device without statistics is judged by those below it; if
+ * none has any, stuck I/O is not found. Writes alone, and requests that no disk counts, must be
+ * stuck for a minute, because a long discard or a throttled request looks the same.
+ *
+ * <p>A device that has lost its connection is unresponsive at once. Any other new fault in sysfs is
+ * reported only if a second look, 250 ms later, finds the same.
+ *
+ * <p>{@link MountFault#HUNG} needs evidence for a whole minute: a read that stayed in flight, or a
+ * device that stayed suspended or disconnected. The instance therefore looks at such a device every
+ * 5 seconds, for up to an hour after its last check. A shorter recovery without I/O can go unseen.
+ * Later checks of a stuck device return at once.
  */
 public final class MountHealth implements HealthSource<Optional<VolumeHealthReport>> {
 
@@ -123,8 +170,10 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
    * file system that shows no other fault. Only this probe detects faults that affect just writes,
    * such as an exhausted thin pool or an export that has become read-only.
    *
-   * <p>The probe skips the FUSE clients of object stores. It stops writing to a volume from which
-   * it cannot delete its file.
+   * <p>The probe skips the FUSE clients of object stores, such as Mountpoint for S3, s3fs, gcsfuse,
+   * blobfuse and rclone. Each probe first removes the file that an earlier one left. While a volume
+   * rejects that, nothing more is written and the volume is unknown, so at most one file stays per
+   * mount.
    */
   public MountHealth withWriteProbe() {
     return new MountHealth(options.with(Mode.WRITE_PROBE), access);
@@ -145,8 +194,9 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
 
   /**
    * Returns a new instance that uses this function to find out which volumes should be writable. By
-   * default, a read-only mount counts as intentional, and a read-write mount counts as writable
-   * even if its pod only reads.
+   * default, a mount counts as intentionally read-only if it has the {@code ro} flag, or its
+   * staging mount has had that from the start, and a read-write mount counts as writable even if
+   * its pod only reads.
    *
    * @param access receives each checked path, exactly as the caller or the request names it. For a
    *     request without a publish path, that is the staging path. It must not return null
@@ -203,7 +253,8 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
    *
    * <p>The storage is degraded while some of them are down. It is unreachable once all are down and
    * no volume on them is accessible. If the node has no volumes of the driver, the report has no
-   * conditions.
+   * conditions. It is unknown while the paths of a volume cannot be seen, as when its device has
+   * vanished.
    *
    * @param driverName the name that {@code GetPluginInfo} returns, by which the source finds the
    *     volumes in the kubelet's directories
@@ -270,8 +321,9 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
    * has none, or that path does not exist, it checks the mounts at the staging path and the raw
    * block devices that the kubelet has published from there.
    *
-   * <p>A volume that is not published yet has no conditions, or is unknown while the driver may be
-   * mounting it.
+   * <p>A volume that is not published yet has no conditions. An empty target that was never seen
+   * mounted is unknown for two minutes, because the driver may be mounting it. If one pod loses its
+   * raw block device, all pods of that volume on the node show it.
    *
    * @return the report. It is never empty, because only the driver knows which volumes exist; add
    *     that check with {@link #and}

@@ -82,6 +82,17 @@ import java.util.function.Supplier;
  * simplified server-side apply. It validates, drops and stores health as kube-apiserver v1.37 does,
  * including the CSIVolumeHealth feature gate. For v1.38, use {@link #start(KubernetesVersion)}.
  *
+ * <p>Strategic merge patches of health work as on kube-apiserver, including {@code $patch}, {@code
+ * $setElementOrder}, {@code $retainKeys} and the resulting order. Invalid ones get the same status
+ * codes, with other messages.
+ *
+ * <ul>
+ *   <li>A PVC's conditions are merged by status on v1.37, and replaced on v1.38.
+ *   <li>A pod's volumes are replaced on v1.37, and merged by name on v1.38.
+ *   <li>A CSINode's drivers are merged by name.
+ *   <li>The conditions of a pod's volume or of a driver are replaced.
+ * </ul>
+ *
  * <h2>Differences from a real API server</h2>
  *
  * <ul>
@@ -94,6 +105,7 @@ import java.util.function.Supplier;
  *       $patch} and {@code $retainKeys} for the enclosing status. Others are rejected with HTTP
  *       415.
  *   <li>Protobuf requests are rejected, as are dry runs other than evictions.
+ *   <li>Each version drops the other's pod health field without a {@code Warning} header.
  * </ul>
  */
 public final class InMemoryApiServer implements AutoCloseable {

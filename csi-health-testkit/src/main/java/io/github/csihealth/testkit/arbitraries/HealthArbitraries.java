@@ -69,6 +69,18 @@ import net.jqwik.api.Tuple;
  * <p>A report is partly unknown only if you add {@link WithFailedChecks}. Use it wherever your code
  * can get the reports of a poller or of {@link VolumeHealthReport#combine}.
  *
+ * <p>In jqwik's default run of 1,000 updates without that annotation, each of these occurs at least
+ * about 20 times:
+ *
+ * <ul>
+ *   <li>One field of one condition changes, or a reason changes only in case.
+ *   <li>The report is equal or reordered, adds or removes a condition, or has 17 conditions. A
+ *       report sorts its conditions and keeps 16, so test that with {@link VolumeUpdate#reported}.
+ *   <li>A fault is followed by a healthy report, or by an unknown one.
+ *   <li>The stored status is absent, {@code Healthy} or {@code Unknown}, has 16 conditions, or
+ *       lacks a time.
+ * </ul>
+ *
  * <p>Boundary cases, such as 16 conditions or texts at their size limit, are frequent. Every field
  * that is optional in the API is sometimes missing, so a transition time can be null. Otherwise it
  * is at most a day before 2026-01-01T00:00:00Z, so use that time or a later one as the current

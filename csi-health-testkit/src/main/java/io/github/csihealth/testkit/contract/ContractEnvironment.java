@@ -95,7 +95,8 @@ public final class ContractEnvironment {
    * use CSI. Call it from your stub of the vendor API; each call counts as a poll.
    *
    * <p>Have your stub translate the status {@code UNKNOWN} into a state that your controller does
-   * not recognize. Some calls omit volumes, as real listings do.
+   * not recognize. Some calls omit volumes, as real listings do. A healthy volume has an empty
+   * list. For such a controller, tests about RPCs are skipped, and messages are not compared.
    *
    * @throws IOException while the contract simulates an outage of the vendor API
    */

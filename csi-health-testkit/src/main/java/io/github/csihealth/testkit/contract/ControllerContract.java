@@ -30,6 +30,25 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * requests, so the controller can be written in any language. To test a pure reconcile function,
  * use {@link ReconcilerContract}.
  *
+ * <p>The controller meets what legal drivers and real clusters do. Tests about requests that it
+ * never makes are skipped.
+ *
+ * <ul>
+ *   <li>RPCs fail or hang, page tokens expire, and lists omit a volume or have it twice. An RPC
+ *       with a deadline fails at once instead of hanging, so a long deadline costs no time.
+ *   <li>PersistentVolumes have no {@code spec.csi} or no PersistentVolumeClaim (PVC), or share a
+ *       volume. PVCs are bound late, are recreated, or share a name across namespaces.
+ *   <li>Watches end, expire and send bookmarks. API lists have short and empty pages, and reads
+ *       fail.
+ *   <li>On a simulated clock, 10 seconds to 11 minutes pass between polls.
+ * </ul>
+ *
+ * <p>A failure names the rule and its source, the requests that the server rejected, and the end of
+ * a process's output. It has the history, shrunk and with its {@linkplain ContractOptions#seed
+ * seed} if it was random, and the controller's latest exception as its cause. Random histories run
+ * once no rule is violated. If the controller cannot work at all, one test fails and the others are
+ * skipped.
+ *
  * <p>A violation fails the test of the violated rule. Other tests that run into the same violation
  * are skipped, and name that rule. If the rule's own test has already passed or been skipped, an
  * additional test for it fails at the end.

@@ -33,7 +33,9 @@ import java.util.function.Function;
  *
  * <p>The kubelet polls the driver's volumes in all pods on its node that have not terminated. It
  * runs no containers and mounts nothing, but assumes that the volumes are mounted. Its requests
- * contain paths only if you set them with {@link #withPaths}.
+ * contain paths only if you set them with {@link #withPaths}. Unlike a real kubelet v1.38, it polls
+ * sequentially, stores healthy conditions without a message, and registers drivers only in {@code
+ * spec.drivers}.
  *
  * <p>It has no background threads. Call {@link #poll} once for each minute that passes in your
  * test.

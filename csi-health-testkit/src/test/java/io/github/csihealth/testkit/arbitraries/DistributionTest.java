@@ -43,8 +43,8 @@ import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 
 /**
- * Each kind of value stays frequent, as the table in docs/testing.md says. The seeds are fixed so
- * that chance cannot fail a build.
+ * Each kind of value stays frequent, as the Javadoc of HealthArbitraries says. The seeds are fixed
+ * so that chance cannot fail a build.
  */
 @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
 class DistributionTest {

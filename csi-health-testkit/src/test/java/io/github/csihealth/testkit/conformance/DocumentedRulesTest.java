@@ -12,25 +12,26 @@ class DocumentedRulesTest {
 
   @Test
   void theDocumentationListsTheRules() {
-    assertThat(Path.of("../docs/driver-conformance.md"))
+    assertThat(Path.of("../examples/driver-conformance/README.md"))
         .content()
-        .contains(table(DriverConformance.rules()) + "\n")
-        .endsWith(table(LegacyRules.RULES));
+        .contains("\n\n" + list(DriverConformance.rules()) + "\n")
+        .endsWith("\n\n" + list(LegacyRules.RULES));
   }
 
-  /** One row for each set of RPCs that share rules. */
-  private static String table(List<Rule> rules) {
+  /** Returns a Markdown list with one item for each set of RPCs that share rules. */
+  private static String list(List<Rule> rules) {
     ListMultimap<String, String> rpcsByRule = LinkedListMultimap.create();
     for (Rule rule : rules) {
       String[] parts = rule.name().split("(?<!^Health) ", 2); // "Health calls" is one subject.
       rpcsByRule.put(parts[1] + (rule.isRequired() ? "" : " (optional)"), parts[0]);
     }
-    ListMultimap<String, String> rows = LinkedListMultimap.create();
-    rpcsByRule.asMap().forEach((rule, rpcs) -> rows.put(String.join(", ", rpcs), rule));
-    var table = new StringBuilder("|---|---|\n");
-    rows.asMap()
-        .forEach(
-            (rpcs, row) -> table.append("| %s | %s |\n".formatted(rpcs, String.join("; ", row))));
-    return table.toString();
+    ListMultimap<String, String> rulesByRpcs = LinkedListMultimap.create();
+    rpcsByRule.asMap().forEach((rule, rpcs) -> rulesByRpcs.put(String.join(", ", rpcs), rule));
+    var list = new StringBuilder();
+    for (String rpcs : rulesByRpcs.keySet()) {
+      list.append("- ").append(rpcs).append('\n');
+      rulesByRpcs.get(rpcs).forEach(rule -> list.append("  - ").append(rule).append('\n'));
+    }
+    return list.toString();
   }
 }

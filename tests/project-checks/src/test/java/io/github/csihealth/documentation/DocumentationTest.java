@@ -21,8 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What the documentation refers to exists. */
 class DocumentationTest {
 
-  private static final Path BEHAVIOR = ROOT.resolve("docs/behavior.md");
-
   /** The address of a page in the browser, where the alerts link to. */
   private static final String PUBLISHED = "https://github.com/csihealth/csi-health-sdk/blob/main/";
 
@@ -35,9 +33,6 @@ class DocumentationTest {
   private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^```.*?^```");
 
   private static final Pattern HTML_ANCHOR = Pattern.compile("<a (?:id|name)=\"([^\"]+)\"");
-
-  /** A source such as {@code [CSI]}, or why the rule was chosen. */
-  private static final Pattern ORIGIN = Pattern.compile("\\[[\\w-]+](?!\\()|[Bb]ecause|so that");
 
   @Test
   void linksLeadToFilesAndHeadings() throws IOException {
@@ -91,14 +86,6 @@ class DocumentationTest {
     assertThat(Stream.of(Files.readString(alerts).split("- alert: ")).skip(1))
         .isNotEmpty()
         .allSatisfy(alert -> assertThat(alert).contains("runbook_url: " + PUBLISHED));
-  }
-
-  @Test
-  void eachRuleOfBehaviorNamesItsSourceOrItsReason() throws IOException {
-    assertThat(Files.readAllLines(BEHAVIOR))
-        .filteredOn(paragraph -> paragraph.startsWith("**"))
-        .hasSizeGreaterThan(15)
-        .allSatisfy(rule -> assertThat(rule).containsPattern(ORIGIN));
   }
 
   @Test
