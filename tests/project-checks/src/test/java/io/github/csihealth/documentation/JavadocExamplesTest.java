@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.Resources;
+import io.github.csihealth.ProjectFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -19,17 +20,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles the examples in the README, some guides and the Javadoc of all published modules,
- * outside of their packages. What an example takes for granted is declared in {@code
- * example-contexts.txt}.
+ * Compiles the examples in all Markdown pages and in the Javadoc of all published modules, outside
+ * of their packages. What an example takes for granted is declared in {@code example-contexts.txt}.
+ * An example with imports is compiled as it stands.
  */
 class JavadocExamplesTest {
   private static final Path OVERVIEW = ROOT.resolve("docs/javadoc-overview.html");
-  private static final List<Path> GUIDES =
-      List.of(
-          ROOT.resolve("README.md"),
-          ROOT.resolve("docs/controllers.md"),
-          ROOT.resolve("docs/acting-on-health.md"));
+
+  /** {@code ModelGuideTest} compiles and runs the examples of this guide. */
+  private static final Path MODEL_GUIDE = ROOT.resolve("docs/model-and-engine.md");
+
   private static final Pattern EXAMPLE =
       Pattern.compile("(?s)(?:<pre>\\{@code|```java)\n(.*?)(?:}</pre>|```)");
 
@@ -40,11 +40,13 @@ class JavadocExamplesTest {
     for (Path page : pages()) {
       String name = name(page);
       var members = new StringBuilder();
-      EXAMPLE
-          .matcher(Files.readString(page))
-          .results()
-          .map(example -> example.group(1).replaceAll("(?m)^ *\\* ?", ""))
-          .forEach(code -> members.append(asMember(code, members.length())));
+      for (String code : examples(page)) {
+        if (code.startsWith("import ")) {
+          sources.add(Files.writeString(folder.resolve("Whole" + sources.size() + ".java"), code));
+        } else {
+          members.append(asMember(code, members.length()));
+        }
+      }
       if (!members.isEmpty()) {
         String type = "Of" + name.replaceAll("\\W", "");
         String source =
@@ -56,6 +58,14 @@ class JavadocExamplesTest {
     assertThat(sources).hasSizeGreaterThan(30);
 
     Javac.compile(sources, folder);
+  }
+
+  private static List<String> examples(Path page) throws IOException {
+    return EXAMPLE
+        .matcher(Files.readString(page))
+        .results()
+        .map(example -> example.group(1).replaceAll("(?m)^ *\\* ?", ""))
+        .toList();
   }
 
   private static String asMember(String code, int id) {
@@ -74,7 +84,8 @@ class JavadocExamplesTest {
   }
 
   private static List<Path> pages() throws IOException {
-    var pages = new ArrayList<>(GUIDES);
+    var pages = new ArrayList<>(ProjectFiles.under(ROOT));
+    pages.removeIf(file -> !file.toString().endsWith(".md") || file.equals(MODEL_GUIDE));
     pages.add(OVERVIEW);
     try (DirectoryStream<Path> modules = Files.newDirectoryStream(ROOT, "csi-health-*")) {
       for (Path module : modules) {
