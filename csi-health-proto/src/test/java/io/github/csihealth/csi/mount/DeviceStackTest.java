@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The checks on sysfs trees of real faults, as recorded and with changes. */
 class DeviceStackTest {
@@ -131,6 +132,29 @@ class DeviceStackTest {
     MountInspection found = mounts.inspectAll(List.of(volume)).get(volume);
     assertThat(found.layers()).singleElement().matches(layer -> layer.name().endsWith(name));
     assertThat(found.toString()).doesNotContain("hunter2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"10.0.0.1@tcp:/fs", "10.0.0.1@tcp:10.0.0.2@tcp:/fs"})
+  void aLustreLayerIsNamedAfterItsWholeSource(String source) throws IOException {
+    Path volume = node.mount("v", "0:9 / @ rw - lustre " + source + " rw");
+
+    assertThat(mounts.inspectAll(List.of(volume)).get(volume).layers())
+        .containsExactly(new StorageLayer(source, "lustre", "", List.of()));
+  }
+
+  /** Old kernels name a path after the ID that the target gave the controller. */
+  @Test
+  void nvmePathsThatAreNamedAfterTheControllerIdAreFound() throws IOException {
+    Path volume = node.stage("driver", "nvme-one-path-down");
+    Path controllers = node.root.resolve("sys/devices/virtual/nvme-fabrics/ctl");
+    Files.move(controllers.resolve("nvme0/nvme0c0n1"), controllers.resolve("nvme0/nvme0c33n1"));
+    Files.move(controllers.resolve("nvme1/nvme0c1n1"), controllers.resolve("nvme1/nvme0c34n1"));
+    assertThat(text(mounts.check(volume)))
+        .isEqualTo("Degraded/StoragePathDown: 1 of 2 paths is down (nvme0)");
+
+    Files.move(controllers.resolve("nvme0/nvme0c33n1"), controllers.resolve("nvme0/nvme0c33n11"));
+    assertThat(text(mounts.check(volume))).as("nvme0 has another namespace").isEqualTo("Healthy");
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -111,9 +112,8 @@ final class Disks {
     var paths = new ArrayList<Device>();
     boolean hasActivePath = false;
     for (Path each : controllers) {
-      Path path =
-          each.resolve(namespace.group(1) + name(each).replace("nvme", "c") + namespace.group(2));
-      if (path.toFile().exists()) {
+      Path path = pathThrough(each, namespace).orElse(null);
+      if (path != null) {
         String access = text(path, "ana_state");
         Device controller = controller(each, path);
         paths.add(
@@ -129,6 +129,23 @@ final class Disks {
     return device.isUp() && !hasActivePath
         ? device.withState(State.WAITING, name(home) + " has only standby paths left")
         : device;
+  }
+
+  /**
+   * Finds the path from a controller to a namespace, such as {@code nvme0c1n1} for {@code nvme1}
+   * and {@code nvme0n1}. Old kernels put the controller ID after the {@code c}, instead of the
+   * number in the controller's name. That ID can change on a reconnect, so any number is accepted.
+   */
+  private static Optional<Path> pathThrough(Path controller, Matcher namespace) throws IOException {
+    String number = name(controller).substring("nvme".length());
+    Path usual = controller.resolve(namespace.group(1) + "c" + number + namespace.group(2));
+    if (usual.toFile().exists()) {
+      return Optional.of(usual);
+    }
+    Pattern anyNumber = Pattern.compile(namespace.group(1) + "c[0-9]+" + namespace.group(2));
+    return list(controller, "").stream()
+        .filter(entry -> anyNumber.matcher(name(entry)).matches())
+        .findFirst();
   }
 
   /** The path is the block device that counts the requests through it. */

@@ -151,6 +151,9 @@ public record Mount(
 
   /** The server and share of a network file system, without a user name or password. */
   public String share() {
+    if (type.equals("lustre")) {
+      return source; // In Lustre, "@" is part of a server's address, as in 10.0.0.1@tcp:/fs.
+    }
     return source.replaceFirst("^(/*).*@", "$1");
   }
 
