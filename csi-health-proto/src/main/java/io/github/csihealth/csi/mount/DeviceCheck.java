@@ -158,7 +158,7 @@ final class DeviceCheck {
   }
 
   private static Finding findingOf(Device device) {
-    return Finding.NOTHING.withDevice(device, device.report(/* hasQueuedForLong= */ false));
+    return Finding.NOTHING.withDevice(device, device.report());
   }
 
   private static Finding failed(Device device, IOException error) {

@@ -149,7 +149,7 @@ final class DeviceWatch {
   private static boolean isFaulty(Finding seen) {
     Device device = seen.device();
     return !seen.report().isHealthy()
-        || (device != null && !device.ifResumed().report(false).isHealthy());
+        || (device != null && !device.ifResumed().report().isHealthy());
   }
 
   private boolean awaitsProgress(@Nullable Device device, @Nullable Stall stall) {
@@ -171,17 +171,23 @@ final class DeviceWatch {
     if (device == null) {
       return seen;
     }
-    boolean isHung = stall != null && stall.hasBlockedReadsFor(Watchdog.HUNG_AFTER);
     if (device.isDown()) {
-      return seen.withDevice(device, device.report(isHung));
+      return seen.withDevice(device, reportOn(device, stall));
     }
-    VolumeHealthReport losses = device.ifResumed().report(/* hasQueuedForLong= */ false);
+    VolumeHealthReport losses = device.ifResumed().report();
     if (stall == null || !hasTimedOut(stall)) {
       return seen.withDevice(device, losses);
     }
     Device stuck = device.state() == State.SUSPENDED ? device : stuck(device, stall);
     return seen.withDevice(
-        stuck, VolumeHealthReport.combine(List.of(stuck.report(isHung), losses)));
+        stuck, VolumeHealthReport.combine(List.of(reportOn(stuck, stall), losses)));
+  }
+
+  private static VolumeHealthReport reportOn(Device device, @Nullable Stall stall) {
+    if (stall != null && stall.hasBlockedReadsFor(Watchdog.HUNG_AFTER)) {
+      return device.reportAfterLongStall();
+    }
+    return device.report();
   }
 
   /** I/O that blocks no read gets at least a minute. */

@@ -195,17 +195,24 @@ public record Device(
     return Stream.concat(Stream.of(this), parts.stream().flatMap(Device::all));
   }
 
-  /** A device that queues I/O is reported like a call that hangs. */
-  public VolumeHealthReport report(boolean hasQueuedForLong) {
+  /** Reports the state of this device. If it queues I/O, it is unresponsive, like a hung call. */
+  public VolumeHealthReport report() {
     return switch (state) {
       case DETACHED -> MountFault.DEVICE_MISSING.report(problem);
       case FAILED -> MountFault.DEVICE_UNREADABLE.report(problem);
-      case SUSPENDED, WAITING ->
-          hasQueuedForLong
-              ? MountFault.HUNG.report(problem + "; no I/O for more than a minute")
-              : MountFault.UNRESPONSIVE.report(problem);
+      case SUSPENDED, WAITING -> MountFault.UNRESPONSIVE.report(problem);
       case UP -> losses();
     };
+  }
+
+  /**
+   * Reports the state of this device after a minute of blocked reads. If it queues I/O, it is hung.
+   */
+  public VolumeHealthReport reportAfterLongStall() {
+    if (queues()) {
+      return MountFault.HUNG.report(problem + "; no I/O for more than a minute");
+    }
+    return report();
   }
 
   private VolumeHealthReport losses() {

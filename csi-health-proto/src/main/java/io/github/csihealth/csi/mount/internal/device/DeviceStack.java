@@ -124,7 +124,7 @@ public final class DeviceStack {
     if (pools.size() == 1) {
       return Optional.of(pools.get(0));
     }
-    if (!pools.isEmpty() && pools.stream().allMatch(pool -> pool.report(false).isHealthy())) {
+    if (!pools.isEmpty() && pools.stream().allMatch(pool -> pool.report().isHealthy())) {
       return Optional.empty();
     }
     throw new IOException("cannot tell which btrfs is on " + mount.source());
