@@ -1,4 +1,7 @@
-/** The calls of a poll: which to make, in what order, and what their results prove. */
+/**
+ * The calls of a poll: which to make, in what order, and what their results prove. Not API; may
+ * change in any release.
+ */
 @NullMarked
 package io.github.csihealth.csi.internal.poll;
 

@@ -1,4 +1,4 @@
-/** Finds secrets in texts, and masks them. */
+/** Finds secrets in texts, and masks them. Not API; may change in any release. */
 @NullMarked
 package io.github.csihealth.csi.internal.redact;
 

@@ -1,4 +1,4 @@
-/** The mount table, and where the kubelet puts its volumes. */
+/** The mount table, and where the kubelet puts its volumes. Not API; may change in any release. */
 @NullMarked
 package io.github.csihealth.csi.mount.internal.table;
 
