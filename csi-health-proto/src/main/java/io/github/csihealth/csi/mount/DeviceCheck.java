@@ -105,7 +105,7 @@ final class DeviceCheck {
 
   /**
    * Returns the files in {@code /dev} of the members that are up. The paths of a multipath device
-   * are no members, and must not be read: reading a standby can make an array fail over.
+   * are not members, and must not be read: reading a standby path can make an array fail over.
    */
   private Map<Device, Path> filesOfMembers(Device device) throws IOException {
     var files = new LinkedHashMap<Device, Path>();
@@ -148,7 +148,7 @@ final class DeviceCheck {
     }
   }
 
-  /** Runs a read that may hang under the watchdog. */
+  /** Runs a read under the watchdog, because it may hang. */
   private CompletableFuture<Finding> withTimeout(Run run, Device device, Supplier<Finding> read) {
     var step = new Step(Kind.DEVICE, run.number, run.number, null);
     return watchdog
@@ -172,8 +172,9 @@ final class DeviceCheck {
   }
 
   /**
-   * Reports a read that hangs, unless an earlier read has found late that the device is down, or
-   * the read only waits in the queue of a device that completes other requests.
+   * Reports a read that timed out as a hang. There are two exceptions: an earlier read found, after
+   * its own timeout, that the device is down; or the read only waits in the queue of a device that
+   * completes other requests.
    */
   private static CompletableFuture<Finding> afterTimeout(Run run, Device device, Finding late) {
     Device lateDevice = late.device();

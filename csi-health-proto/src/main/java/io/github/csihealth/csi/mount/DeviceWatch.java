@@ -21,25 +21,31 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One check of a device in sysfs. It looks again while the device changes, and while I/O is pending
- * but has neither progressed nor timed out. It holds no thread in between.
+ * One check of a device in sysfs. It samples the device again while its state changes, and while
+ * I/O is pending but has neither progressed nor timed out. It holds no thread between samples.
  *
- * <p>A device that is suspended or disconnected is also followed until the next check, because
- * nothing else could show that it stayed so.
+ * <p>A device that is suspended or disconnected is also sampled between checks, because nothing
+ * else could show that it stayed in that state.
  */
 final class DeviceWatch {
 
-  /** A busy disk has completed a request by then. Each further pause is twice as long. */
+  /**
+   * The pause after the first sample, within which a busy disk completes a request. Each further
+   * pause is twice as long.
+   */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(1);
 
-  /** A new fault must last this long too. Changes of a healthy stack are over by then. */
+  /**
+   * The longest pause between samples, and the time that a new fault must last to be reported. The
+   * transient states of a healthy stack are shorter.
+   */
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
 
-  /** A device is followed for at most this long after its last check. */
+  /** How long after its last check a device that queues I/O is still sampled. */
   private static final Duration LONGEST_FOLLOWING = Duration.ofHours(1);
 
   interface Lookup {
-    /** Empty if it is one of several devices, all of which work. */
+    /** Finds the device. Returns empty if it could be any of several devices, all of which work. */
     Optional<Device> in(DeviceStack stack) throws IOException;
   }
 
@@ -102,7 +108,10 @@ final class DeviceWatch {
     return watchdog.run(step, round.table, () -> completedFuture(observe(stack)));
   }
 
-  /** The watchdog runs one of these at a time for each device. */
+  /**
+   * Samples the device in sysfs, and updates its history. The watchdog never runs this concurrently
+   * for one device.
+   */
   private Finding observe(DeviceStack stack) {
     Finding seen = Finding.NOTHING;
     Activity activity = null;
@@ -128,7 +137,7 @@ final class DeviceWatch {
       return completedFuture(seen);
     }
     Stall stall = history.stall;
-    // A stall that began after the first look follows progress, which ends the check.
+    // A stall that began after the first sample implies progress, which ends the check.
     boolean hasProgressed = stall != null && stall.since() - firstLook > 0;
     boolean isNewFault =
         isFaulty(seen) && !seen.equals(before) && !hasPassed(options.timeout(), firstLook);
@@ -159,7 +168,7 @@ final class DeviceWatch {
     if (stall.last().blocksReads()) {
       return !stall.hasBlockedReadsFor(options.timeout());
     }
-    return !stall.hasLasted(longestPause()); // Long enough to see that a disk is loaded.
+    return !stall.hasLasted(longestPause()); // Enough to detect a busy disk.
   }
 
   private Duration longestPause() {
@@ -190,7 +199,10 @@ final class DeviceWatch {
     return device.report();
   }
 
-  /** I/O that blocks no read gets at least a minute. */
+  /**
+   * Returns whether a stall has exceeded the timeout. I/O that blocks no read gets at least a
+   * minute.
+   */
   private boolean hasTimedOut(Stall stall) {
     return stall.hasBlockedReadsFor(options.timeout())
         || stall.hasLasted(Comparators.max(options.timeout(), Watchdog.HUNG_AFTER));

@@ -33,10 +33,16 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
   static final int DIRECTORY = 0x4000;
   private static final int FILE_TYPE = 0xF000;
 
-  /** XFS and btrfs reject writes while they still report a little free space. */
+  /**
+   * The usable space below which a volume can count as full. XFS and btrfs reject writes while they
+   * still report a little free space.
+   */
   private static final long FULL_BELOW_BYTES = 2 << 20;
 
-  /** From Linux 6.15 on, ext4 has the mount option {@code shutdown}. */
+  /**
+   * Whether the mount table shows an ext4 shutdown. From Linux 6.15 on, ext4 has the mount option
+   * {@code shutdown}.
+   */
   private static final boolean TABLE_SHOWS_SHUTDOWN =
       System.getProperty("os.version", "").matches("(6\\.(1[5-9]|[2-9]\\d)|[7-9]|\\d\\d)\\b.*");
 
@@ -52,7 +58,8 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
   }
 
   /**
-   * Stops at the first call that fails, since each may take a timeout of the file system to do so.
+   * Runs the checks, and stops at the first call that fails, because each further call may fail
+   * only after a timeout of the file system.
    */
   Finding run(@Nullable Device device, Round round) {
     if (mount.flags().contains("shutdown")) {
@@ -67,7 +74,8 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
           MountFault.MISSING.report(
               "the volume was not staged, so the mount shows the node's disk"));
     }
-    // With a server or daemon, the kernel also unlinks a source whose lookup has failed once.
+    // On a network or FUSE file system, the kernel also unlinks a source whose lookup has failed
+    // once.
     if (mount.isSourceUnlinked() && !mount.isServed()) {
       return found.plus(
           found.content() == Content.FILE
@@ -99,7 +107,7 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
 
   Finding stat() {
     try {
-      // Owners matter only for what a server denies, and take longer to read.
+      // The owner takes longer to read, and matters only when a server denies access.
       Map<String, Object> attributes =
           Files.readAttributes(
               path, mount.isServed() ? "unix:mode,uid,gid,nlink" : "unix:mode", NOFOLLOW_LINKS);
@@ -111,8 +119,8 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
             case BLOCK_DEVICE -> Content.BLOCK_DEVICE;
             default -> Content.FILE;
           };
-      // A daemon that passes calls through keeps serving what was deleted. Others never count
-      // links.
+      // A passthrough FUSE daemon keeps serving a deleted file or directory, with a link count of
+      // 0. Some other daemons always report 0.
       boolean hasLinks = !Objects.equals(attributes.get("nlink"), 0);
       if (mount.isFuse() && !hasLinks && (history.hadLinks || mount.isSourceUnlinked())) {
         if (content != Content.DIRECTORY) {
@@ -137,7 +145,10 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
     }
   }
 
-  /** Stat needs no descriptor and no permission of its own, so most errors come from the volume. */
+  /**
+   * Reports a failed stat. That call needs no file descriptor and no permission on the path itself,
+   * so most errors come from the volume.
+   */
   private VolumeHealthReport statFailed(IOException error) {
     Path parent = path.getParent();
     if (parent != null && !Files.isExecutable(parent)) {
@@ -147,13 +158,16 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
       return deleted();
     }
     boolean hasWorked = mount.isServed() && history.hasAllowedStat;
-    // This includes errors in another language.
+    // SystemError.OTHER includes translated error messages.
     return !hasWorked && SystemError.of(error) == SystemError.OTHER
         ? MountFault.ERRORS.report("stat failed: " + SystemError.text(error))
         : SystemError.report("stat", error, hasWorked);
   }
 
-  /** Unlike stat, opening bypasses attribute caches. Listing would update the access time. */
+  /**
+   * Opens the directory, which bypasses attribute caches, unlike stat. It is not listed, because
+   * that would update the access time.
+   */
   @SuppressWarnings("try")
   private VolumeHealthReport open() {
     try (var unused = Files.newDirectoryStream(path)) {
@@ -175,7 +189,10 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
     }
   }
 
-  /** Without a device, the check of sysfs has failed and says so. */
+  /**
+   * Checks ext4 for recorded errors and a shutdown. Without a device it reports nothing, because
+   * the sysfs check has already reported its failure.
+   */
   private VolumeHealthReport ext4(@Nullable Device device, Round round) {
     if (device == null) {
       return HEALTHY;
@@ -197,7 +214,10 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
     }
   }
 
-  /** Of the calls that write nothing, only this one fails after ext4 has shut down. */
+  /**
+   * Returns whether ext4 has shut down, by looking up an extended attribute. Of the calls that
+   * write nothing, only that one fails after a shutdown.
+   */
   private boolean hasShutDown() {
     try {
       var attributes = Files.getFileAttributeView(path, UserDefinedFileAttributeView.class);
@@ -206,7 +226,7 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
       }
       return false;
     } catch (IOException e) {
-      // Any other error is that of open(), or says that there is no such attribute.
+      // Any other error comes from open(), or means that the attribute does not exist.
       return Set.of("Input/output error", "I/O error").contains(attributeErrorText(e));
     }
   }
@@ -228,8 +248,9 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
   }
 
   /**
-   * One statfs for a volume with room. {@link File} returns 0 on errors, and {@link
-   * Files#getFileStore}, which reports them, parses the mount table, so it comes last and is kept.
+   * Returns whether the volume is full, with a single statfs if it has free space. {@link File}
+   * returns 0 on errors. {@link Files#getFileStore} reports them, but parses the mount table, so it
+   * is the last resort and its result is cached.
    */
   private boolean isFull() throws IOException {
     File file = path.toFile();
@@ -256,7 +277,10 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
         && file.getUsableSpace() < Math.min(FULL_BELOW_BYTES, capacity / 100);
   }
 
-  /** With cached attributes, this is the only call that reaches an NFS or SMB server. */
+  /**
+   * Reports a failed statfs. While attributes are cached, statfs is the only call that reaches an
+   * NFS or SMB server.
+   */
   private VolumeHealthReport statfsFailed(IOException error) {
     SystemError kind = SystemError.of(error);
     if (kind == SystemError.UNSUPPORTED) {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of some checks of a path.
  *
- * @param mount the one through which they ran, which may be that of another pod
- * @param isStuck whether one of their calls has not returned
+ * @param mount the mount through which the checks ran, which may be that of another pod
+ * @param isStuck whether a system call of the checks has not returned
  */
 record Finding(
     VolumeHealthReport ofMount,
@@ -91,7 +91,7 @@ record Finding(
         report(), List.of(new StorageLayer(name, mount.type(), fault, devices)), isStuck);
   }
 
-  /** A check that failed stays visible beside a fault that another one found. */
+  /** Combines two reports. A failed check stays visible beside a fault that another check found. */
   private static VolumeHealthReport sum(VolumeHealthReport one, VolumeHealthReport other) {
     if (one.isHealthy() || other.isHealthy()) {
       return one.isHealthy() ? other : one;

@@ -13,13 +13,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a volume's directory or device has done so far. The same error is a fault in a call that
- * worked before, and a missing permission in one that never did.
+ * The results of earlier checks of a volume's directory or device. They are needed because the same
+ * error is a fault in a call that worked before, and a missing permission in one that never did.
  */
 final class History {
 
   /**
-   * A history lasts as long as a mount that it was seen through, since device numbers are reused.
+   * The histories of all volumes. Each is dropped once all mounts through which it was seen are
+   * gone, because device numbers are reused.
    */
   static final class Store {
 
@@ -33,7 +34,9 @@ final class History {
       return at(mount.placeOf(path), mount);
     }
 
-    /** One for all mounts of a file system. */
+    /**
+     * Returns the history of the device under a mount, which all mounts of that file system share.
+     */
     History ofDeviceUnder(Mount mount) {
       return at(new Mount.Place(mount.device(), mount.type(), mount.source(), ""), mount);
     }
@@ -55,7 +58,10 @@ final class History {
     }
   }
 
-  /** The slow way to call statfs, which reports errors. It is bound to a path. */
+  /**
+   * A cached {@link FileStore}, which is slow to get but reports the errors of statfs. It is bound
+   * to one path.
+   */
   record SlowStatfs(Path path, FileStore store) {}
 
   private final Map<String, Mount> mounts = new ConcurrentHashMap<>(2);
@@ -65,10 +71,13 @@ final class History {
   volatile boolean hadLinks;
   volatile boolean wasMountedWritable;
 
-  /** The owner and mode of the directory now, and when it last allowed each call. */
+  /** The current owner and mode of the directory. */
   volatile Map<String, Object> permissions = Map.of();
 
+  /** The {@link #permissions} when the directory was last opened successfully. */
   volatile @Nullable Map<String, Object> openedWith;
+
+  /** The {@link #permissions} when the write probe last succeeded. */
   volatile @Nullable Map<String, Object> writtenWith;
 
   volatile @Nullable SlowStatfs statfs;
@@ -79,12 +88,13 @@ final class History {
   volatile @Nullable Activity activity;
   volatile @Nullable Stall stall;
 
-  /** Whether the last direct read found more than sysfs showed. */
+  /** Whether the last direct read found a problem that sysfs did not show. */
   volatile boolean hasFailedRead;
 
-  /** When the device was last checked, by the ticker, and whether it is watched between checks. */
+  /** The ticker value of the device's last check. */
   volatile long lastCheck;
 
+  /** Whether the device is being sampled between checks. */
   final AtomicBoolean isFollowed = new AtomicBoolean();
 
   private History() {}

@@ -19,13 +19,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a resolved path from the bottom up: its devices, reading it, and then writing to it. All
- * but the last is shared by the paths that show the same directory.
+ * Checks a resolved path from the bottom up: its devices, then reads, then writes. Paths that show
+ * the same directory share the results of the first two steps.
  */
 final class PathCheck {
 
   /**
-   * @param root where {@code proc}, {@code sys} and {@code dev} are
+   * The options of the checks.
+   *
+   * @param root the directory that contains {@code proc}, {@code sys} and {@code dev}
    */
   record Options(Path root, Time time, Duration timeout, Set<Mode> modes) {
 
@@ -61,7 +63,10 @@ final class PathCheck {
       return mount.placeOf(path);
     }
 
-    /** One device file can hang while the others in its directory work. */
+    /**
+     * Returns the watchdog step for this target. A device file has its own scope, because it can
+     * hang while the others in its directory work.
+     */
     Step step(Kind kind) {
       return new Step(kind, isDeviceFile ? place() : mount.place(), place(), path);
     }
@@ -89,7 +94,7 @@ final class PathCheck {
         .thenCompose(found -> write(target, access, found));
   }
 
-  /** Only looks at the mount point. It blocks if the mount hangs. */
+  /** Calls only stat, on the mount point. It blocks if the mount hangs. */
   Finding stat(Mount mount) {
     Path point = Path.of(mount.point());
     return new FilesystemCheck(point, mount, histories.of(mount, point), options)
@@ -97,7 +102,10 @@ final class PathCheck {
         .through(mount);
   }
 
-  /** One pod's directory may be closed to this process, and another's not. */
+  /**
+   * Returns whether a shared finding is unknown and came through another mount, so that this path
+   * needs its own check. This process may have access to one pod's directory but not to another's.
+   */
   private static boolean isOfAnotherPath(Finding found, Mount own) {
     return found.content() == Content.NOT_SEEN
         && found.ofMount().isUnknown()

@@ -23,24 +23,26 @@ import java.util.concurrent.CompletableFuture;
  */
 record PathResolver(PathCheck checks, Round round, VolumeAccess access) {
 
-  /** The limit of Linux. */
+  /** The maximum number of symbolic links that Linux follows in one path. */
   private static final int MAX_LINKS = 40;
 
   /**
-   * A path on its way to being resolved.
+   * A partly resolved path.
    *
-   * @param ifAbsent PATH_NOT_FOUND, unless the volume is published as a link
+   * @param ifAbsent the fault if the path does not exist: PATH_NOT_FOUND, unless the volume is
+   *     published as a link
    */
   private record Route(Path path, int links, MountFault ifAbsent) {
 
     /**
-     * Some drivers publish a link instead of a bind mount. Its target need not be a mount point.
+     * Returns whether the volume is published as a symbolic link, as some drivers do instead of a
+     * bind mount. The link's target need not be a mount point.
      */
     boolean isPublishedAsLink() {
       return ifAbsent != MountFault.PATH_NOT_FOUND;
     }
 
-    /** Continues at the target of a part of the path. */
+    /** Returns the route with a leading part of its path replaced by the target. */
     Route replace(Path part, Path target) {
       if (!part.equals(path)) {
         Path rest = path.subpath(part.getNameCount(), path.getNameCount());
@@ -82,7 +84,8 @@ record PathResolver(PathCheck checks, Round round, VolumeAccess access) {
 
   /** Walks down from a mount point, as far as the first name that may lead out of the mount. */
   private CompletableFuture<Finding> lookUp(Route route, Optional<Mount> mount) {
-    // Below the mount point, a lost server cannot be told from a missing file or permission.
+    // Stat the mount point first. Below it, a lost server looks the same as a missing file or
+    // permission.
     Finding top = mount.filter(Mount::isServed).map(checks::stat).orElse(Finding.NOTHING);
     if (top.isUnreadable()) {
       return completedFuture(top);

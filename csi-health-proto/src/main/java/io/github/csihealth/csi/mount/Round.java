@@ -8,7 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** What the checks of several paths share, so that the pods of a volume cause one set of calls. */
+/**
+ * The state that the checks of several paths share, so that a volume is checked once for all of its
+ * pods.
+ */
 final class Round {
 
   final MountTable table;
@@ -24,7 +27,10 @@ final class Round {
     this.devices = devices;
   }
 
-  /** Starts a check of a place or a device, unless this round has done so. */
+  /**
+   * Starts the check of a directory or a device, or returns the one that this round has already
+   * started.
+   */
   CompletableFuture<Finding> once(Object subject, Supplier<CompletableFuture<Finding>> check) {
     var own = new CompletableFuture<Finding>();
     CompletableFuture<Finding> earlier = started.putIfAbsent(subject, own);

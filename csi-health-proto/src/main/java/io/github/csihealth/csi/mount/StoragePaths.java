@@ -15,12 +15,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The health of a storage system, as the paths of its volumes on this node show it. */
+/** Derives the health of a storage system from the paths to its volumes on this node. */
 final class StoragePaths {
 
   private static final String ALL_DOWN = "AllStoragePathsDown";
 
-  /** What a client gets from a file server that is unreachable, unlike from a deleted share. */
+  /** The faults that indicate an unreachable file server, as opposed to a deleted share. */
   private static final List<MountFault> NO_SERVER =
       List.of(
           MountFault.DISCONNECTED, MountFault.UNRESPONSIVE, MountFault.HUNG, MountFault.UNREADABLE);
@@ -72,7 +72,8 @@ final class StoragePaths {
   }
 
   /**
-   * The kernel removes a device whose connection stays lost, which must not pass for a recovery.
+   * Returns whether the paths of a volume cannot be determined. The kernel removes a device whose
+   * connection stays lost, and that must not be mistaken for a recovery.
    */
   private static boolean hidesItsPaths(Finding volume, List<Device> paths) {
     Device device = volume.device();
@@ -86,7 +87,8 @@ final class StoragePaths {
           && device.all().anyMatch(part -> part.state() == Device.State.DETACHED);
     }
     if (mount == null || mount.isOnDisk() || mount.isOnNetwork()) {
-      return MountFault.CHECK_FAILED.isIn(volume.report()); // Not one that was just unpublished.
+      // A volume that was just unpublished has another reason, and does not count.
+      return MountFault.CHECK_FAILED.isIn(volume.report());
     }
     return mount.type().equals("devtmpfs") && !volume.report().isHealthy(); // A raw block volume.
   }

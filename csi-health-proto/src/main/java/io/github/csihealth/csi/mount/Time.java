@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The ticker of the checks, and their ways to wait. Tests override them. */
+/** The clock and the timers of the checks. Tests override them. */
 class Time extends Ticker {
 
   @Override
@@ -21,7 +21,7 @@ class Time extends Ticker {
         CompletableFuture.delayedExecutor(NANOSECONDS.convert(delay), NANOSECONDS, Runnable::run));
   }
 
-  /** Starts a task later, for which no check waits. */
+  /** Runs a task in the background after a delay. No check waits for it. */
   void schedule(Duration delay, Supplier<CompletableFuture<?>> task) {
     var unused = after(delay).thenCompose(elapsed -> task.get());
   }

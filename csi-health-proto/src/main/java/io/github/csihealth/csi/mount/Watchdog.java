@@ -34,12 +34,18 @@ final class Watchdog {
 
   private static final Duration LATE_RESULT_AGE = Duration.ofMinutes(10);
 
-  /** Idle threads exit, and hung ones do not keep the JVM alive, so there is nothing to close. */
+  /**
+   * The threads for the calls. Idle ones exit, and hung ones do not keep the JVM alive, so there is
+   * nothing to close.
+   */
   private static final Executor THREADS =
       Executors.newCachedThreadPool(
           new ThreadFactoryBuilder().setDaemon(true).setNameFormat("mount-check-%d").build());
 
-  /** Writes can hang while reads work, as in a frozen file system. */
+  /**
+   * The kind of a call. Each kind has its own queue, because writes can hang while reads work, as
+   * in a frozen file system.
+   */
   enum Kind {
     READ,
     WRITE,
@@ -48,9 +54,11 @@ final class Watchdog {
   }
 
   /**
+   * Describes a call that may hang.
+   *
    * @param scope what may hang: a mounted directory or a device
-   * @param subject equal for calls that have the same result
-   * @param path through which the call enters a mount, if it does
+   * @param subject a key that is equal for calls that have the same result
+   * @param path the path through which the call enters a mount, or null if it enters none
    */
   record Step(Kind kind, Object scope, Object subject, @Nullable Path path) {
 
@@ -62,7 +70,10 @@ final class Watchdog {
       return new Key(kind, subject);
     }
 
-    /** A step that had an older table may be stuck in a mount that it did not know of. */
+    /**
+     * Returns the mounted directory that this step enters according to the given table. A step that
+     * started with an older table may be stuck in a mount that was not in it.
+     */
     private Optional<Mount.Place> placeIn(MountTable table) {
       return Optional.ofNullable(path).flatMap(table::containing).map(Mount::place);
     }
@@ -70,7 +81,7 @@ final class Watchdog {
 
   private record Key(Kind kind, Object value) {}
 
-  /** A call starts the rest of its check, but does not wait for it. */
+  /** The rest of a check, which a call starts but does not wait for. */
   private record Rest(CompletableFuture<Finding> finding) {}
 
   private record Call(Step step, long started, CompletableFuture<Rest> result) {}
@@ -79,7 +90,10 @@ final class Watchdog {
   private final Ticker ticker;
   private final ListMultimap<Key, Call> running = ArrayListMultimap.create();
 
-  /** A call that always fails just after the timeout would otherwise only ever look slow. */
+  /**
+   * The results of calls that returned after their timeout. Without them, a call that always fails
+   * just after the timeout would only ever look slow.
+   */
   private final Cache<Key, Finding> lateResults;
 
   Watchdog(Duration timeout, Ticker ticker) {
@@ -90,8 +104,9 @@ final class Watchdog {
   }
 
   /**
-   * Shares a running call with this subject. Otherwise it waits for another one in the scope, and
-   * shares its timeout. The result completes normally.
+   * Runs the work with a timeout, or joins a running call with the same subject. If a call with
+   * another subject is running in the scope, the work waits for it, and times out if that call
+   * does. The result never completes exceptionally.
    */
   synchronized CompletableFuture<Finding> run(
       Step step, MountTable table, Supplier<CompletableFuture<Finding>> work) {
@@ -123,7 +138,7 @@ final class Watchdog {
             .thenApplyAsync(Supplier::get, THREADS) // Also catches a failure to start a thread.
             .whenComplete(
                 (rest, error) -> {
-                  // First, so that the next check is a new one.
+                  // End the call before completing it, so that the next check starts a new one.
                   end(call, error == null ? rest.finding.getNow(Finding.NOTHING) : Finding.NOTHING);
                   if (error == null) {
                     call.result.complete(rest);

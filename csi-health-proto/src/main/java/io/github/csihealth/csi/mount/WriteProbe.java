@@ -21,7 +21,7 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
 
   private static final int BYTES = 64 << 10;
 
-  /** The file cannot be deleted, for a reason that is no fault of the volume. */
+  /** Thrown if the probe file cannot be deleted, for a reason that is not a fault of the volume. */
   private static final class LeftoverException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -46,7 +46,7 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
     String message = "the write probe failed: " + SystemError.text(error);
     boolean hasWorked = history.writtenWith != null;
     return switch (SystemError.of(error)) {
-      // Otherwise it is a read-only snapshot or export.
+      // If it never accepted writes and need not, the volume is a read-only snapshot or export.
       case READ_ONLY ->
           hasWorked || access == VolumeAccess.READ_WRITE
               ? MountFault.READ_ONLY.report(message)
@@ -59,7 +59,10 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
     };
   }
 
-  /** This is how SMB shows a read-only share, but NFS only root squash. */
+  /**
+   * Reports a denied write. On SMB, that is how a read-only share fails; on NFS, it indicates only
+   * root squash.
+   */
   private VolumeHealthReport denied(String message) {
     if (!mount.isServed()) {
       return MountFault.CHECK_FAILED.report(message);
@@ -70,8 +73,8 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
   }
 
   /**
-   * Names the probe file: alike for all pods and after a restart, but differently for each client
-   * of a server.
+   * Returns the name of the probe file. It is the same for all pods and after a process restart,
+   * but differs for each client of a server.
    */
   static String name(Mount.Place place) throws IOException {
     String boot = Files.readAllLines(Path.of("/proc/sys/kernel/random/boot_id")).get(0);
@@ -90,13 +93,13 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
       }
       channel.force(true);
     } catch (IOException e) {
-      var unused = file.toFile().delete(); // The error of the write is the one that counts.
+      var unused = file.toFile().delete(); // The write's error is the one to report.
       throw e;
     }
     delete(file); // Some file systems cannot unlink an open file.
   }
 
-  /** While this fails, each probe only tries it again. */
+  /** Deletes the probe file. While that fails, each probe only retries it, and writes nothing. */
   private static void delete(Path file) throws IOException {
     try {
       Files.deleteIfExists(file);

@@ -264,7 +264,7 @@ class DeviceStackTest {
   void aDiskWithoutAHandlerHasNoAluaState() throws IOException {
     Path volume = node.stage("driver", "iscsi-blocked");
     Path device = node.root.resolve("sys/dev/block/8:16/device");
-    Files.createDirectory(device.resolve("access_state")); // The kernel fails to read it too.
+    Files.createDirectory(device.resolve("access_state")); // Unreadable, as in real sysfs.
     Files.writeString(device.resolve("dh_state"), "detached");
     assertThat(text(mounts.check(volume))).contains("is blocked");
   }

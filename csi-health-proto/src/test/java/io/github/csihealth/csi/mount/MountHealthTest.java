@@ -348,7 +348,7 @@ class MountHealthTest {
             .collect(Collectors.joining(" + "));
   }
 
-  /** In the lines, "@" is the volume and "^" is its parent. */
+  /** Writes the mount table. In its lines, "@" is the volume and "^" is its parent. */
   private void table(String lines) throws IOException {
     write(
         "proc/self/mountinfo",

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which devices a check reads. Their files are directories here, so each read is unknown. */
+/**
+ * Tests which devices a check reads. The device files are directories here, so each read gives an
+ * unknown result.
+ */
 @EnabledOnOs(OS.LINUX)
 class QueuingDevicesTest {
 

@@ -47,7 +47,7 @@ final class RecordedNode {
     write("proc/self/mountinfo", mounts.get(0));
   }
 
-  /** Its waits take no real time. */
+  /** Returns mount checks for this node, whose waits take no real time. */
   MountHealth checks(Duration timeout) {
     var time =
         new Time() {
@@ -77,7 +77,8 @@ final class RecordedNode {
   }
 
   /**
-   * Stages the recorded volume for a driver. It is XFS unless it is btrfs, to need no more files.
+   * Stages the recorded volume for a driver. An ext4 volume is mounted as XFS, which needs no
+   * further files in sysfs.
    */
   @CanIgnoreReturnValue
   Path stage(String driver, String recording) throws IOException {
@@ -106,7 +107,10 @@ final class RecordedNode {
             + " rw");
   }
 
-  /** The line of the mount table starts at the device number, and has "@" for the directory. */
+  /**
+   * Adds a mount. Its line of the mount table starts at the device number, and has "@" for the
+   * directory.
+   */
   @CanIgnoreReturnValue
   Path mount(String directory, String line) throws IOException {
     Path point = Files.createDirectories(root.resolve(directory));
@@ -124,7 +128,10 @@ final class RecordedNode {
     write("proc/self/mountinfo", String.join("\n", mounts));
   }
 
-  /** Takes changes such as {@code md/degraded=0; md/level=raid0}, for all files that end so. */
+  /**
+   * Applies changes such as {@code md/degraded=0; md/level=raid0} to all sysfs files whose paths
+   * have these endings.
+   */
   void change(String changes) throws IOException {
     for (String change : changes.split("; ", -1)) {
       String pattern = ".*/" + change.replaceAll("=.*", "");

@@ -20,7 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The kernel's counters, on LVM over a multipath device with two working paths. */
+/**
+ * Detecting stuck I/O from the kernel's counters, on LVM over a multipath device with two working
+ * paths.
+ */
 class StuckIoTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -51,7 +54,10 @@ class StuckIoTest {
     requests(MULTIPATH, completed, reads, writes);
   }
 
-  /** In the formats of the kernel's part_stat_show and part_inflight_show. */
+  /**
+   * Writes a device's counters in the formats of the kernel's part_stat_show and
+   * part_inflight_show.
+   */
   private void requests(String device, long completed, int reads, int writes) throws IOException {
     long[] stat = {7, 0, 56, 1, completed, 0, 8, 1, reads + writes, 9, 9, 0, 0, 0, 0, 0, 0};
     node.write(
@@ -285,7 +291,7 @@ class StuckIoTest {
     assertThat(check()).contains("MountUnresponsive");
   }
 
-  /** Linux 6.12 counts them in stat, but not in inflight. */
+  /** Linux 6.12 counts queued requests in stat, but not in inflight. */
   @Test
   void requestsThatAMultipathDeviceQueuesMayBeReads() throws IOException {
     requests(5, 1, 0);

@@ -20,10 +20,13 @@ public final class Activity {
 
   private final boolean queues;
 
-  /** By device name: the counters that stand for the volume's own requests. */
+  /** The counters that represent the volume's own requests, by device name. */
   private final Map<String, Counters> own = new HashMap<>(2);
 
-  /** The disks at the bottom, which other volumes may share. Read only if requests are pending. */
+  /**
+   * The counters of the disks at the bottom, which other volumes may share. They are read only if
+   * requests are pending.
+   */
   private final Map<String, Counters> disks = new HashMap<>(2);
 
   private boolean hasRequestsAtTop;
@@ -69,7 +72,10 @@ public final class Activity {
     devices.forEach(device -> own.put(device.node(), read(device)));
   }
 
-  /** A multipath device counts as a disk, because it holds the requests that no path takes. */
+  /**
+   * Reads the counters of the disks under a device. A multipath device counts as a disk, because it
+   * holds the requests that no path accepts.
+   */
   private void readDisks(Device device) {
     if (device.isBottom() || device.isMultipath()) {
       disks.computeIfAbsent(
@@ -94,7 +100,10 @@ public final class Activity {
                 .formatted(device.name(), SystemError.text(error)));
   }
 
-  /** Unknown if a counter could not be read. The others still count. */
+  /**
+   * Returns an unknown report if a counter could not be read, and otherwise a healthy one. The
+   * other counters remain valid.
+   */
   public VolumeHealthReport report() {
     return report;
   }
@@ -118,16 +127,18 @@ public final class Activity {
   }
 
   /**
-   * Whether reads depend on the storage to respond. Other pending I/O can take long on a working
-   * volume: a discard, which counts as a write, or a throttled request that no disk has got yet.
+   * Whether reads are waiting for the storage to respond. Other pending I/O can take long on a
+   * working volume: a discard, which counts as a write, or a throttled request that has not reached
+   * a disk yet.
    */
   public boolean blocksReads() {
     return queues || (!isOnlyWriting() && disks.values().stream().anyMatch(Counters::hasRequests));
   }
 
   /**
-   * Whether the volume has completed a request. One that is split on its way down takes long, so it
-   * is also progress if the disks complete requests and none of them is stuck.
+   * Whether the volume has completed a request since the earlier sample. A request that is split on
+   * its way down takes long, so it also counts as progress if the disks complete requests and none
+   * of them is stuck.
    */
   public boolean hasProgressedSince(Activity earlier) {
     return any(own, Counters::hasCompletedSince, earlier)
@@ -135,7 +146,7 @@ public final class Activity {
             && !any(disks, Counters::isStuckSince, earlier));
   }
 
-  /** Whether a request has been in flight for the whole time. */
+  /** Whether a request has been in flight ever since the earlier sample. */
   boolean hasWaitedSince(Activity earlier) {
     return any(own, Counters::isStuckSince, earlier);
   }

@@ -26,7 +26,10 @@ final class BtrfsPools {
   private final Path root;
   private final MountTable table;
 
-  /** By each name and the {@code major:minor} of each member. */
+  /**
+   * The sysfs directory of each pool, by the device paths and the {@code major:minor} of its
+   * members.
+   */
   private final Map<String, Path> byMember = new HashMap<>();
 
   BtrfsPools(Path root, MountTable table) throws IOException {
@@ -42,8 +45,8 @@ final class BtrfsPools {
   }
 
   /**
-   * The pools that a mount may show. If its source is a device file of the driver's own, which this
-   * process cannot see, those are all that no other mount names.
+   * Returns the pools that may be behind a mount. If its source is a device file that the driver
+   * created and this process cannot see, the candidates are all pools that no other mount names.
    */
   List<Path> candidates(Mount mount) throws IOException {
     Path pool = byMember.get(mount.source());
@@ -75,7 +78,7 @@ final class BtrfsPools {
         tolerance = Math.min(tolerance, PROFILES.getOrDefault(name(profile), tolerance));
       }
     }
-    // A file system that was mounted degraded works with what it has.
+    // A file system that was mounted degraded works without its absent members.
     return down.size() < members.size() && down.size() <= tolerance
         ? device.asArray(down, absent, members.size() + absent, tolerance + absent)
         : device.onAllParts();

@@ -10,7 +10,7 @@ import java.util.List;
  * The I/O statistics of one block device, from sysfs. They are unsigned and wrap around, so only
  * their changes mean something.
  *
- * @param requests how many were counted
+ * @param requests the number of requests that the kernel has counted
  * @param millis the time that the completed requests took
  * @param isOnlyWriting whether no request in flight is a read. A discard counts as a write
  */
@@ -43,7 +43,10 @@ record Counters(long requests, long millis, long inFlight, boolean isOnlyWriting
     return new Counters(requests, millis, inFlight, isOnlyWriting);
   }
 
-  /** Whether these show the requests of the device. Otherwise it may be busy although they rest. */
+  /**
+   * Whether these counters reflect the requests of the device. If not, it may be busy although they
+   * do not change.
+   */
   boolean areKeptBy(Device device) throws IOException {
     return hasRequests() || (requests != 0 && !hasStatisticsOff(device));
   }
@@ -53,20 +56,24 @@ record Counters(long requests, long millis, long inFlight, boolean isOnlyWriting
   }
 
   /**
-   * Before Linux 6.5, device-mapper and MD count a request when it starts. A count that has only
-   * grown with the requests in flight therefore shows no completion.
+   * Whether a request has completed since the earlier sample. Before Linux 6.5, device-mapper and
+   * MD count a request when it starts, so a count that has grown only as much as the requests in
+   * flight shows no completion.
    */
   boolean hasCompletedSince(Counters earlier) {
     long counted = requests - earlier.requests;
     return millis != earlier.millis || (counted != 0 && counted != inFlight - earlier.inFlight);
   }
 
-  /** Whether a request that was in flight then has been waiting ever since. */
+  /** Whether a request that was in flight in the earlier sample has been waiting ever since. */
   boolean isStuckSince(Counters earlier) {
     return earlier.hasRequests() && hasRequests() && !hasCompletedSince(earlier);
   }
 
-  /** Without statistics, older kernels still show the requests in a hardware queue. */
+  /**
+   * Whether the device may show requests in flight without counting their completion. With
+   * statistics off, older kernels still show the requests in a hardware queue.
+   */
   private static boolean hidesCompletions(Device device) throws IOException {
     return hasStatisticsOff(device) && wholeDisk(device).resolve("mq").toFile().exists();
   }
@@ -88,7 +95,7 @@ record Counters(long requests, long millis, long inFlight, boolean isOnlyWriting
     return sum;
   }
 
-  /** Older kernels have fewer counters. */
+  /** Returns the counter at a position, or 0 if it is absent: older kernels have fewer counters. */
   private static long at(List<Long> numbers, int position) {
     return position < numbers.size() ? numbers.get(position) : 0;
   }

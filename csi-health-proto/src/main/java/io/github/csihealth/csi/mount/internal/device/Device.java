@@ -31,12 +31,12 @@ public record Device(
     Link link,
     List<Device> parts) {
 
-  /** From best to worst. */
+  /** The state of a device, from best to worst. */
   public enum State {
     UP,
-    /** Queues I/O, as it does for a moment in each resize or snapshot. */
+    /** The device queues I/O, as it does for a moment in each resize or snapshot. */
     SUSPENDED,
-    /** Queues I/O until a connection returns. */
+    /** The device queues I/O until a connection is restored. */
     WAITING,
     FAILED,
     DETACHED
@@ -95,7 +95,10 @@ public record Device(
         node, home, name, type, state, problem, loss, isUp ? Link.UP : Link.DOWN, parts);
   }
 
-  /** For a device that needs one of its paths. Without any, it queues I/O, or may. */
+  /**
+   * Derives the state of a device that needs any one of its paths. Without a working path, it
+   * counts as queuing I/O, because it may do so.
+   */
   Device onAnyPath() {
     List<Device> down = down(parts);
     if (down.isEmpty()) {
@@ -107,7 +110,10 @@ public record Device(
         : withLoss(MountFault.PATH_DOWN, text);
   }
 
-  /** For a device whose parts each hold some of its data. The rest can still be read. */
+  /**
+   * Derives the state of a device whose parts each hold some of its data. If only some parts are
+   * down, the rest can still be read.
+   */
   Device onAllParts() {
     if (!parts.isEmpty() && parts.stream().allMatch(part -> part.state == State.SUSPENDED)) {
       return withState(State.SUSPENDED, parts.get(0).problem);
@@ -124,11 +130,11 @@ public record Device(
   }
 
   /**
-   * For an array.
+   * Derives the state of a RAID array.
    *
    * @param down the members that are down
-   * @param absent how many more it lacks
-   * @param tolerance how many it can do without
+   * @param absent how many further members are missing
+   * @param tolerance how many members the array can lose and still work
    */
   Device asArray(List<Device> down, int absent, int size, int tolerance) {
     int lost = down.size() + absent;
@@ -146,7 +152,10 @@ public record Device(
     return new Device(node, home, name, type, state, text, fault, link, parts);
   }
 
-  /** Sets the problem that its layer shows, and clears any loss. The state stays. */
+  /**
+   * Sets the problem that the device's {@link StorageLayer} shows, and clears any loss. The state
+   * is unchanged.
+   */
   public Device withProblem(String text) {
     return withState(state, text);
   }
@@ -159,12 +168,15 @@ public record Device(
     return state == State.UP;
   }
 
-  /** A suspension is no fault by itself, since ordinary maintenance needs it. */
+  /**
+   * Whether the device has failed, is detached or has lost its connection. A suspended device is
+   * not down, because routine maintenance suspends devices.
+   */
   public boolean isDown() {
     return state != State.UP && state != State.SUSPENDED;
   }
 
-  /** Whether its state could not be read. */
+  /** Whether the device's state could not be read. */
   public boolean isUnknown() {
     return loss == MountFault.CHECK_FAILED;
   }
@@ -234,7 +246,7 @@ public record Device(
     return devices.stream().filter(Device::isDown).toList();
   }
 
-  /** Such as "1 of 2 paths is down (sdb)". */
+  /** Formats a message such as "1 of 2 paths is down (sdb)". */
   public static String count(int lost, int size, String noun, List<Device> down) {
     String text =
         "%s of %s %s %s down"
@@ -248,7 +260,10 @@ public record Device(
     return text + " (" + names + more + ")";
   }
 
-  /** While a part may return, I/O waits for it. */
+  /**
+   * Returns the best state among parts that are down, because I/O waits as long as one of them may
+   * recover.
+   */
   private static State best(List<Device> down) {
     return down.stream().map(Device::state).min(Comparator.naturalOrder()).orElse(State.FAILED);
   }

@@ -5,12 +5,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The files in {@code /dev}. A container may have none, or give a name to another device. */
+/**
+ * Finds device files in {@code /dev}. A container may have none, or use the same name for another
+ * device.
+ */
 public final class DeviceFiles {
 
   private DeviceFiles() {}
 
-  /** The file of a device, if this process has it. */
+  /** Returns the file of a device, if this process can see it. */
   public static Optional<Path> of(Device device, Path root) throws IOException {
     Path file = root.resolve("dev/" + device.node().replace('!', '/'));
     Optional<String> number = numberIfVisible(file);

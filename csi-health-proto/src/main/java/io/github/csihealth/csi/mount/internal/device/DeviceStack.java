@@ -33,12 +33,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeviceStack {
 
-  /** Listing their slaves would only cost time. */
+  /**
+   * Matches the devices that are never stacked on others, so that their {@code slaves} need not be
+   * listed.
+   */
   private static final Pattern NEVER_STACKED = Pattern.compile("sd|vd|xvd|nvme|loop|rbd");
 
   private static final Pattern LVM_IMAGE = Pattern.compile(".*_[rm]image_[0-9]+");
 
-  /** LVM's RAID 0 has images too, but no metadata. */
+  /**
+   * Matches the sub-volumes that show that an LVM volume is redundant. RAID 0 has images too, but
+   * no metadata.
+   */
   private static final Pattern LVM_REDUNDANCY = Pattern.compile(".*_([rm]meta|mimage)_[0-9]+");
 
   private final Path root;
@@ -49,7 +55,7 @@ public final class DeviceStack {
   private @Nullable Map<String, Path> linksByNumber;
   private @Nullable BtrfsPools btrfs;
 
-  /** The root is where {@code sys} and {@code dev} are. */
+  /** Creates a stack that reads {@code sys} and {@code dev} under the given root. */
   public DeviceStack(Path root, MountTable table) {
     this.root = root;
     this.table = table;
@@ -69,7 +75,10 @@ public final class DeviceStack {
     return at(linkTo(number));
   }
 
-  /** Some container runtimes hide {@code dev/block}, but not {@code class/block}. */
+  /**
+   * Returns the sysfs link to the device with this {@code major:minor}. It falls back to {@code
+   * class/block}, because some container runtimes hide {@code dev/block}.
+   */
   public Path linkTo(String number) throws IOException {
     Path link = root.resolve("sys/dev/block/" + number);
     if (link.toFile().exists() || !list(root, "sys/dev/block").isEmpty()) {
@@ -94,9 +103,10 @@ public final class DeviceStack {
   }
 
   /**
-   * Empty if the mount is one of several btrfs file systems, all of which work.
+   * Returns the device under a mount, or empty if it could be any of several btrfs file systems,
+   * all of which work.
    *
-   * @param tested the members of a btrfs about which more is known than sysfs shows, by name
+   * @param tested the btrfs members that were read, by name. Their state overrides what sysfs shows
    */
   public Optional<Device> under(Mount mount, Map<String, Device> tested) throws IOException {
     if (mount.type().equals("btrfs")) {
@@ -137,7 +147,10 @@ public final class DeviceStack {
     return btrfs;
   }
 
-  /** A link to a device stays while something holds the device, but dangles once that is gone. */
+  /**
+   * Returns the device that a sysfs link points to. The link stays while something holds the
+   * device, but dangles once the device is gone.
+   */
   private Device at(Path link) throws IOException {
     Path home = Sysfs.target(link);
     Device device = known.get(home);
@@ -163,7 +176,7 @@ public final class DeviceStack {
       return Device.of(home, Device.PARTITION, List.of(disk)).onAllParts();
     }
     String size = common(home, "size");
-    if (size.equals("0") && node.startsWith("dm-")) { // A table that is being loaded may name it.
+    if (size.equals("0") && node.startsWith("dm-")) { // A table being loaded may refer to it.
       return Device.of(home, "device-mapper", List.of())
           .withState(State.SUSPENDED, node + " has no active table");
     }
@@ -190,7 +203,10 @@ public final class DeviceStack {
     return Device.of(home, type, parts).onAllParts();
   }
 
-  /** Only root may read the table, so the UUID and the names of the parts tell what it does. */
+  /**
+   * Reads a device-mapper device. Only root may read its table, so its function is inferred from
+   * its UUID and the names of its parts.
+   */
   private Device mapper(Path home) throws IOException {
     String name = common(home, "dm/name");
     String uuid = common(home, "dm/uuid");
@@ -242,7 +258,10 @@ public final class DeviceStack {
         && !named(device, LVM_REDUNDANCY).isEmpty();
   }
 
-  /** Sysfs does not show the level of an LVM RAID, but its size tells how many images it needs. */
+  /**
+   * Derives the state of a degraded LVM RAID. Sysfs does not show its level, so the number of
+   * images that it needs is inferred from its size.
+   */
   private static Device lvmRaid(Path home, Device device) throws IOException {
     List<Device> images = named(device, LVM_IMAGE);
     long imageSize = 1;
@@ -262,7 +281,10 @@ public final class DeviceStack {
     return device.parts().stream().filter(part -> pattern.matcher(part.name()).matches()).toList();
   }
 
-  /** An idle array has not noticed that a member is gone, so each member is asked too. */
+  /**
+   * Reads an MD array. The state of each member is checked too, because an idle array does not
+   * notice that a member is gone.
+   */
   private Device array(Path home) throws IOException {
     var members = new ArrayList<Device>();
     var down = new ArrayList<Device>();
@@ -291,7 +313,8 @@ public final class DeviceStack {
           case "raid0" -> 0;
           case "raid4", "raid5" -> 1;
           case "raid6" -> 2;
-          default -> size - 1; // For RAID 10 it depends on which are lost; a read will tell.
+          // RAID 10 may tolerate fewer, depending on which members are lost. A read detects that.
+          default -> size - 1;
         };
     // A faulty member stays listed after a spare has replaced it.
     List<Device> named = down.subList(0, Math.min(lost, down.size()));

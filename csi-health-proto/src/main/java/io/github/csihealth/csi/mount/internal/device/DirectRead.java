@@ -13,12 +13,12 @@ import java.nio.file.Path;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Reads one block of a device past the page cache, which would hide a dead device. */
+/** Reads one block of a device with direct I/O, because the page cache would hide a dead device. */
 public final class DirectRead {
 
   /**
-   * The largest page size, to which direct I/O must be aligned. Less would also miss a removed LUN
-   * 0, for which Linux targets serve 32 KiB of zeros.
+   * The size of a read: the largest page size, to which direct I/O must be aligned. A smaller read
+   * would also miss a removed LUN 0, for which Linux targets serve 32 KiB of zeros.
    */
   private static final int BLOCK = 64 << 10;
 
@@ -29,7 +29,7 @@ public final class DirectRead {
   private static final Queue<ByteBuffer> IDLE_BUFFERS = new ConcurrentLinkedQueue<>();
 
   /**
-   * Where ext4 has a copy of its superblock, which is always provisioned and hardly ever written.
+   * The offset of a backup superblock of ext4, which is always provisioned and hardly ever written.
    */
   private static final long QUIET_OFFSET = 128 << 20;
 
@@ -47,8 +47,8 @@ public final class DirectRead {
    * @throws IOException if it fails for a reason that says nothing about the device
    */
   public static Device probeUnder(Mount mount, Device device, Path file) throws IOException {
-    // A direct read first writes back what the device's page cache has changed there. XFS and btrfs
-    // have caches of their own, but others keep their superblock in it.
+    // A direct read first writes back the device's dirty pages in its range. XFS and btrfs have
+    // caches of their own, but other file systems keep their superblock in the device's page cache.
     boolean hasOwnCache = mount.type().equals("xfs") || mount.type().equals("btrfs");
     try {
       return probe(device, file, hasOwnCache ? 0 : QUIET_OFFSET);
@@ -105,7 +105,7 @@ public final class DirectRead {
     try {
       source.read(buffer.duplicate(), position);
     } catch (IOException e) {
-      // The error may have been that of a write-back.
+      // Retry once, because the error may have come from a write-back.
       source.read(buffer.duplicate(), position);
     } finally {
       IDLE_BUFFERS.add(buffer);

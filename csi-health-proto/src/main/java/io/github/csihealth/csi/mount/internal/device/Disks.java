@@ -25,10 +25,16 @@ final class Disks {
   private static final Pattern CONTROLLER = Pattern.compile("nvme[0-9]+");
   private static final Pattern SESSION = Pattern.compile("(.*/(session[0-9]+))/target.*");
 
-  /** A subsystem's directory also lists all of its namespaces. */
+  /**
+   * The controllers of each NVMe subsystem. They are cached because a subsystem's directory also
+   * lists all of its namespaces.
+   */
   private final Map<Path, List<Path>> controllersBySubsystem = new ConcurrentHashMap<>();
 
-  /** A disk whose state cannot be read is unknown, so that it hides no fault of another one. */
+  /**
+   * Reads a disk. If its state cannot be read, the disk is marked unknown, so that the error hides
+   * no fault of another disk.
+   */
   Device read(Path home) {
     Matcher namespace = NAMESPACE.matcher(name(home));
     try {
@@ -40,7 +46,10 @@ final class Disks {
     }
   }
 
-  /** Without a device handler, the file exists but cannot be read. */
+  /**
+   * Returns the ALUA state of a disk, or an empty string. Without a device handler, {@code
+   * access_state} exists but cannot be read.
+   */
   private static String accessState(Path home) throws IOException {
     return text(home, "device/dh_state").equals("detached")
         ? ""
@@ -55,7 +64,10 @@ final class Disks {
         : "";
   }
 
-  /** Other disks have no state, or one that is none of these. */
+  /**
+   * Reads a SCSI disk, or any other that is not NVMe. Other disks count as up, because they have no
+   * state, or none that is checked here.
+   */
   private static Device scsi(Path home) throws IOException {
     String name = name(home);
     String state =
@@ -95,7 +107,10 @@ final class Disks {
     return isFibreChannel ? "Fibre Channel" : "disk";
   }
 
-  /** With native multipath, its parent is a subsystem. Otherwise it is the one controller. */
+  /**
+   * Reads an NVMe namespace. With native multipath, its parent is a subsystem; otherwise it is the
+   * only controller.
+   */
   private Device nvme(Path home, Matcher namespace) throws IOException {
     Path parent = Sysfs.target(home.resolve("device"));
     if (CONTROLLER.matcher(name(parent)).matches()) {
@@ -148,7 +163,12 @@ final class Disks {
         .findFirst();
   }
 
-  /** The path is the block device that counts the requests through it. */
+  /**
+   * Reads an NVMe controller as one path to a namespace.
+   *
+   * @param home the controller's directory in sysfs
+   * @param path the block device that counts the namespace's requests through the controller
+   */
   private static Device controller(Path home, Path path) throws IOException {
     String state = common(home, "state");
     String transport = common(home, "transport");

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** DRBD devices. Use one instance for one round. */
+/** Reads the state of DRBD devices. Use one instance for one round. */
 final class Drbd {
 
   /** A line such as {@code 0: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C s-----}. */
@@ -26,7 +26,7 @@ final class Drbd {
     this.root = root;
   }
 
-  /** A device keeps working without its own disk, since it has a peer. */
+  /** Reads a DRBD device. One that has lost its local disk keeps working through its peer. */
   Device read(Path home, List<Device> disks) throws IOException {
     Device device = Device.of(home, "drbd", disks);
     if (suspended().contains(device.node())) {
@@ -39,7 +39,10 @@ final class Drbd {
     return device.onAllParts();
   }
 
-  /** Only DRBD 8 lists its devices in {@code /proc/drbd}. Its queued requests are not counted. */
+  /**
+   * Returns the names of the suspended devices, whose queued requests the kernel does not count.
+   * Only DRBD 8 lists its devices in {@code /proc/drbd}.
+   */
   private synchronized Set<String> suspended() throws IOException {
     if (suspended == null) {
       try {

@@ -41,7 +41,7 @@ public final class QueuingDevices {
     if (node.startsWith("loop")) {
       return mayFileQueue(common(device.home().orElseThrow(), "loop/backing_file"));
     }
-    // An NVMe device with several controllers queues while it changes between them.
+    // An NVMe device with several controllers queues requests during a failover.
     boolean hasOneController = node.startsWith("nvme") && device.parts().size() == 1;
     Device disk = hasOneController ? device.parts().get(0) : device;
     return !disk.isBottom() || !Timeouts.areShort(disk);
@@ -56,7 +56,11 @@ public final class QueuingDevices {
     return false;
   }
 
-  /** The name is from when and where the loop device was set up, so it may lead elsewhere now. */
+  /**
+   * Whether the storage under a loop device's backing file may queue a request. The name dates from
+   * the time and the mount namespace in which the device was set up, so it may refer to another
+   * file here.
+   */
   private boolean mayFileQueue(String name) throws IOException {
     Path file;
     try {

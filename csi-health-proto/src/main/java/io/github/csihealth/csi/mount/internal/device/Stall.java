@@ -6,19 +6,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * A time throughout which a device had I/O pending and made no progress. Times are ticker values.
  *
- * <p>Counters that stand still prove nothing, since the device may have been idle. A stall goes on
- * only if a request stayed in flight, or if the looks at the device were close together.
+ * <p>Unchanged counters prove nothing, because the device may have been idle. A stall continues
+ * only if a request stayed in flight, or if the samples were close together.
  *
- * @param readsSince since when it has {@linkplain Activity#blocksReads blocked reads}
+ * @param readsSince since when the stall has {@linkplain Activity#blocksReads blocked reads}
  */
 public record Stall(Activity first, long since, long readsSince, Activity last, long lastLook) {
 
-  /** How often to look at a device that queues I/O. */
+  /** How often to sample a device that queues I/O. */
   public static final Duration LOOK_INTERVAL = Duration.ofSeconds(5);
 
   private static final Duration LONGEST_GAP = LOOK_INTERVAL.multipliedBy(3);
 
-  /** Returns the stall after another look at the device, or null if no I/O is pending. */
+  /** Returns the stall after another sample of the device, or null if no I/O is pending. */
   public static @Nullable Stall after(@Nullable Stall earlier, Activity activity, long now) {
     if (!activity.isPending()) {
       return null;

@@ -15,11 +15,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Reads {@code /sys}, where a missing file means that a device lacks a feature or has just left.
+ * Reads {@code /sys}, where a missing file means that a device lacks a feature or was just removed.
  */
 public final class Sysfs {
 
-  /** More than the longest UUID or line of counters. Sysfs returns it in one read. */
+  /**
+   * The size of the read buffer, which exceeds the longest UUID or line of counters. Sysfs returns
+   * that much in one read.
+   */
   private static final int MAX_BYTES = 512;
 
   private Sysfs() {}
@@ -31,7 +34,8 @@ public final class Sysfs {
   }
 
   /**
-   * Reads a file like {@link #text}, but is faster if it exists, as it does until a device leaves.
+   * Reads a file like {@link #text}, but is faster if the file exists. Use it for files that exist
+   * until their device is removed.
    */
   static String common(Path directory, String name) throws IOException {
     return textIfPresent(directory.resolve(name).toFile());
@@ -57,12 +61,18 @@ public final class Sysfs {
     }
   }
 
-  /** The first number in a file, or 0. During a reshape, MD adds the old value to the new one. */
+  /**
+   * Returns the first number in a file, or 0. During a reshape, MD shows the old value after the
+   * new one.
+   */
   static int number(Path directory, String name) throws IOException {
     return requireNonNullElse(Ints.tryParse(text(directory, name).replaceAll(" .*", "")), 0);
   }
 
-  /** Where a link in a real directory leads, without a system call for each part of the path. */
+  /**
+   * Resolves a link whose directory is a real path, without a system call for each component of the
+   * path.
+   */
   static Path target(Path link) throws IOException {
     try {
       return link.resolveSibling(Files.readSymbolicLink(link)).normalize();

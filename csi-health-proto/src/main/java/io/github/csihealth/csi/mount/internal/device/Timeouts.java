@@ -14,10 +14,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The timeouts in sysfs after which the kernel fails a request that a disk does not answer. */
+/** The timeouts in sysfs after which the kernel fails a request that a disk does not respond to. */
 final class Timeouts {
 
-  /** The default of an iSCSI session, and four times that of a request. */
+  /**
+   * The longest timeout that counts as short. It is the default for an iSCSI session, and four
+   * times the default for a request.
+   */
   private static final long LONGEST_SECONDS = 120;
 
   /**
@@ -26,7 +29,10 @@ final class Timeouts {
    */
   private static final Pattern ENFORCING = Pattern.compile("sd|nvme");
 
-  /** The SCSI drivers of virtio, Hyper-V and Xen leave a request that times out to the host. */
+  /**
+   * Matches the SCSI disks of virtio, Hyper-V and Xen, whose drivers leave a request that times out
+   * to the host.
+   */
   private static final Pattern OF_A_HYPERVISOR =
       Pattern.compile("(/virtio[0-9]|VMBUS|MSFT1000|/vscsi-[0-9]).*/host[0-9]");
 
@@ -49,7 +55,10 @@ final class Timeouts {
         && isShortWhileDisconnected(disk, home);
   }
 
-  /** Since Linux 5.10, a SCSI disk can be set to retry a request without end. */
+  /**
+   * Whether the disk retries a request only a limited number of times. Since Linux 5.10, a SCSI
+   * disk can be set to retry indefinitely.
+   */
   private static boolean limitsRetries(Path home) throws IOException {
     for (Path scsiDisk : list(home, "device/scsi_disk")) {
       if (text(scsiDisk, "max_retries").equals("-1")) {
@@ -60,8 +69,8 @@ final class Timeouts {
   }
 
   /**
-   * Any connection but iSCSI, Fibre Channel and SRP, such as NVMe over Fabrics, queues while it
-   * reconnects.
+   * Whether requests fail soon after the disk loses its connection. Transports other than iSCSI,
+   * Fibre Channel and SRP, such as NVMe over Fabrics, queue requests while they reconnect.
    */
   private static boolean isShortWhileDisconnected(Device disk, Path home) throws IOException {
     Optional<Path> port = fibreChannelPort(home).or(() -> srpPort(home));
@@ -81,7 +90,10 @@ final class Timeouts {
     return Optional.of(Path.of(port.group(1), "fc_remote_ports", port.group(2)));
   }
 
-  /** An SRP host has one remote port, beside its target. */
+  /**
+   * Returns the remote port of an SRP disk. An SRP host has one such port, next to its target in
+   * sysfs.
+   */
   private static Optional<Path> srpPort(Path home) {
     Matcher host = HOST.matcher(home.toString());
     if (!host.matches()) {

@@ -24,13 +24,18 @@ public enum SystemError {
   READ_ONLY("Read-only file system"),
   DENIED("Permission denied|Operation not permitted"),
   UNSUPPORTED("Function not implemented|(Operation n|N)ot supported"),
-  /** Says nothing about the volume. */
+  /**
+   * An error that is caused by this process or its arguments, and says nothing about the volume.
+   */
   OF_THIS_PROCESS(
       ".*memory|Too many .*|Symbolic link loop|Not a directory|File ?name too long"
           + "|Interrupted system call|File exists"),
-  /** From a server or from this process: only what worked before can tell. */
+  /**
+   * An error that may come from a server or from this process. It is a fault only if the call
+   * worked before.
+   */
   AMBIGUOUS(".*[Kk]ey .*|No such file or directory|Resource temporarily unavailable"),
-  /** Includes every translated text. */
+  /** Any other error, including all whose message is translated. */
   OTHER("(?s).*");
 
   private final Pattern texts;
@@ -46,7 +51,10 @@ public enum SystemError {
         .orElseThrow();
   }
 
-  /** The text without the path, which would use up the 128 bytes of a CSI message. */
+  /**
+   * Returns the error's message without the path, which would use up the 128 bytes of a CSI
+   * message.
+   */
   public static String text(IOException error) {
     if (error instanceof AccessDeniedException) {
       return "Permission denied";
@@ -61,12 +69,17 @@ public enum SystemError {
     return text == null ? error.getClass().getSimpleName() : text;
   }
 
-  /** What a failed read-only call says about a file system. */
+  /**
+   * Reports a failed read-only call on a file system that is not known to have allowed it before.
+   */
   public static VolumeHealthReport report(String call, IOException error) {
     return report(call, error, false);
   }
 
-  /** What a failed read-only call says, given whether the server or daemon allowed it before. */
+  /**
+   * Reports a failed read-only call on a file system, given whether the server or daemon allowed it
+   * before.
+   */
   public static VolumeHealthReport report(String call, IOException error, boolean hasWorked) {
     MountFault fault =
         switch (of(error)) {

@@ -16,7 +16,10 @@ public final class KubeletPaths {
 
   private static final Pattern OF_A_POD = Pattern.compile("/pods/[^/]+/volume(s|-subpaths)/");
 
-  /** Kubelet v1.37 sends the first form in health requests, and the second in NodeStageVolume. */
+  /**
+   * Matches the staging path of a raw block volume. Kubelet v1.37 sends the first form in health
+   * requests, and the second in NodeStageVolume.
+   */
   private static final Pattern BLOCK_STAGING =
       Pattern.compile("(.*/volumeDevices)/(?:([^/]+)/dev|staging/([^/]+))");
 
@@ -71,7 +74,7 @@ public final class KubeletPaths {
           .path("driverName")
           .asText();
     } catch (NoSuchFileException | JsonProcessingException e) {
-      return ""; // The kubelet is writing or removing it.
+      return ""; // The kubelet is writing or removing the file.
     }
   }
 
@@ -81,8 +84,9 @@ public final class KubeletPaths {
   }
 
   /**
-   * The publish paths of a raw block volume, which the kubelet does not send. It keeps a file for
-   * each pod from after NodePublishVolume until before NodeUnpublishVolume, so all must be mounted.
+   * Returns the publish paths of a raw block volume, which the kubelet does not send. The kubelet
+   * keeps a file for each pod from after NodePublishVolume until before NodeUnpublishVolume, so all
+   * of these paths must be mounted.
    */
   public static List<Path> publishedDevices(Path stagingPath) {
     Matcher staging = BLOCK_STAGING.matcher(stagingPath.toString());

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  *
  * @param device the major and minor number, which identify the file system
  * @param root the directory of the file system that is mounted
- * @param source may hold credentials, so show only the {@link #share}
+ * @param source the mount source. It may hold credentials, so show only the {@link #share}
  * @param flags the options of the superblock that have no value. The others may hold credentials
  */
 public record Mount(
@@ -31,7 +31,10 @@ public record Mount(
 
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
-  /** The device number in the mount table is that of their disk, except for btrfs. */
+  /**
+   * The file systems on a block device. Their device number in the mount table is that of the disk,
+   * except for btrfs.
+   */
   private static final Set<String> ON_DISK =
       Set.of(
           "ext2", "ext3", "ext4", "xfs", "btrfs", "f2fs", "jfs", "vfat", "exfat", "ntfs3",
@@ -57,7 +60,10 @@ public record Mount(
   private static final Set<String> ON_NETWORK =
       Set.of("nfs", "nfs4", "cifs", "smb3", "ceph", "lustre");
 
-  /** Each names itself in the subtype or in the source. */
+  /**
+   * Matches the FUSE clients of object stores, which put their name in the subtype or in the
+   * source.
+   */
   private static final Pattern OBJECT_STORE_CLIENT =
       Pattern.compile(
           "(fuse\\.)?(mountpoint-s3|mount-s3|s3fs|goofys|geesefs|tigrisfs|gcsfuse|blobfuse2?|cloudfuse"
@@ -133,7 +139,7 @@ public record Mount(
     return ON_NETWORK.contains(type);
   }
 
-  /** Whether a server or a daemon decides what is allowed, and not only this kernel. */
+  /** Whether a file server or a FUSE daemon decides what is allowed, and not only this kernel. */
   public boolean isServed() {
     return !isOnDisk() && !OTHERWISE_LOCAL.contains(type);
   }
@@ -142,7 +148,10 @@ public record Mount(
     return type.startsWith("fuse");
   }
 
-  /** Each write is an upload, and the capacity is made up or that of a local cache. */
+  /**
+   * Whether this is the FUSE mount of an object store. There, each write is an upload, and the
+   * capacity is made up or that of a local cache.
+   */
   public boolean isObjectStore() {
     return isFuse()
         && (OBJECT_STORE_CLIENT.matcher(type).matches()

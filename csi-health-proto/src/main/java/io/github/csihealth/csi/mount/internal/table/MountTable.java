@@ -21,7 +21,7 @@ public final class MountTable {
   /** The parent of the root mount, and of every top-level mount in a chroot. */
   private static final String OUTSIDE = "";
 
-  /** These can be mounted {@code rw}, and still have a read-only superblock. */
+  /** The file system types that can be mounted {@code rw} and still have a read-only superblock. */
   private static final Set<String> READ_ONLY_TYPES =
       Set.of("squashfs", "erofs", "iso9660", "udf", "cramfs", "romfs", "overlay");
 
@@ -52,7 +52,7 @@ public final class MountTable {
     return new MountTable(parse(mountinfo));
   }
 
-  /** By ID, in the order of the file. */
+  /** Parses a {@code mountinfo} file, and returns its mounts by ID, in the order of the file. */
   public static Map<String, Mount> parse(Path mountinfo) throws IOException {
     // Decoded as Path.toString() decodes file names, so that the two can be compared.
     Charset names = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
