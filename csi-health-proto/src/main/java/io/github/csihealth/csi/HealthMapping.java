@@ -49,16 +49,19 @@ import org.jspecify.annotations.Nullable;
 public final class HealthMapping {
 
   /**
-   * Volumes on one unhealthy backend often have the same report, and then share one object. A
-   * report has one place here, by its hash: drivers choose the texts, so a hash table could become
-   * slow.
+   * A cache of recent reports, so that equal ones share one object, as is common for volumes on one
+   * unhealthy backend. Each report has one slot, chosen by its hash code. Drivers control the
+   * texts, so collisions could make a hash table slow.
    */
   private static final AtomicReferenceArray<@Nullable VolumeHealthReport> RECENT =
       new AtomicReferenceArray<>(256);
 
   private static final int MAX_BACKENDS = 16;
 
-  /** Beside other entries, these say that a check has failed, so that more may be wrong. */
+  /**
+   * The entry that marks a partly unknown report: a check has failed, so there may be more faults
+   * than the other entries show.
+   */
   private static final VolumeHealthEntry CHECK_FAILED =
       VolumeHealthEntry.newBuilder().setReason("HealthUnknown").build();
 
@@ -147,7 +150,8 @@ public final class HealthMapping {
   }
 
   /**
-   * The name that a condition keeps if its status is unrecognized. CSI's 0 has no meaning to keep.
+   * Returns the {@code statusText} that a condition keeps if its status is unrecognized. It is
+   * empty for 0, which has no meaning in CSI.
    */
   private static String statusText(int number) {
     return number == 0 ? "" : Integer.toString(number);
@@ -256,8 +260,9 @@ public final class HealthMapping {
   }
 
   /**
-   * In CSI, a condition affects all volumes or those with one access mode and one volume mode. So
-   * one that names only one of the modes becomes several.
+   * Returns the volume capabilities that a condition affects. In CSI, an entry affects either all
+   * volumes or those with one access mode and one volume mode, so a condition that names only one
+   * of the modes becomes several entries.
    */
   private static List<VolumeCapability> affected(StorageHealthCondition condition) {
     var affected = new ArrayList<VolumeCapability>();

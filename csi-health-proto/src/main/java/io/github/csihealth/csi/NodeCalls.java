@@ -48,7 +48,8 @@ record NodeCalls(Channel channel, Set<Integer> capabilities) {
   }
 
   /**
-   * The RPC for one volume. It sends no secrets, but a driver may repeat those of the storage call.
+   * Returns the RPC for one volume. It sends no secrets, but redacts those of the storage call,
+   * which a driver may repeat in any response.
    */
   GetCalls.Rpc<Volume> volumeRpc(Map<String, String> redacted) {
     boolean isLegacy = !offers(RPC.Type.GET_VOLUME_HEALTH);

@@ -68,7 +68,7 @@ class HealthMessagesTest {
             storage(AccessMode.READ_WRITE_ONCE_POD, VolumeMode.BLOCK));
   }
 
-  /** The kubelet drops an answer with more. */
+  /** The kubelet drops a response with more than 16 entries. */
   @Test
   void ofManyStorageConditionsThe16WorstAreSent() {
     var conditions = new ArrayList<StorageHealthCondition>();

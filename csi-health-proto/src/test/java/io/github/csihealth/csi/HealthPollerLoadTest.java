@@ -21,14 +21,14 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Drivers that are slow, busy or silent, and what is asked of them. */
+/** The calls that the poller makes to drivers that are slow, throttling or unresponsive. */
 @Timeout(60)
 class HealthPollerLoadTest {
 
   private static final List<String> NONE = List.of();
   private static final VolumeHealthReport HEALTHY = VolumeHealthReport.HEALTHY;
 
-  /** What a call ends with that nobody answers. */
+  /** The status of a call that gets no response. */
   private static final Status SILENCE = Status.DEADLINE_EXCEEDED;
 
   private final ScriptedDriver driver = new ScriptedDriver();
@@ -44,7 +44,7 @@ class HealthPollerLoadTest {
     Thread.interrupted();
   }
 
-  /** These volumes, each with its answer. */
+  /** Scripts the same response for a range of volumes, and returns their handles. */
   private List<String> volumes(int from, int to, Object answer) {
     List<String> volumes = IntStream.range(from, to).mapToObj(i -> "v" + i).toList();
     volumes.forEach(
@@ -139,7 +139,7 @@ class HealthPollerLoadTest {
   @Nested
   class Calls {
 
-    /** The driver answers one call whenever the poll can only wait. */
+    /** The driver responds to one call whenever the polling thread is blocked. */
     @Test
     void areLimitedAtTheSameTime() throws Exception {
       Thread polling = Thread.currentThread();

@@ -96,7 +96,7 @@ class HealthPollerSecretsTest {
         .hasValue("the secrets for lists: java.lang.IllegalStateException: the secret is gone");
   }
 
-  /** The requests of their calls have no field for them. */
+  /** The legacy requests have no field for secrets. */
   @Test
   void driversFromBeforeCsi113GetNone() {
     driver.capabilities = List.of(OLD_CONDITION, OLD_LIST, OLD_GET);

@@ -127,7 +127,7 @@ class HealthPollerTest {
       assertThat(driver.pageSizes()).containsExactly(1000, 1000, 500, 250, 250, 500, 1000, 1000);
     }
 
-    /** Smaller ones could need more pages than a list may have. */
+    /** With smaller pages, a list could exceed the limit on the number of pages. */
     @Test
     void getsNoPagesOfLessThanAHundredVolumes() {
       driver.lists(TOO_LARGE);
@@ -371,7 +371,7 @@ class HealthPollerTest {
     void isAskedForEachVolumeIfItDoesNotList() {
       driver.capabilities = List.of(OLD_CONDITION, OLD_GET);
       driver.answers.put("v1", oldAnswer(volume("v1", "slow")));
-      driver.answers.put("v2", oldAnswer(volume("", ""))); // It need not repeat the id.
+      driver.answers.put("v2", oldAnswer(volume("", ""))); // The ID is optional here.
       assertThat(poller.poll(volumes, NONE)).isEqualTo(Map.of("v1", SLOW, "v2", HEALTHY));
       assertThat(poller.lists()).isFalse();
       assertThat(poller.problem()).isEmpty();

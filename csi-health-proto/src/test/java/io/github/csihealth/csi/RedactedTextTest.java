@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The option csi_secret says what is secret, and nothing else does. */
+/** Only the field option csi_secret decides which fields of a message are secret. */
 class RedactedTextTest {
 
   private static final Hint HINT = Hint.newBuilder().setText("open").setMore("s3cret-hint").build();
@@ -63,7 +63,7 @@ class RedactedTextTest {
         .isEqualTo("{password: \"shown\"}");
   }
 
-  /** They are another pool of descriptors, in which our own extension is not known. */
+  /** Classes from another csi.proto have their own descriptors, which do not know our extension. */
   @Test
   void classesOfAnotherCsiProtoAreRedactedToo() {
     Csi.DeleteVolumeRequest request =

@@ -38,7 +38,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** A driver that answers what a test says, in the thread that calls it. */
+/** A driver that returns the responses that a test has scripted, on the calling thread. */
 final class ScriptedDriver extends ControllerGrpc.ControllerImplBase implements AutoCloseable {
 
   static final int LIST = 17;
@@ -47,25 +47,25 @@ final class ScriptedDriver extends ControllerGrpc.ControllerImplBase implements 
   static final int OLD_LIST = 3;
   static final int OLD_GET = 12;
 
-  /** The numbers of the capabilities, or the failure to tell them. */
+  /** The numbers of the capabilities, or the status with which the call for them fails. */
   Object capabilities = List.of(LIST, GET);
 
-  /** The next answers to List: a page, or a status. The last one stays. */
+  /** The next responses to list calls: a page, or a status. The last one is repeated. */
   final Queue<Object> pages = new ArrayDeque<>();
 
-  /** The answers to Get: health, or a status. Without one, the call hangs. */
+  /** The response to Get for each volume: health, or a status. Without one, the call hangs. */
   final Map<String, Object> answers = new HashMap<>();
 
   final List<ControllerListVolumeHealthRequest> lists = new ArrayList<>();
   final List<String> gets = new ArrayList<>();
 
-  /** What each volume was asked for with. */
+  /** The secrets that the last call for each volume had. */
   final Map<String, Map<String, String>> secrets = new HashMap<>();
 
-  /** Is told of each call for one volume before it is answered. */
+  /** Receives the volume of each ControllerGetVolumeHealth call, before the driver responds. */
   Consumer<String> onGet = volume -> {};
 
-  /** The calls that hang. Another thread may answer them. */
+  /** The calls that hang. Another thread may complete them. */
   final Map<String, StreamObserver<ControllerGetVolumeHealthResponse>> hanging =
       new ConcurrentHashMap<>();
 
@@ -127,7 +127,7 @@ final class ScriptedDriver extends ControllerGrpc.ControllerImplBase implements 
         .build();
   }
 
-  /** A volume in a list from before CSI v1.13, without a word on its health. */
+  /** A volume in a list from before CSI v1.13, without a volume condition. */
   static Entry volume(String id) {
     return Entry.newBuilder().setVolume(Csi.Volume.newBuilder().setVolumeId(id)).build();
   }
@@ -142,7 +142,7 @@ final class ScriptedDriver extends ControllerGrpc.ControllerImplBase implements 
             .toByteString());
   }
 
-  /** An answer has the same bytes as the entry of a list. */
+  /** Converts a list entry to a ControllerGetVolume response, which has the same wire format. */
   static ControllerGetVolumeResponse oldAnswer(Entry volume) {
     return parse(ControllerGetVolumeResponse.parser(), volume.toByteString());
   }

@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Tells the author of a driver what is wrong with a source. A problem is logged once, however many
- * volumes have it, and again only if it comes back after all of them were well.
+ * Logs the problems of a health source for the driver's developer. A problem is logged once,
+ * however many volumes have it, and again only if it recurs after no volume had it.
  */
 final class ProblemLog {
 
@@ -19,7 +19,10 @@ final class ProblemLog {
 
   private final String source;
 
-  /** The problem that each volume had last. Of more volumes, the oldest are forgotten. */
+  /**
+   * The last problem of each volume, by volume ID. Above {@link #MAX_VOLUMES}, the least recently
+   * updated entry is evicted.
+   */
   private final Map<String, String> problems =
       new LinkedHashMap<>(16, 0.75f, true) {
         @Override
@@ -29,23 +32,24 @@ final class ProblemLog {
       };
 
   /**
-   * A log for one source.
+   * Creates the log for one source.
    *
-   * @param source the name of the method that takes it
+   * @param source the name of the method to which the source or its result is passed
    */
   ProblemLog(String source) {
     this.source = source;
   }
 
   /**
-   * A volume has a problem. The texts must not contain secrets.
+   * Records a volume's problem, and logs it unless a volume already has it. The arguments must not
+   * contain secrets.
    *
-   * @param volumeId empty if it is about all volumes or the storage
-   * @param problem what makes it the same problem as another one
-   * @param text what is logged
+   * @param volumeId the volume, or empty if the problem concerns all volumes or the storage
+   * @param problem the key by which problems are deduplicated
+   * @param text the message to log
    */
   void add(String volumeId, String problem, String text) {
-    // Volumes often have the same problem but for their names.
+    // Remove the volume ID, because the problems of different volumes often differ only in it.
     String named = volumeId.isEmpty() ? problem : problem.replace(volumeId, "");
     String common = Ascii.truncate(named, MAX_LENGTH, "");
     boolean isKnown;
@@ -59,7 +63,7 @@ final class ProblemLog {
     }
   }
 
-  /** A volume has no problem now. */
+  /** Clears the problem of a volume. */
   void remove(String volumeId) {
     synchronized (problems) {
       problems.remove(volumeId);

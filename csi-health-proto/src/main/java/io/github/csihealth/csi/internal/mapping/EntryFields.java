@@ -35,7 +35,10 @@ public final class EntryFields {
     };
   }
 
-  /** The reason itself, or a shorter one made from it alone: distinct reasons stay distinct. */
+  /**
+   * Returns the reason if it fits into a CSI string. A longer one is truncated and ends with its
+   * hash, so that distinct reasons stay distinct.
+   */
   public static String shortReason(String reason) {
     if (reason.length() <= MAX_STRING_BYTES) {
       return reason;
@@ -44,7 +47,7 @@ public final class EntryFields {
     return reason.substring(0, MAX_STRING_BYTES - 9) + "_" + hash;
   }
 
-  /** As much of the message as fits, cut between code points. */
+  /** Truncates a message to the size of a CSI string, between two code points. */
   public static ByteString shortMessage(String message) {
     ByteBuffer bytes = ByteBuffer.allocate(MAX_STRING_BYTES);
     UTF_8.newEncoder().encode(CharBuffer.wrap(message), bytes, true);

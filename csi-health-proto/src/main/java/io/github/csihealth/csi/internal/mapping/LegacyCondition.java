@@ -18,7 +18,10 @@ import java.util.Optional;
  */
 public final class LegacyCondition {
 
-  /** Its field number in {@code VolumeStatus} and {@code NodeGetVolumeStatsResponse}. */
+  /**
+   * The field number of the condition in {@code VolumeStatus} and {@code
+   * NodeGetVolumeStatsResponse}.
+   */
   private static final int VOLUME_CONDITION = 2;
 
   private static final int ABNORMAL = 1;
@@ -47,9 +50,9 @@ public final class LegacyCondition {
   }
 
   /**
-   * What the {@code VolumeCondition} in a {@code VolumeStatus} or {@code
-   * NodeGetVolumeStatsResponse} (field 2 of both) says about a volume; empty if there is none, or
-   * none that can be read.
+   * Reads a volume's health from the {@code VolumeCondition} in a {@code VolumeStatus} or {@code
+   * NodeGetVolumeStatsResponse} (field 2 of both). Returns empty if the condition is absent or
+   * malformed.
    */
   public static Optional<VolumeHealth> read(String volumeId, Message volumeStatus) {
     List<ByteString> parts =
@@ -64,7 +67,7 @@ public final class LegacyCondition {
     }
     UnknownFieldSet fields = condition.build();
     List<Long> abnormal = fields.getField(ABNORMAL).getVarintList();
-    // A bool that is false is left out. One of another type says nothing.
+    // Protobuf omits a bool that is false. A field with another wire type is malformed.
     if (parts.isEmpty() || (abnormal.isEmpty() && fields.hasField(ABNORMAL))) {
       return Optional.empty();
     }

@@ -16,7 +16,10 @@ final class Audit {
 
   private static final int MAX_VOLUMES = 32;
 
-  /** Per-volume calls may never work, for example without secrets. That must not raise alerts. */
+  /**
+   * How many polls skip the audit after it fails while calls are not known to work. Per-volume
+   * calls may never work, for example without secrets, and that must not raise alerts.
+   */
   private static final int SKIPS_AFTER_FAILURE = 60;
 
   private String last = "";
@@ -24,8 +27,8 @@ final class Audit {
   private int skips;
 
   /**
-   * The next volumes in alphabetical order, wrapping around. Only one until calls are known to
-   * work.
+   * Returns the next volumes to audit, in alphabetical order and wrapping around. Returns at most
+   * one until calls are known to work.
    */
   Set<String> next(Stream<String> unlisted) {
     if (skips > 0) {
@@ -40,7 +43,7 @@ final class Audit {
     return ImmutableSet.copyOf(next);
   }
 
-  /** Takes the responses to all per-volume calls of the poll. */
+  /** Records whether per-volume calls work, given the responses to all such calls of the poll. */
   void completed(Set<String> audited, GetCalls.Result<String> responses) {
     if (!responses.reports().isEmpty() || !responses.notFound().isEmpty()) {
       callsWork = true;

@@ -17,7 +17,8 @@ import io.grpc.stub.ClientCalls;
 import java.util.Set;
 
 /**
- * The first call of a poll. It returns numbers, because CSI no longer names some old capabilities.
+ * Fetches a driver's capabilities, which is the first call of a poll. They are returned as numbers,
+ * because current CSI versions have no names for some legacy capabilities.
  */
 public final class Capabilities {
 
@@ -48,7 +49,8 @@ public final class Capabilities {
   }
 
   /**
-   * The driver may have been unreachable, so this waits for it, and not for gRPC's next attempt.
+   * Calls the driver, and waits for a connection until the deadline. gRPC's reconnect backoff is
+   * reset first, because the driver may have been unreachable.
    */
   private static <Q, R> R call(
       Channel channel, Deadline deadline, MethodDescriptor<Q, R> method, Q request) {
@@ -62,7 +64,7 @@ public final class Capabilities {
       if (e.getStatus().getCode() != Status.Code.UNAVAILABLE) {
         throw e;
       }
-      // It may have met a connection that was about to end, as after a restart of the driver.
+      // Retry once: the call may have used a closing connection, as after a driver restart.
       return ClientCalls.blockingUnaryCall(channel, method, patient, request);
     }
   }

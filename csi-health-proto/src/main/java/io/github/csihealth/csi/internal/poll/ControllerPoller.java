@@ -66,7 +66,10 @@ public final class ControllerPoller {
   private record FollowUp(
       Set<String> inDoubt, Set<String> audited, GetCalls.Result<String> responses) {
 
-    /** The reports, without healthy audited volumes, so that they do not vary with the sample. */
+    /**
+     * Returns the reports without those of healthy audited volumes, so that the result does not
+     * vary with the sample.
+     */
     Map<String, VolumeHealthReport> reports() {
       return Maps.filterEntries(
           responses.reports(),
@@ -307,7 +310,8 @@ public final class ControllerPoller {
     boolean foundAny = !responses.reports().isEmpty();
     boolean needsList;
     if (listSchedule.isFailing()) {
-      // While lists fail, NOT_FOUND proves nothing, and they back off only if Get replaces them.
+      // While lists fail, NOT_FOUND proves nothing. Lists back off only if per-volume calls work in
+      // their place.
       needsList = !foundAny;
     } else {
       needsList = missing.notFound(responses.notFound(), foundAny);

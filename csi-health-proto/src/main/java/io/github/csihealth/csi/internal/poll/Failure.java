@@ -3,25 +3,25 @@ package io.github.csihealth.csi.internal.poll;
 import com.google.common.base.Strings;
 import io.grpc.Status;
 
-/** What a failed call says about the driver. */
+/** Classifies the gRPC status of a failed call to the driver. */
 enum Failure {
 
-  /** It does not answer, or not in time. */
+  /** The driver is unreachable, or did not respond before the deadline. */
   NO_ANSWER,
 
-  /** It wants fewer calls. */
+  /** The driver is throttling calls. */
   BUSY,
 
-  /** The answer does not fit into a message. */
+  /** The response exceeds gRPC's maximum message size. */
   TOO_LARGE,
 
-  /** It does not have this call. */
+  /** The driver does not implement the RPC. */
   NOT_IMPLEMENTED,
 
-  /** It does not find the volume. */
+  /** The driver did not find the volume. */
   NOT_FOUND,
 
-  /** Nothing: the call alone failed. */
+  /** Any other error, which concerns only this call and not the driver as a whole. */
   OTHER;
 
   static Failure of(Status status) {
@@ -35,7 +35,10 @@ enum Failure {
     };
   }
 
-  /** The code is the same as for a driver that is busy, so only the texts of gRPC tell. */
+  /**
+   * Returns whether a {@code RESOURCE_EXHAUSTED} status is about the message size. A throttling
+   * driver returns the same code, so only gRPC's description distinguishes the two.
+   */
   private static boolean isTooLarge(String description) {
     return description.contains("larger than max") // grpc-go and C++
         || description.contains("message exceeds maximum size") // grpc-java, when it receives

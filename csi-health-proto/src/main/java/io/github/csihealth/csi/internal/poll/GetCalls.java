@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GetCalls<V> {
 
-  /** How many unanswered calls a poll tolerates, as a multiple of {@link Options#maxCalls}. */
+  /** How many calls of a poll may get no response, as a multiple of {@link Options#maxCalls}. */
   private static final long MAX_UNANSWERED = 4;
 
   /** Starts a call. Its result is empty if the response has no health. */
@@ -70,7 +70,10 @@ public final class GetCalls<V> {
   private final Set<V> unimplemented = new HashSet<>();
   private final Set<V> notFound = new HashSet<>();
 
-  /** The ids of the volumes whose call got no response. The driver may still be working on it. */
+  /**
+   * The IDs of the volumes whose call got no response. The driver may still be working on those
+   * calls.
+   */
   private final Set<String> unanswered = new HashSet<>();
 
   private int unansweredInARow;
@@ -137,7 +140,10 @@ public final class GetCalls<V> {
     volumes.forEach(volume -> problems.add("no report", why, id(volume)));
   }
 
-  /** CSI allows one call at a time for a volume, at however many paths it is published. */
+  /**
+   * Returns the first waiting volume for which the driver has no call in progress. CSI allows only
+   * one concurrent call per volume, even if it is published at several paths.
+   */
   private Optional<V> nextVolume() {
     for (V volume : waiting) {
       if (!running.containsKey(id(volume)) && !unanswered.contains(id(volume))) {
@@ -214,7 +220,7 @@ public final class GetCalls<V> {
       notFound.add(volume);
     }
     if (failure == Failure.NOT_IMPLEMENTED) {
-      unimplemented.add(volume); // This costs the storage system nothing, so it is no failure.
+      unimplemented.add(volume); // No backoff: an unimplemented call puts no load on the backend.
     } else {
       order.failed(volume);
     }

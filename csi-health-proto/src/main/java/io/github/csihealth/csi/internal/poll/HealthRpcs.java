@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  */
 enum HealthRpcs {
 
-  /** Since CSI v1.13. */
+  /** The health RPCs of CSI v1.13 and later. */
   VOLUME_HEALTH(
       "ControllerListVolumeHealth",
       RPC.Type.LIST_VOLUME_HEALTH,
@@ -54,7 +54,7 @@ enum HealthRpcs {
     }
   },
 
-  /** The first alpha, before CSI v1.13. */
+  /** The RPCs that returned a {@code VolumeCondition}, the first alpha, before CSI v1.13. */
   VOLUME_CONDITION(
       "ListVolumes",
       RPC.Type.LIST_VOLUMES,
@@ -68,7 +68,8 @@ enum HealthRpcs {
         ControllerBlockingStub controller,
         ControllerListVolumeHealthRequest request,
         Consumer<String> withoutHealth) {
-      // The sidecars leave the size of a page to the driver, and some drivers fail if it is large.
+      // The Kubernetes CSI sidecars let the driver choose the page size, and some drivers fail if a
+      // large one is requested.
       int maxEntries =
           request.getMaxEntries() == ListCalls.MAX_PAGE_SIZE ? 0 : request.getMaxEntries();
       var answer =
@@ -94,7 +95,7 @@ enum HealthRpcs {
       return Futures.transform(
           controller.controllerGetVolume(
               ControllerGetVolumeRequest.newBuilder().setVolumeId(volume).build()),
-          // Some drivers answer with a part of the id, or with no volume if it is lost.
+          // Some drivers return only part of the ID, or no volume if it is lost.
           answer -> LegacyCondition.read(volume, answer.getStatus()),
           MoreExecutors.directExecutor());
     }
@@ -108,7 +109,9 @@ enum HealthRpcs {
   final String getName;
   final int getCapability;
 
-  /** Whether lists name healthy volumes too, so that a missing volume is not a healthy one. */
+  /**
+   * Whether lists include healthy volumes too, so that an omitted volume cannot be assumed healthy.
+   */
   final boolean listsAll;
 
   /** Whether the requests have a field for secrets. */
@@ -129,7 +132,7 @@ enum HealthRpcs {
     this.hasSecrets = hasSecrets;
   }
 
-  /** The calls to make to a driver: the newer ones, unless it offers only the older ones. */
+  /** Chooses the RPCs for a driver: the newer ones, unless it offers only the older ones. */
   static HealthRpcs of(Set<Integer> capabilities) {
     return capabilities.contains(HAS_VOLUME_CONDITION)
             && !capabilities.contains(VOLUME_HEALTH.listCapability)

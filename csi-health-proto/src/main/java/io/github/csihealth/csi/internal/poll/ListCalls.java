@@ -17,7 +17,7 @@ final class ListCalls {
 
   static final int MAX_PAGE_SIZE = 1000;
 
-  /** With pages of this size, a list can still have more than a million volumes. */
+  /** The smallest page size, at which a list can still have more than a million volumes. */
   private static final int MIN_PAGE_SIZE = MAX_PAGE_SIZE / 8;
 
   private static final int MAX_PAGES = 10_000;
@@ -41,10 +41,11 @@ final class ListCalls {
   }
 
   /**
-   * What was listed.
+   * The result of listing the volumes.
    *
-   * @param reports by volume id. The same map as last time if nothing changed
-   * @param withoutHealth the other volumes that a complete list names
+   * @param reports the reports by volume ID; the same instance as for the last list if nothing
+   *     changed
+   * @param withoutHealth the volumes that a complete list includes without their health
    */
   record Result(
       ImmutableMap<String, VolumeHealthReport> reports,
@@ -55,7 +56,7 @@ final class ListCalls {
     }
 
     boolean namesTheSame(Result other) {
-      // An unchanged list is the same map, and so equal at once.
+      // An unchanged list has the same map instance, for which equals returns immediately.
       return (reports.equals(other.reports) || reports.keySet().equals(other.reports.keySet()))
           && withoutHealth.equals(other.withoutHealth);
     }
@@ -79,7 +80,7 @@ final class ListCalls {
     }
     problems.hide(secrets);
     var redacted = new RedactedHealth(secrets);
-    pageSize = Math.min(MAX_PAGE_SIZE, 2 * pageSize); // It may have been made smaller last time.
+    pageSize = Math.min(MAX_PAGE_SIZE, 2 * pageSize); // The last list may have reduced it.
     boolean hasExpired = false;
     while (true) {
       listed.startList();

@@ -5,7 +5,11 @@ import com.google.common.math.IntMath;
 /** Decides which polls skip the list, because it fails or carries no health. */
 final class ListSchedule {
 
-  /** An upgraded driver may list health, and new volumes must be listed once to be missed later. */
+  /**
+   * How many polls skip the list after one that carried no health. Listing then resumes, because an
+   * upgraded driver may list health, and a new volume must be listed once before its deletion can
+   * be detected.
+   */
   private static final int SKIPS_WITHOUT_HEALTH = 60;
 
   private int failures;

@@ -15,7 +15,7 @@ import java.util.Map;
 
 /**
  * The health of the volumes that a driver lists. It is kept from one list to the next, so that an
- * entry that says the same as before creates nothing, wherever it stands.
+ * unchanged entry allocates nothing, whatever its position in the list.
  */
 final class ListedHealth {
 
@@ -67,8 +67,8 @@ final class ListedHealth {
   }
 
   /**
-   * Whether a message says what a report says, in the same order. It is found out without making
-   * another report; false does not mean that they differ.
+   * Returns whether a message has the same conditions as a report, in the same order, without
+   * allocating another report. False does not prove that they differ.
    */
   private static boolean isSame(VolumeHealthReport report, VolumeHealth health) {
     List<VolumeHealthCondition> conditions = report.conditions();
@@ -101,7 +101,10 @@ final class ListedHealth {
     return volume;
   }
 
-  /** What the list says, if it ends here. The same map as last time if it says the same. */
+  /**
+   * Ends a complete list, and returns its reports. If they are unchanged, the map is the same
+   * instance as last time.
+   */
   ImmutableMap<String, VolumeHealthReport> complete() {
     order.subList(entries, order.size()).clear();
     if (volumesInList < volumes.size()) {
@@ -116,7 +119,10 @@ final class ListedHealth {
     return reports;
   }
 
-  /** What a failed list said. Its entries are dropped, or lists that always fail would pile up. */
+  /**
+   * Ends a failed list, and returns the reports that it had so far. The stored entries are dropped,
+   * or they would accumulate while lists keep failing.
+   */
   ImmutableMap<String, VolumeHealthReport> abandon() {
     ImmutableMap<String, VolumeHealthReport> part = soFar();
     volumes.clear();

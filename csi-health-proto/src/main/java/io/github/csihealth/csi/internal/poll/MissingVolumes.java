@@ -32,7 +32,10 @@ final class MissingVolumes {
   private ListCalls.Result list =
       new ListCalls.Result(ImmutableMap.of(), Set.of(), ListCalls.Outcome.COMPLETE);
 
-  /** Only volumes that have left the list or were not found, so that the others cost nothing. */
+  /**
+   * The evidence for each volume that has left the list or was not found. Other volumes have no
+   * entry, to save memory.
+   */
   private final Map<String, Evidence> suspects = new HashMap<>();
 
   /** Volumes that the driver is known to have had, besides those in the last list. */
@@ -41,7 +44,10 @@ final class MissingVolumes {
   /** Volumes that exist although ListVolumes never named them, as when it uses other ids. */
   private final Set<String> neverListed = new HashSet<>();
 
-  /** Whether the last list can testify against a volume that this poller has never seen. */
+  /**
+   * Whether omission from the last list counts as evidence even for a volume that this poller has
+   * never seen.
+   */
   private boolean coversUnseen;
 
   MissingVolumes(boolean isCentral) {
@@ -113,7 +119,8 @@ final class MissingVolumes {
    *
    * @param foundOthers whether the poll found any volume. If several vanish and none is left, an
    *     outage is more likely
-   * @return whether a volume has just reached the count at which a current list decides
+   * @return whether a list is needed, because a volume has just had enough NOT_FOUND responses and
+   *     is not yet known to be unlisted
    */
   boolean notFound(Set<String> volumes, boolean foundOthers) {
     List<Evidence> notFound =

@@ -17,12 +17,12 @@ import java.util.function.Supplier;
  * The options of a poller.
  *
  * @param timeout how long a call may take
- * @param maxCalls how many calls there may be at the same time
+ * @param maxCalls the maximum number of concurrent calls
  * @param spread the time over which the calls of a poll without lists are spread
  * @param secrets the secrets to send with a per-volume call
  * @param listSecrets the secrets to send with lists
- * @param onReport takes each report as soon as it is certain
- * @param onFailure takes each volume whose own call has failed
+ * @param onReport receives each report as soon as it is certain
+ * @param onFailure receives each volume whose per-volume call has failed
  * @param isCentral whether the controller knows all polled volumes
  */
 public record Options(
@@ -35,7 +35,7 @@ public record Options(
     Consumer<String> onFailure,
     boolean isCentral) {
 
-  /** The longest deadline of gRPC. Much longer times overflow as nanoseconds. */
+  /** The longest deadline that gRPC supports. Much longer durations overflow as nanoseconds. */
   private static final Duration FOREVER = Duration.ofDays(100 * 365);
 
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);

@@ -22,7 +22,9 @@ public final class PollOrder<V> {
   private static final int MAX_DOUBLINGS = 3;
 
   /**
-   * @param inARow how many calls for a volume have failed since one succeeded
+   * The backoff state of a volume.
+   *
+   * @param inARow how many calls for the volume have failed since one succeeded
    * @param skips how many polls will skip the volume
    */
   private record Failures(int inARow, int skips) {
@@ -39,7 +41,7 @@ public final class PollOrder<V> {
     }
   }
 
-  /** Has an entry for each volume whose last call failed. */
+  /** The backoff state of each volume whose last call failed. */
   private final Map<V, Failures> failures = new HashMap<>();
 
   private List<V> notReached = List.of();
@@ -50,7 +52,7 @@ public final class PollOrder<V> {
     return (1 << Math.min(failures - 1, MAX_DOUBLINGS)) - 1;
   }
 
-  /** Begins a poll for these volumes, and returns those to call for, in order. */
+  /** Begins a poll for these volumes, and returns those that get a call, in order. */
   Deque<V> next(Collection<V> volumes) {
     Set<V> wanted = new HashSet<>(volumes);
     failures.keySet().retainAll(wanted);

@@ -26,20 +26,29 @@ public final class Problems {
   /** How many volumes with the same problem are named. */
   private static final int NAMED = 3;
 
-  /** If their ids are longer together, only the first is named, to leave room for the cause. */
+  /**
+   * The longest total length of the volume IDs in a problem. Above it, only the first volume is
+   * named, to leave room for the cause.
+   */
   private static final int MAX_NAMES_LENGTH = 60;
 
   private static final int MAX_LENGTH = 300;
   private static final Pattern BREAKS = Pattern.compile("[\\p{Cc}\\p{Z}]+");
 
-  /** gRPC describes its own timeout with timings, and the stack trace of a failed connection. */
+  /**
+   * Matches gRPC's description of a client-side timeout. That text is replaced, because it contains
+   * timings and the stack trace of a failed connection.
+   */
   private static final Pattern LOCAL_TIMEOUT =
       Pattern.compile("(ClientCall started after )?CallOptions deadline");
 
   private static final Pattern CONNECTION_FAILURE =
       Pattern.compile("Last Pick Failure=.*?cause=[\\w.$]+: (.*)");
 
-  /** Problems of one kind are reported once, with the detail of the first. */
+  /**
+   * The key that groups problems. Each group is reported once, with the detail of its first
+   * problem.
+   */
   private record Kind(String call, String what) {}
 
   private record Group(String detail, List<String> volumes) {}
@@ -56,7 +65,7 @@ public final class Problems {
     add(what, "");
   }
 
-  /** Adds a problem of these volumes, or of none. */
+  /** Adds a problem, with the volumes that it affects, if any. */
   public void add(String call, String what, String... volumes) {
     put(call, what, "", volumes);
   }
@@ -95,7 +104,10 @@ public final class Problems {
         .addAll(Arrays.asList(volumes));
   }
 
-  /** The text for this poll; empty if nothing went wrong. The next poll starts with nothing. */
+  /**
+   * Ends the poll, and returns the summary of its problems, or empty if it had none. Clears the
+   * problems and secrets for the next poll.
+   */
   public Optional<String> end() {
     Optional<String> text =
         groups.entrySet().stream()
@@ -104,7 +116,8 @@ public final class Problems {
             .map(all -> Redactor.ofEntries(secrets).apply(all));
     groups.clear();
     secrets.clear();
-    return text.map(Problems::shortLine); // Only now: a truncated secret might not be recognized.
+    // Truncate after redacting, because a truncated secret might not be recognized.
+    return text.map(Problems::shortLine);
   }
 
   private static String shortLine(String text) {

@@ -14,7 +14,7 @@ public final class RedactedHealth {
 
   private final Map<String, String> secrets;
 
-  /** Made only for answers with text, and then once for all of them. */
+  /** The redactor, which is created once, when the first response has text to redact. */
   private final Supplier<UnaryOperator<String>> withoutSecrets;
 
   public RedactedHealth(Map<String, String> secrets) {

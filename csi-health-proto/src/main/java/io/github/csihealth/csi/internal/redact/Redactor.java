@@ -24,8 +24,8 @@ public final class Redactor implements UnaryOperator<String> {
   }
 
   /**
-   * Redacts the values of one or more Secrets, whose keys may repeat. A value that is no credential
-   * is redacted only where it stands alone and unchanged.
+   * Redacts the values of one or more Secrets, whose keys may repeat. A value that is not a
+   * credential is redacted only where it appears unchanged as a separate word.
    */
   public static Redactor ofEntries(Collection<Map.Entry<String, String>> entries) {
     var credentials = new ArrayList<String>();

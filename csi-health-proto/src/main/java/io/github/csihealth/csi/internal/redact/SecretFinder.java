@@ -16,17 +16,25 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Finds secrets in texts. Texts change on their way: reasons lose all but letters and digits,
- * messages are cut, and a program may print only a line of a key. So the letters and digits of a
- * secret are found in any case and with anything between them, also if only some of them are there.
- * Ordinary text shares words with secrets by accident, so word-like parts need a longer match.
+ * Finds secrets in text, even if they were reformatted or truncated.
+ *
+ * <p>A secret may not appear verbatim: a reason keeps only letters and digits, a message is
+ * truncated, and a driver may print only one line of a key. Matching therefore ignores case and
+ * everything but letters and digits, and also finds parts of a secret. Word-like parts need a
+ * longer match, because ordinary text can contain the same words by chance.
  */
 final class SecretFinder {
 
-  /** Shorter secrets, such as {@code a}, are in texts by accident, unless they stand alone. */
+  /**
+   * The shortest secret that is matched inside a word. Shorter ones, such as {@code a}, occur there
+   * by chance, so they are matched only as separate words.
+   */
   private static final int MIN_LENGTH = 4;
 
-  /** So many random letters and digits of a secret are not in a text by accident. */
+  /**
+   * The shortest match for random-looking parts of a secret. This many letters and digits do not
+   * occur in a text by chance.
+   */
   private static final int RUN = 8;
 
   /** The shortest match for word-like parts, if they are whole words of the text. */
@@ -35,19 +43,28 @@ final class SecretFinder {
   /** A match of this length counts for any part of a secret, anywhere in the text. */
   private static final int LONG_RUN = 16;
 
-  /** Public, and shared with texts about certificates and keys. */
+  /**
+   * Matches a PEM header or footer, which is left out of partial matching. It is public, and its
+   * words also occur in ordinary messages about certificates and keys.
+   */
   private static final Pattern PEM_LABEL = Pattern.compile("-----(BEGIN|END) [A-Z ]+-----");
 
   private static final Pattern SHORT_OPTION = Pattern.compile("(^|[\\s\"'\\[])-[A-Za-z]");
 
-  /** CSI cuts texts to 128 bytes, between characters. Nobody cuts shorter ones. */
+  /**
+   * The shortest text that may have been truncated. CSI strings are truncated to 128 bytes at a
+   * character boundary, which leaves at least this many.
+   */
   private static final int MIN_CUT_BYTES = 125;
 
   private record Secret(String value, String letters, boolean hasOnlyWords) {}
 
   private final List<Secret> secrets = new ArrayList<>();
 
-  /** Found only where they stand alone, unchanged. */
+  /**
+   * The values that are matched only unchanged and as separate words: names, and the fields within
+   * a secret.
+   */
   private final Set<String> names = new HashSet<>();
 
   /** Each {@link #RUN} consecutive letters and digits of a secret, and whether they look random. */
@@ -62,7 +79,10 @@ final class SecretFinder {
         .forEach(this.names::add);
   }
 
-  /** A value made from a file often ends with a line break, which programs remove. */
+  /**
+   * Strips whitespace, and drops empty values. A value that was created from a file often ends with
+   * a line break, which drivers remove.
+   */
   private static Stream<String> stripped(Stream<String> values) {
     return values.map(String::strip).filter(value -> !value.isEmpty());
   }
@@ -90,7 +110,7 @@ final class SecretFinder {
     secrets.add(new Secret(secret, letters.toString(), SecretShapes.hasOnlyWords(content)));
   }
 
-  /** The places of the characters that belong to secrets. */
+  /** Returns the indexes of the characters in the text that belong to secrets. */
   BitSet find(String text) {
     var found = new BitSet();
     for (String name : names) {
@@ -118,7 +138,10 @@ final class SecretFinder {
         text.indexOf(part), start -> start >= 0, start -> text.indexOf(part, start + 1));
   }
 
-  /** Finds {@code admin} in {@code -padmin}, but not in {@code administrator}. */
+  /**
+   * Marks the verbatim occurrences of a secret. For example, it finds {@code admin} in {@code
+   * -padmin}, but not in {@code administrator}.
+   */
   private static void findUnchanged(Secret secret, String text, BitSet found) {
     int length = secret.value.length();
     occurrences(text, secret.value)
@@ -132,7 +155,10 @@ final class SecretFinder {
         .forEach(start -> found.set(start, start + length));
   }
 
-  /** The argument of a short option, as in {@code -psesame}, does too. */
+  /**
+   * Returns whether a range of the text is a separate word. The argument of a short option, as in
+   * {@code -psesame}, counts as one.
+   */
   private static boolean standsAlone(String text, int start, int end) {
     return (start == 0
             || !Character.isLetterOrDigit(text.charAt(start - 1))
@@ -144,7 +170,10 @@ final class SecretFinder {
         && (end == text.length() || !Character.isLetterOrDigit(text.charAt(end)));
   }
 
-  /** Also between the words of CamelCase, as in {@code BadCHAPLogin}. */
+  /**
+   * Returns whether this index is a word boundary. That includes the boundaries within CamelCase,
+   * as in {@code BadCHAPLogin}.
+   */
   private static boolean isWordBoundary(String text, int at) {
     if (at == 0 || at == text.length()) {
       return true;
@@ -166,7 +195,10 @@ final class SecretFinder {
     }
   }
 
-  /** Judges each stretch of consecutive runs as a whole. */
+  /**
+   * Marks partial matches. Overlapping {@link #runs} in the text are merged into one range, which
+   * is marked entirely if it looks random, is long, or is followed by an ellipsis.
+   */
   private void findParts(Letters text, BitSet found) {
     int start = 0;
     boolean isRandom = false;
@@ -190,7 +222,10 @@ final class SecretFinder {
     }
   }
 
-  /** The whole words within a stretch, which may reach into their neighbors by chance. */
+  /**
+   * Marks the phrases of whole words in a matching range, unless they are a single word of a
+   * secret. The range itself may extend into the adjacent words by chance.
+   */
   private void findPhrase(Letters text, int from, int to, BitSet found) {
     for (int start = from; start < to; start++) {
       for (int end = start + PHRASE_RUN; end <= to; end++) {
@@ -201,7 +236,10 @@ final class SecretFinder {
     }
   }
 
-  /** The text may have been cut within a secret. */
+  /**
+   * Marks a prefix of the secret at the end of the text, which may have been truncated within the
+   * secret.
+   */
   private static void findStartAtTheEnd(String secret, Letters text, BitSet found) {
     for (int length = MIN_LENGTH; length < Math.min(LONG_RUN, secret.length()); length++) {
       if (text.text.endsWith(secret.substring(0, length))) {
@@ -210,7 +248,7 @@ final class SecretFinder {
     }
   }
 
-  /** The letters and digits of a text, in lower case, and where they are. */
+  /** The letters and digits of a text, in lower case, with their indexes in the original. */
   private static final class Letters {
 
     private final String original;
@@ -230,7 +268,7 @@ final class SecretFinder {
       text = letters.toString();
     }
 
-    /** Only those that a reason may have. */
+    /** Accepts only ASCII letters and digits, because a reason can have no others. */
     private static boolean isLetterOrDigit(char c) {
       return c < 128 && Character.isLetterOrDigit(c);
     }

@@ -12,14 +12,20 @@ final class SecretShapes {
 
   private static final Pattern WORD = Pattern.compile("[A-Z]?[a-z]+|[A-Z]+");
 
-  /** As in {@code replicated}, {@code ssdPool2}, {@code GOLD} or {@code k8s}. */
+  /**
+   * Matches a word-like token, such as {@code replicated}, {@code ssdPool2}, {@code GOLD} or {@code
+   * k8s}.
+   */
   private static final Pattern WORDS =
       Pattern.compile("([a-z]{0,15}([A-Z][a-z]{3,14}){0,4}|[A-Z]{1,15})[0-9]{0,4}|[a-z0-9]{3}");
 
   private static final Pattern UNPRONOUNCEABLE =
       Pattern.compile("(?i)[a-z&&[^aeiouy]]{5}|q[a-z&&[^ul]]");
 
-  /** A bare {@code admin} or {@code account} may be the user whose password is the value. */
+  /**
+   * Matches the keys whose value is usually a name, not a credential. A bare {@code admin} or
+   * {@code account} does not match, because it may be the user whose password is the value.
+   */
   private static final Pattern NAME_KEY =
       Pattern.compile(
           "(?i)(?!.*(pass|pw|secret|key|token|cred)).*(name|user|(admin|account)[-_.]?id|tenant|project|domain"
@@ -30,7 +36,10 @@ final class SecretShapes {
 
   private static final Pattern NAME = Pattern.compile("(?!(.*[0-9]){4})[\\w.-]{1,24}");
 
-  /** Quoted text, the rest of a line after a key, and anything between delimiters, except keys. */
+  /**
+   * Match the fields of a structured value: quoted text, the rest of a line after a key, and
+   * anything between delimiters, except keys.
+   */
   private static final List<Pattern> FIELDS =
       List.of(
           Pattern.compile("[\"'>]([^\"'<>\\n]{8,}+)(?=[\"'<](?!\\s*:))"),
@@ -54,14 +63,19 @@ final class SecretShapes {
     return TOKEN.matcher(value).results().allMatch(token -> isWordLike(token.group()));
   }
 
-  /** Key and value must agree: a key alone never makes a credential a name. */
+  /**
+   * Returns whether an entry of a Secret is a name, not a credential. Both the key and the value
+   * must look like it, so that a credential under a harmless key is still treated as one.
+   */
   static boolean isName(String key, String value) {
     return NAME.matcher(value.strip()).matches()
         && NAME_KEY.matcher(key).matches()
         && hasOnlyWords(value);
   }
 
-  /** What may be a password within a configuration file, a URL or a connection string. */
+  /**
+   * Returns the parts of a configuration file, a URL or a connection string that may be a password.
+   */
   static Stream<String> fields(String value) {
     return FIELDS.stream()
         .flatMap(field -> field.matcher(value).results())
