@@ -27,7 +27,7 @@ class HealthMappingTest {
 
   @ParameterizedTest
   @CsvSource({"08011201 58, Degraded/X", "08021201 58, Inaccessible/X", "08031201 58, DataLoss/X"})
-  void theBytesOfTheSpecificationHaveTheirMeaning(String hex, String condition) throws Exception {
+  void statusNumbersOnTheWireMatchTheSpecification(String hex, String condition) throws Exception {
     byte[] bytes = HexFormat.of().parseHex(hex.replace(" ", ""));
     VolumeHealth health =
         VolumeHealth.newBuilder().addHealthStatuses(VolumeHealthEntry.parseFrom(bytes)).build();
@@ -36,7 +36,7 @@ class HealthMappingTest {
 
   @ParameterizedTest
   @CsvSource({"0", "4", "99", "-1"})
-  void aStatusOfTheFutureIsUnknown(int status) {
+  void anUnrecognizedStatusIsUnknown(int status) {
     VolumeHealthReport report =
         HealthMapping.toReport(
             ScriptedDriver.health("v1", ScriptedDriver.entry(status, "NewThing", "")));
@@ -92,7 +92,8 @@ class HealthMappingTest {
         "1202 0801 1201 ff           | nothing",
         "1203 0a0178                 | nothing"
       })
-  void aVolumeConditionThatCannotBeReadSaysNothing(String hex, String expected) throws Exception {
+  void aLegacyConditionIsParsedUnlessAbsentOrMalformed(String hex, String expected)
+      throws Exception {
     var status = VolumeStatus.parseFrom(HexFormat.of().parseHex(hex.replace(" ", "")));
     String said =
         LegacyCondition.read("v1", status)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class HealthMessagesTest {
 
   @Test
-  void aMessageSaysWhatTheReportSays() {
+  void aReportSurvivesARoundTripThroughItsMessage() {
     var volume =
         VolumeHealthReport.of(
             new VolumeHealthCondition(DATA_LOSS, "BlocksLost", "17 blocks"),
@@ -42,7 +42,7 @@ class HealthMessagesTest {
   }
 
   @Test
-  void textsAreCutToWhatCsiAllows() {
+  void reasonsAndMessagesAreTruncatedToTheCsiLimit() {
     String reason = "R".repeat(200);
     var report =
         VolumeHealthReport.of(
@@ -70,7 +70,7 @@ class HealthMessagesTest {
 
   /** The kubelet drops a response with more than 16 entries. */
   @Test
-  void ofManyStorageConditionsThe16WorstAreSent() {
+  void onlyThe16WorstStorageConditionsAreSent() {
     var conditions = new ArrayList<StorageHealthCondition>();
     for (int i = 0; i < 5; i++) {
       conditions.add(
@@ -87,7 +87,7 @@ class HealthMessagesTest {
   }
 
   @Test
-  void unknownHealthHasNoMessage() {
+  void convertingUnknownHealthToAMessageFails() {
     var unknown =
         StorageHealthReport.of(
             new StorageHealthCondition(StorageHealthStatusType.UNKNOWN, "Odd", ""));

@@ -57,10 +57,10 @@ class HealthPollerLoadTest {
   }
 
   @Nested
-  class AnAnswer {
+  class Responses {
 
     @Test
-    void countsIfItComesAfterAllOthers() {
+    void aResponseThatArrivesAfterAllOthersIsReported() {
       var volumes = new ArrayList<>(List.of("slow"));
       volumes.addAll(volumes(0, 100, HEALTHY));
       driver.onGet =
@@ -74,7 +74,7 @@ class HealthPollerLoadTest {
     }
 
     @Test
-    void doesNotCountIfItIsNotInTime() {
+    void aCallThatTimesOutGivesNoReport() {
       HealthPoller poller = HealthPoller.on(driver.channel, Duration.ofMillis(200));
       driver.answers.put("v1", health("v1"));
       assertThat(poller.poll(List.of("late", "v1"), NONE)).containsOnlyKeys("v1");
@@ -83,7 +83,7 @@ class HealthPollerLoadTest {
     }
 
     @Test
-    void isPassedOnAsSoonAsItIsThere() {
+    void onReportIsCalledAsSoonAsAResponseArrives() {
       var events = new ArrayList<String>();
       driver.onGet = volume -> events.add("call " + volume);
       var poller =
@@ -100,7 +100,7 @@ class HealthPollerLoadTest {
   class Callbacks {
 
     @Test
-    void getWhatThePollReturns() {
+    void onReportReceivesTheReportsThatThePollReturns() {
       driver.capabilities = List.of(GET, ScriptedDriver.LIST);
       driver.answers.put("got", health("got"));
       driver.answers.put("absent", Status.UNIMPLEMENTED);
@@ -124,7 +124,7 @@ class HealthPollerLoadTest {
     }
 
     @Test
-    void mayThrowWithoutHarmToOtherReports() {
+    void anExceptionFromOnReportLosesNoReport() {
       var poller =
           HealthPollerLoadTest.this.poller.onReport(
               (volume, report) -> {
@@ -141,7 +141,7 @@ class HealthPollerLoadTest {
 
     /** The driver responds to one call whenever the polling thread is blocked. */
     @Test
-    void areLimitedAtTheSameTime() throws Exception {
+    void maxCallsLimitsConcurrentCalls() throws Exception {
       Thread polling = Thread.currentThread();
       var atOnce = new ArrayList<Integer>();
       var answers =
@@ -165,7 +165,7 @@ class HealthPollerLoadTest {
 
     /** The next call would be due in half an hour. */
     @Test
-    void areSpreadOverTime() {
+    void spreadOverDelaysTheNextCall() {
       var poller =
           HealthPollerLoadTest.this
               .poller
@@ -178,13 +178,13 @@ class HealthPollerLoadTest {
     }
 
     @Test
-    void areAllMadeWithinThatTime() {
+    void aShortSpreadStillPollsEveryVolume() {
       List<String> volumes = volumes(0, 1000, HEALTHY);
       assertThat(poller.spreadOver(Duration.ofMillis(50)).poll(volumes, NONE)).hasSize(1000);
     }
 
     @Test
-    void areNotSpreadIfAListLacksSomeVolumes() {
+    void callsForVolumesThatAListOmitsAreNotSpread() {
       driver.capabilities = List.of(GET, ScriptedDriver.LIST);
       driver.lists(page(""));
       List<String> volumes = volumes(0, 10, HEALTHY);
@@ -193,10 +193,10 @@ class HealthPollerLoadTest {
   }
 
   @Nested
-  class ADriverThatIsSilent {
+  class UnresponsiveDriver {
 
     @Test
-    void isAskedForAFewVolumesOnly() {
+    void aPollStopsAfterConsecutiveTimeoutsAndTheNextResumesThere() {
       List<String> volumes = volumes(0, 10_000, SILENCE);
       assertThat(poller.poll(volumes, NONE)).isEmpty();
       assertThat(driver.gets).hasSize(32);
@@ -211,7 +211,7 @@ class HealthPollerLoadTest {
     }
 
     @Test
-    void forSomeVolumesHidesTheOthersForOnePollAtMost() {
+    void volumesThatTimeOutDelayTheOthersByAtMostOnePoll() {
       var volumes = new ArrayList<>(volumes(0, 40, SILENCE));
       volumes.addAll(volumes(40, 10_000, HEALTHY));
       poller.poll(volumes, NONE);
@@ -220,7 +220,7 @@ class HealthPollerLoadTest {
     }
 
     @Test
-    void forHalfOfTheVolumesMakesNoPollLong() {
+    void aPollStopsAfterTooManyTimeoutsInTotal() {
       var volumes = new ArrayList<String>();
       for (int i = 0; i < 1000; i++) {
         volumes.addAll(volumes(i, i + 1, i % 2 == 0 ? SILENCE : HEALTHY));
@@ -233,13 +233,13 @@ class HealthPollerLoadTest {
   }
 
   @Nested
-  class ADriverThatIsBusy {
+  class ThrottlingDriver {
 
     private static final Status BUSY =
         Status.RESOURCE_EXHAUSTED.withDescription("too many requests");
 
     @Test
-    void isLeftInPeaceUntilTheNextPoll() {
+    void throttlingStopsCallsUntilTheNextPoll() {
       List<String> volumes = volumes(0, 5, HEALTHY);
       driver.answers.put("v1", BUSY);
       assertThat(poller.poll(volumes, NONE)).containsOnlyKeys("v0");
@@ -253,7 +253,7 @@ class HealthPollerLoadTest {
     }
 
     @Test
-    void isNotOneWithAnAnswerThatIsTooLarge() {
+    void anOversizedResponseDoesNotCountAsThrottling() {
       List<String> volumes = volumes(0, 3, HEALTHY);
       driver.answers.put(
           "v0",
@@ -263,7 +263,7 @@ class HealthPollerLoadTest {
   }
 
   @Test
-  void aVolumeThatIsLeftOutAfterFailuresIsAProblem() {
+  void aVolumeSkippedByBackoffIsReportedAsAProblem() {
     List<String> volumes = volumes(0, 2, HEALTHY);
     driver.answers.put("v0", Status.NOT_FOUND);
     poller.poll(volumes, NONE);
@@ -274,10 +274,10 @@ class HealthPollerLoadTest {
   }
 
   @Nested
-  class AnInterruptedPoll {
+  class Interrupts {
 
     @Test
-    void endsAtOnceWithWhatIsCertain() {
+    void anInterruptedPollCancelsItsCallsAndReturnsTheReportsSoFar() {
       volumes(0, 2, HEALTHY);
       driver.onGet =
           volume -> {
@@ -295,7 +295,7 @@ class HealthPollerLoadTest {
     }
 
     @Test
-    void readsNoMorePages() {
+    void anInterruptedPollFetchesNoMorePages() {
       driver.capabilities = List.of(GET, ScriptedDriver.LIST);
       driver.lists(page("t1", degraded("v1", "A")), page(""));
       Thread.currentThread().interrupt();

@@ -36,7 +36,7 @@ class HealthPollerSecretsTest {
   }
 
   @Test
-  void eachCallGetsItsOwn() {
+  void eachCallIsSentItsOwnSecrets() {
     driver.lists(page("t1"), page(""));
     driver.answers.put("v1", health("v1"));
     driver.answers.put("v2", health("v2"));
@@ -50,7 +50,7 @@ class HealthPollerSecretsTest {
   }
 
   @Test
-  void noneAppearsWhateverTheDriverSays() {
+  void secretsThatTheDriverEchoesAreRedacted() {
     driver.lists(page("", health("listed", entry(1, "Bad_secret-of-all", "with secret-of-all"))));
     driver.answers.put("got", health("got", entry(1, "secret-of-got", "with secret-of-got")));
     driver.answers.put("failed", Status.INTERNAL.withDescription("secret-of-failed is wrong"));
@@ -64,7 +64,7 @@ class HealthPollerSecretsTest {
   }
 
   @Test
-  void aVolumeWithoutItsSecretsIsAProblemAndTheOthersGoOn() {
+  void aFailedSecretLookupSkipsOnlyItsVolume() {
     driver.capabilities = List.of(GET);
     driver.answers.put("v1", health("v1"));
     var poller =
@@ -83,7 +83,7 @@ class HealthPollerSecretsTest {
   }
 
   @Test
-  void aListWithoutItsSecretsFails() {
+  void aFailedSecretLookupFailsTheList() {
     driver.lists(page("", degraded("v1", "A")));
     var poller =
         this.poller.withListSecrets(
@@ -98,7 +98,7 @@ class HealthPollerSecretsTest {
 
   /** The legacy requests have no field for secrets. */
   @Test
-  void driversFromBeforeCsi113GetNone() {
+  void secretsAreNotLookedUpForLegacyDrivers() {
     driver.capabilities = List.of(OLD_CONDITION, OLD_LIST, OLD_GET);
     driver.lists(oldPage("", volume("v1", "")));
     driver.answers.put("v2", Status.NOT_FOUND);
@@ -111,7 +111,7 @@ class HealthPollerSecretsTest {
   }
 
   @Test
-  void aPoolNameDamagesNoReason() {
+  void aReasonThatContainsAPoolNameIsNotRedacted() {
     var secrets = Map.of("pool", "replicated");
     var ordinary = entry(1, "UnderReplicated", "a replica timed out");
     driver.lists(page("", health("listed", ordinary)));
@@ -127,7 +127,7 @@ class HealthPollerSecretsTest {
   }
 
   @Test
-  void aPoolNameDamagesNoProblem() {
+  void aPoolNameInAProblemIsRedactedOnlyAsASeparateWord() {
     driver.capabilities = List.of(GET);
     driver.answers.put(
         "v1", Status.INTERNAL.withDescription("ReplicaTimeout in replica, BadSesame"));
@@ -137,7 +137,7 @@ class HealthPollerSecretsTest {
   }
 
   @Test
-  void eachKindOfFailedCallIsPassedOn() {
+  void onFailureIsCalledForEachKindOfFailedCall() {
     driver.capabilities = List.of(GET);
     driver.answers.put("good", health("good"));
     driver.answers.put("error", Status.INTERNAL);

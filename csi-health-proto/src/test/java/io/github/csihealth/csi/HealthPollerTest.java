@@ -62,10 +62,10 @@ class HealthPollerTest {
   }
 
   @Nested
-  class ADriverThatLists {
+  class ListingDriver {
 
     @Test
-    void isAskedForAllPages() {
+    void aPollFetchesAllPages() {
       driver.lists(page("t1", degraded("v1", "A")), page("t2"), page("", degraded("v2", "B")));
       assertThat(poller.poll(NONE, NONE)).isEqualTo(Map.of("v1", A, "v2", B));
       assertThat(driver.tokens()).containsExactly("", "t1", "t2");
@@ -74,7 +74,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void confirmsOnlyWhatTheLastPollChecked() {
+    void onlyVolumesThatTheLastPollCheckedAreConfirmed() {
       driver.answers.put("unproven", Status.INTERNAL);
       driver.lists(page("", degraded("listed", "A")), Status.RESOURCE_EXHAUSTED);
       var volumes = List.of("listed", "omitted", "unproven");
@@ -85,13 +85,13 @@ class HealthPollerTest {
     }
 
     @Test
-    void hasEntriesThatAddUp() {
+    void listEntriesForTheSameVolumeAreMerged() {
       driver.lists(page("t1", degraded("v1", "A")), page("", health("v1"), degraded("v1", "B")));
       assertThat(poller.poll(NONE, NONE)).isEqualTo(Map.of("v1", report("A", "B")));
     }
 
     @Test
-    void isNotAskedForEverIfATokenComesAgain() {
+    void aRepeatedPageTokenEndsTheList() {
       driver.answers.put("v2", Status.INTERNAL);
       driver.lists(page("a", degraded("v1", "A")), page("b"), page("a"));
       assertThat(poller.poll(NONE, List.of("v2"))).isEqualTo(Map.of("v1", A));
@@ -101,7 +101,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void startsAgainOnceIfATokenExpires() {
+    void aListRestartsIfItsTokenExpires() {
       driver.lists(page("t1", degraded("v1", "A")), Status.ABORTED, page("", degraded("v2", "B")));
       assertThat(poller.poll(NONE, NONE)).isEqualTo(Map.of("v2", B));
       assertThat(driver.tokens()).containsExactly("", "t1", "");
@@ -109,7 +109,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void failsIfTokensExpireTwice() {
+    void aListFailsIfItsTokenExpiresTwice() {
       driver.lists(page("t1"), Status.ABORTED, page("t1"), Status.ABORTED);
       poller.poll(NONE, NONE);
       assertThat(driver.lists).hasSize(4);
@@ -117,7 +117,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void getsSmallerPagesIfTheyAreTooLargeAndLaterLargerOnes() {
+    void thePageSizeShrinksAfterAnOversizedResponseAndGrowsBack() {
       driver.lists(page("t1"), TOO_LARGE, TOO_LARGE, page("t1"), page("", degraded("v1", "A")));
       assertThat(poller.poll(NONE, NONE)).isEqualTo(Map.of("v1", A));
       assertThat(driver.tokens()).containsExactly("", "t1", "", "", "t1");
@@ -129,7 +129,7 @@ class HealthPollerTest {
 
     /** With smaller pages, a list could exceed the limit on the number of pages. */
     @Test
-    void getsNoPagesOfLessThanAHundredVolumes() {
+    void thePageSizeNeverShrinksBelow125() {
       driver.lists(TOO_LARGE);
       poller.poll(NONE, NONE);
       assertThat(driver.pageSizes()).containsExactly(1000, 500, 250, 125);
@@ -141,7 +141,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void isLeftInPeaceUntilTheNextPollIfItIsBusy() {
+    void aThrottledListIsNotRetriedUntilTheNextPoll() {
       var busy = Status.RESOURCE_EXHAUSTED.withDescription("too many requests");
       driver.lists(page("t1", degraded("v1", "A")), busy, page("", degraded("v2", "B")));
       assertThat(poller.poll(NONE, NONE)).isEqualTo(Map.of("v1", A));
@@ -152,7 +152,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void mayListVolumesOfUnknownHealthBesideOthers() {
+    void aListEntryOfUnknownHealthDoesNotAffectTheOthers() {
       var unknown = health("v1", entry(99, "NewThing", ""));
       driver.lists(page("", unknown, health("", entry(1, "A", "")), degraded("v2", "B")));
       var reports = poller.poll(NONE, List.of("v1", "v2"));
@@ -162,7 +162,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void isAskedAgainForUnhealthyVolumesThatTheListLacks() {
+    void unhealthyVolumesThatTheListOmitsGetTheirOwnCall() {
       driver.lists(page("", degraded("v1", "A")));
       driver.answers.put("healthy", health("healthy"));
       driver.answers.put("sick", degraded("sick", "B"));
@@ -175,7 +175,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void clearsNothingWhileItsBackendIsDown() {
+    void anOmittedVolumeIsNotClearedWhileItsCallsFail() {
       driver.lists(page(""));
       driver.answers.put("v1", Status.UNAVAILABLE);
       for (int i = 0; i < 10; i++) {
@@ -185,7 +185,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void provesARecoveryByTwoListsIfItDoesNotImplementGet() {
+    void twoConsecutiveListsProveARecoveryIfGetIsUnimplemented() {
       driver.answers.put("v1", Status.UNIMPLEMENTED);
       driver.lists(page(""), Status.UNAVAILABLE, page(""));
       assertThat(poller.poll(NONE, List.of("v1"))).isEmpty();
@@ -195,7 +195,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void clearsNothingByAListThatFails() {
+    void aFailedListClearsNoCondition() {
       driver.answers.putAll(Map.of("v1", Status.INTERNAL, "v2", Status.INTERNAL));
       driver.lists(page("", degraded("v1", "A"), degraded("v2", "A")));
       poller.poll(NONE, NONE);
@@ -207,10 +207,10 @@ class HealthPollerTest {
   }
 
   @Nested
-  class TheMap {
+  class ReturnedMap {
 
     @Test
-    void isTheSameIfNothingChangedInWhateverOrderTheDriverLists() {
+    void unchangedHealthReturnsTheSameMapInAnyListOrder() {
       // The reason of v3 is not valid, and v2 has two entries.
       var v1 = health("v1", entry(1, "A", "m"), entry(3, "B", "n"));
       var v1OtherOrder = health("v1", entry(3, "B", "n"), entry(1, "A", "m"));
@@ -232,7 +232,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void isAnotherIfAnythingChanged() {
+    void anyChangeInHealthReturnsADifferentMap() {
       var v1 = health("v1", entry(1, "A", ""));
       var v2 = health("v2", entry(1, "A", ""));
       for (var changed :
@@ -256,7 +256,7 @@ class HealthPollerTest {
 
     /** Each text is made of "Aa" and "BB", which have the same hash. */
     @Test
-    void isMadeFastEvenIfAllHashesCollide() {
+    void aPollIsFastEvenIfAllHashesCollide() {
       var entries = new ArrayList<VolumeHealth>();
       for (int i = 0; i < 1 << 15; i++) {
         int number = i;
@@ -273,16 +273,16 @@ class HealthPollerTest {
   }
 
   @Nested
-  class ADriverWithGetAlone {
+  class GetOnlyDriver {
 
     private final List<String> volumes = List.of("v1", "v2");
 
-    ADriverWithGetAlone() {
+    GetOnlyDriver() {
       driver.capabilities = List.of(GET);
     }
 
     @Test
-    void isAskedForEachVolume() {
+    void eachVolumeGetsItsOwnCallIfTheDriverCannotList() {
       driver.answers.put("v1", degraded("v1", "A"));
       driver.answers.put("v2", health("v2"));
       var first = poller.poll(volumes, NONE);
@@ -293,7 +293,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void saysNothingByAnAnswerAboutNoVolumeOrAnotherOne() {
+    void aResponseForNoVolumeOrAnotherOneGivesNoReport() {
       driver.answers.put("v1", ControllerGetVolumeHealthResponse.getDefaultInstance());
       driver.answers.put("v2", health("v1"));
       assertThat(poller.poll(volumes, volumes)).isEmpty();
@@ -301,7 +301,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void isHealthyOnlyIfItSaysSo() {
+    void anUnrecognizedStatusOrUnimplementedCallIsNeverHealthy() {
       driver.answers.put("v1", health("v1", entry(99, "NewThing", "")));
       driver.answers.put("v2", Status.UNIMPLEMENTED);
       for (int i = 0; i < 3; i++) {
@@ -313,12 +313,12 @@ class HealthPollerTest {
   }
 
   @Nested
-  class ADriverFromBeforeCsi113 {
+  class LegacyDriver {
 
     private static final VolumeHealthReport SLOW = abnormal("slow");
     private final List<String> volumes = List.of("v1", "v2");
 
-    ADriverFromBeforeCsi113() {
+    LegacyDriver() {
       driver.capabilities = List.of(OLD_CONDITION, OLD_LIST, OLD_GET);
     }
 
@@ -327,7 +327,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void isAskedForItsVolumeConditions() {
+    void legacyConditionsAreReadFromListVolumes() {
       driver.lists(oldPage("t1", volume("v1", "slow")), oldPage("", volume("v2", "")));
       assertThat(poller.poll(volumes, volumes)).isEqualTo(Map.of("v1", SLOW, "v2", HEALTHY));
       assertThat(driver.tokens()).containsExactly("", "t1");
@@ -338,7 +338,7 @@ class HealthPollerTest {
 
     /** Written by hand, after the specification v1.12. */
     @Test
-    void isUnderstoodByteForByte() {
+    void aLegacyListIsParsedFromItsWireFormat() {
       String v1 = "0a06 0801 12027631  120e 0a026e31 1208 0801 1204736c6f77";
       String v2 = "0a04 12027632  1202 1200";
       String page = "0a18" + v1 + "0a0a" + v2;
@@ -348,7 +348,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void isAskedByTheNewCallsIfItHasAny() {
+    void legacyRpcsAreNotUsedIfTheDriverOffersAHealthRpc() {
       driver.capabilities = List.of(OLD_CONDITION, OLD_LIST, OLD_GET, GET);
       driver.answers.put("v1", degraded("v1", "A"));
       assertThat(poller.poll(List.of("v1"), NONE)).isEqualTo(Map.of("v1", A));
@@ -358,7 +358,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void isNotAskedIfItHasNoCallForThem() {
+    void legacyPollingNeedsBothTheConditionCapabilityAndAnRpc() {
       driver.capabilities = List.of(OLD_CONDITION);
       assertThat(poller.poll(volumes, volumes)).isEmpty();
       assertThat(poller.problem()).hasValue("the driver does not offer GET_VOLUME_HEALTH");
@@ -368,7 +368,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void isAskedForEachVolumeIfItDoesNotList() {
+    void aLegacyDriverThatCannotListGetsOneCallPerVolume() {
       driver.capabilities = List.of(OLD_CONDITION, OLD_GET);
       driver.answers.put("v1", oldAnswer(volume("v1", "slow")));
       driver.answers.put("v2", oldAnswer(volume("", ""))); // The ID is optional here.
@@ -381,7 +381,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void provesNoRecoveryByListsWithoutAVolume() {
+    void omissionFromLegacyListsNeverProvesARecovery() {
       driver.capabilities = List.of(OLD_CONDITION, OLD_LIST);
       driver.lists(oldPage("", volume("v1"), volume("v3", "")));
       for (int i = 0; i < 3; i++) {
@@ -398,7 +398,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void isAskedForVolumesOfWhichItListsNoHealth() {
+    void volumesWithoutAListedConditionGetTheirOwnCall() {
       driver.lists(oldPage("", volume("v1"), volume("v2"), volume("v3", "")));
       driver.answers.put("v1", oldAnswer(volume("v1", "slow")));
       driver.answers.put("v2", oldAnswer(volume("v2", "")));
@@ -409,7 +409,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void clearsNothingByAListThatFails() {
+    void aFailedLegacyListClearsNoCondition() {
       driver.lists(oldPage("", volume("v1", "slow"), volume("v2", "")));
       poller.poll(volumes, NONE);
       driver.answers.putAll(Map.of("v1", Status.INTERNAL, "v2", Status.INTERNAL));
@@ -422,7 +422,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void choosesTheSizeOfItsPagesUnlessTheyAreTooLarge() {
+    void aLegacyDriverChoosesThePageSizeUnlessAResponseIsOversized() {
       driver.lists(TOO_LARGE, oldPage("t1"), Status.ABORTED, oldPage(""));
       poller.poll(NONE, NONE);
       poller.poll(NONE, NONE);
@@ -432,7 +432,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void hasTheSameMapForManyVolumesIfNothingChanged() {
+    void aLargeUnchangedLegacyListReturnsTheSameMap() {
       Entry[] many =
           IntStream.range(0, 10_000)
               .mapToObj(i -> volume("v" + i, i % 100 == 0 ? "slow" : ""))
@@ -448,7 +448,7 @@ class HealthPollerTest {
   class Capabilities {
 
     @Test
-    void decideWhetherTheDriverIsAskedAtAll() {
+    void aDriverWithoutGetVolumeHealthIsNotPolled() {
       driver.capabilities = List.of(1, 999);
       assertThat(poller.poll(List.of("v1"), List.of("v1"))).isEmpty();
       assertThat(poller.problem()).hasValue("the driver does not offer GET_VOLUME_HEALTH");
@@ -460,7 +460,7 @@ class HealthPollerTest {
     }
 
     @Test
-    void areReadAtEachPollAndClearNothingIfThatFails() {
+    void eachPollFetchesCapabilitiesAndAFailureClearsNoCondition() {
       driver.lists(page("", degraded("v1", "A")));
       var first = poller.poll(NONE, NONE);
       driver.capabilities = Status.UNAVAILABLE;

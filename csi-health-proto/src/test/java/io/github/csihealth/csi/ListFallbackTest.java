@@ -43,7 +43,7 @@ class ListFallbackTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"INTERNAL", "UNAVAILABLE", "DEADLINE_EXCEEDED", "UNIMPLEMENTED"})
-  void aFailedListIsReplacedInTheSamePoll(Status.Code code) {
+  void aFailedListFallsBackToPerVolumeCallsInTheSamePoll(Status.Code code) {
     driver.lists(code.toStatus());
     var reports = poller.poll(VOLUMES, List.of());
     assertThat(reports).containsOnlyKeys(VOLUMES).containsEntry("v2", VolumeHealthReport.HEALTHY);
@@ -62,7 +62,7 @@ class ListFallbackTest {
   }
 
   @Test
-  void theFallbackStopsIfTheDriverIsSilent() {
+  void theFallbackStopsIfTheDriverIsUnavailable() {
     driver.lists(Status.UNAVAILABLE);
     driver.answers.put("v1", Status.UNAVAILABLE);
     poller.withMaxCalls(1).poll(VOLUMES, List.of());
@@ -108,7 +108,7 @@ class ListFallbackTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"INTERNAL", "RESOURCE_EXHAUSTED"})
-  void failedListsDoNotPileUp(Status.Code code) {
+  void entriesOfFailedListsDoNotAccumulate(Status.Code code) {
     for (int i = 0; i < 5; i++) {
       driver.lists(page("next", degraded("new-" + i, "A")), code.toStatus());
       assertThat(poller.poll(List.of(), List.of())).containsOnlyKeys("new-" + i);

@@ -77,7 +77,7 @@ class MissingVolumesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aFailingListProvesNothing(boolean isCentral) {
+  void noVolumeIsMissingWhileListsFail(boolean isCentral) {
     poller = poller.withCentralController(isCentral);
     listsBothOnceThen(Status.INTERNAL);
     assertThat(missingAfter(100)).isEmpty();
@@ -85,7 +85,7 @@ class MissingVolumesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void anOutageThatHidesAllVolumesProvesNothing(boolean isCentral) {
+  void noVolumeIsMissingInAnOutageThatHidesAllVolumes(boolean isCentral) {
     poller = poller.withCentralController(isCentral);
     listsBothOnceThen(oldPage(""));
     driver.answers.put("v2", Status.NOT_FOUND);
@@ -94,7 +94,7 @@ class MissingVolumesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void notFoundForAListedVolumeProvesNothing(boolean isCentral) {
+  void aListedVolumeIsNotMissingDespiteNotFound(boolean isCentral) {
     poller = poller.withCentralController(isCentral);
     driver.lists(oldPage("", volume("v1"), volume("v2")));
     assertThat(missingAfter(50)).isEmpty();
@@ -105,7 +105,7 @@ class MissingVolumesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aListWithoutHealthIsFetchedAsProof(boolean isCentral) {
+  void aListWithoutHealthIsFetchedToConfirmADeletion(boolean isCentral) {
     poller = poller.withCentralController(isCentral);
     driver.lists(oldPage("", volume("v1"), volume("v2")), oldPage("", volume("v2")));
     assertThat(missingAfter(4)).containsExactly("v1");
@@ -113,7 +113,7 @@ class MissingVolumesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aListWithOtherIdsProvesNothing(boolean isCentral) {
+  void noVolumeIsMissingIfTheListUsesOtherIds(boolean isCentral) {
     poller = poller.withCentralController(isCentral);
     driver.lists(oldPage("", volume("1"), volume("2")));
     driver.answers.put("v1", oldAnswer(volume("1", "")));
@@ -142,7 +142,7 @@ class MissingVolumesTest {
   }
 
   @Test
-  void aFaultThatOnlyAnAuditShowsIsReportedAndDiscreditsTheList() {
+  void aFaultThatTheListOmitsIsReportedAndLeavesUnlistedVolumesUnconfirmed() {
     var told = new ArrayList<String>();
     poller = poller.withCentralController(true).onReport((volume, report) -> told.add(volume));
     driver.capabilities = List.of(GET, ScriptedDriver.LIST);
@@ -161,7 +161,7 @@ class MissingVolumesTest {
   }
 
   @Test
-  void anOutageAtStartupProvesNothing() {
+  void noVolumeIsMissingInAnOutageAtStartup() {
     driver.answers.put("v2", Status.NOT_FOUND);
     for (var list : List.of(oldPage(""), oldPage("", volume("1"), volume("2")))) {
       poller = poller.withCentralController(true);
@@ -173,7 +173,7 @@ class MissingVolumesTest {
   }
 
   @Test
-  void aListWithSomeOtherIdsProvesNothing() {
+  void aVolumeListedUnderAnotherIdIsNotMissing() {
     poller = poller.withCentralController(true);
     driver.lists(oldPage("", volume("1", ""), volume("v2", "")));
     driver.answers.put("v1", oldAnswer(volume("1", "")));
@@ -213,7 +213,7 @@ class MissingVolumesTest {
   }
 
   @Test
-  void anAuditThatCannotWorkIsRare() {
+  void anAuditWhoseCallsAllFailBacksOff() {
     auditsAnEmptyList();
     driver.answers.putAll(Map.of("v1", Status.UNAUTHENTICATED, "v2", Status.UNAUTHENTICATED));
     assertThat(missingAfter(62)).isEmpty();

@@ -47,7 +47,7 @@ class RedactedTextTest {
           .build();
 
   @Test
-  void theOptionDecidesAndNotTheName() {
+  void fieldsAreRedactedByTheCsiSecretOptionNotByName() {
     assertThat(RedactedText.of(LOGIN))
         .isEqualTo(
             "{volume_id: \"vol-1\", note: ***, secrets: [{key: \"colour\", value: \"blue\"}],"
@@ -65,7 +65,7 @@ class RedactedTextTest {
 
   /** Classes from another csi.proto have their own descriptors, which do not know our extension. */
   @Test
-  void classesOfAnotherCsiProtoAreRedactedToo() {
+  void messagesGeneratedFromAnotherCsiProtoAreRedacted() {
     Csi.DeleteVolumeRequest request =
         Csi.DeleteVolumeRequest.newBuilder()
             .setVolumeId("vol-1")
@@ -76,7 +76,7 @@ class RedactedTextTest {
   }
 
   @Test
-  void messagesWithoutClassesAreRedactedToo() throws DescriptorValidationException {
+  void dynamicMessagesAreRedacted() throws DescriptorValidationException {
     FieldOptions secret = FieldOptions.newBuilder().setExtension(CsiProto.csiSecret, true).build();
     Descriptor type =
         FileDescriptor.buildFrom(
@@ -128,7 +128,7 @@ class RedactedTextTest {
         "line 2 is MIIEvQIBADANBg, odd | line 2 is ***, odd",
         "the disk is healthy           | the disk is healthy",
       })
-  void secretsAreFoundThoughTheyWereChanged(String text, String redacted) {
+  void reformattedSecretsAreRedacted(String text, String redacted) {
     assertThat(RedactedText.of(text, SECRETS)).isEqualTo(redacted);
   }
 
@@ -163,12 +163,12 @@ class RedactedTextTest {
         "-----BEGIN PRIVATE KEY----- MIIEvQIBADANBg | PrivateKeyExpired",
         "{\"endpoint\": \"a\", \"skipCertificateCheck\": 1} | CertificateExpired at the endpoint",
       })
-  void textThatResemblesAValueStays(String value, String text) {
+  void textThatOnlyResemblesASecretIsKept(String value, String text) {
     assertThat(RedactedText.of(text, List.of(value))).isEqualTo(text);
   }
 
   @Test
-  void aNameIsRemovedOnlyWhereItIsRepeated() {
+  void aPoolNameIsRedactedOnlyAsASeparateWord() {
     String text = "UnderReplicated in replicated";
     assertThat(RedactedText.withoutValues(Map.of("pool", "replicated\n")).apply(text))
         .isEqualTo("UnderReplicated in ***");

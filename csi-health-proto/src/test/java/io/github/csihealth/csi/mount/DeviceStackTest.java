@@ -83,8 +83,8 @@ class DeviceStackTest {
           thin-full-error-xfs | | Healthy
           thin-full-error-xfs | loop0/size=0 | Inaccessible/BlockDeviceMissing: .*
           """)
-  void followsTheStack(String recording, @Nullable String changes, String expected)
-      throws IOException {
+  void aVolumeReportsTheFaultsOfItsDeviceStack(
+      String recording, @Nullable String changes, String expected) throws IOException {
     Path volume = node.stage("driver", recording);
     if (changes != null) {
       node.change(changes);
@@ -178,7 +178,7 @@ class DeviceStackTest {
   }
 
   @Test
-  void aFaultOfOneVolumeIsNoneOfTheStorageAndAVanishedDeviceNoRecovery() throws Exception {
+  void storageHealthIgnoresVolumeFaultsButIsUnknownIfADeviceVanishes() throws Exception {
     node.stage("driver", "md-degraded");
     node.stage("driver", "partition-offline");
     node.mount(
@@ -196,7 +196,7 @@ class DeviceStackTest {
   }
 
   @Test
-  void aFaultThatEndsWithinOneLookIsNotReported() throws IOException {
+  void aFaultThatEndsBeforeTheSecondSampleIsNotReported() throws IOException {
     Path volume = node.stage("driver", "lvm-raid-disk-unplugged");
     node.inEachWait =
         () -> Files.delete(node.root.resolve("sys/devices/virtual/block/dm-5/slaves/dm-4"));
@@ -205,7 +205,7 @@ class DeviceStackTest {
   }
 
   @Test
-  void aFaultThatIsKnownCostsNoWait() throws IOException {
+  void aKnownFaultIsReportedWithoutWaiting() throws IOException {
     Path volume = node.stage("driver", "md-degraded");
     var first = mounts.check(volume);
     Duration elapsed = node.elapsed();
@@ -220,7 +220,8 @@ class DeviceStackTest {
     "active/optimized, unavailable, Degraded/StoragePathDown",
     "offline, unavailable, Degraded/MountUnresponsive"
   })
-  void aluaStatesCount(String first, String second, String expected) throws IOException {
+  void onlyUnavailableOrOfflineAluaPathsAreDown(String first, String second, String expected)
+      throws IOException {
     Path volume = node.stage("driver", "multipath-under-lvm");
     node.change("0:0:0:0/state=running; session2./state=LOGGED_IN");
     node.write("sys/devices/virtual/block/dm-0/slaves/sda/device/access_state", first);
@@ -279,7 +280,7 @@ class DeviceStackTest {
   }
 
   @Test
-  void aHiddenDirectoryOfSysfsDetachesNoDevice() throws IOException {
+  void aHiddenSysfsDirectoryIsNotMistakenForADetachedDevice() throws IOException {
     Path volume = node.mount("v", "8:0 / @ rw - xfs /dev/sda rw");
     MoreFiles.deleteDirectoryContents(node.root.resolve("sys/dev/block"));
     assertThat(text(mounts.check(volume))).contains("MountCheckFailed", "empty or hidden");

@@ -99,14 +99,14 @@ class MountHealthTest {
       BlockDeviceMissing | 2 1 8:2 / @ rw - xfs a rw
           MountCheckFailed | password=hunter2
       """)
-  void readsTheMountTable(String reason, String lines) throws IOException {
+  void faultsAreDetectedFromTheMountTable(String reason, String lines) throws IOException {
     table(lines);
     assertThat(reason(mounts.check(volume))).isEqualTo(reason);
     assertThat(mounts.check(volume).toString()).doesNotContain("hunter2");
   }
 
   @Test
-  void aFileThatWasReplacedCanStillBeRead() throws IOException {
+  void aReplacedBindMountedFileIsOnlyDegraded() throws IOException {
     Path file = write("pod/settings.ini", "");
     table("2 1 0:9 /..first/settings.ini//deleted " + file + " rw - tmpfs a rw");
     assertThat(RecordedNode.text(mounts.check(file))).startsWith("Degraded/MountSourceReplaced");
@@ -121,7 +121,7 @@ class MountHealthTest {
   }
 
   @Test
-  void findsAMountByEachOfItsNames() throws Exception {
+  void aMountIsFoundThroughAnyPathThatResolvesToIt() throws Exception {
     Path odd = Files.createDirectory(volume.resolve("a b\\\n\r$1"));
     table("2 1 8:1 / @/a\\040b\\134\\012\r$1 rw - xfs a ro");
     Path link = Files.createSymbolicLink(root.resolve("link"), volume);
@@ -196,7 +196,8 @@ class MountHealthTest {
     "/dev/no-such-disk, BlockDeviceMissing",
     "link, MountCheckFailed"
   })
-  void followsAVolumeThatIsPublishedAsALink(Path target, String reason) throws IOException {
+  void aVolumePublishedAsASymlinkIsCheckedAtItsTarget(Path target, String reason)
+      throws IOException {
     table(MOUNTED);
     Files.createDirectory(volume.resolve("data"));
     Files.createSymbolicLink(root.resolve("alias"), volume);
@@ -241,7 +242,7 @@ class MountHealthTest {
   }
 
   @Test
-  void composesWithTheChecksOfTheDriver() throws Exception {
+  void mountChecksAreCombinedWithTheDriversOwnCheck() throws Exception {
     var request = new HealthRequest("id", volume.toString(), "", Map.of());
     table("2 1 253:3 / @ rw - ext4 a rw");
     assertThat(mounts.and(any -> Optional.empty()).get(request)).isEmpty();
@@ -279,7 +280,8 @@ class MountHealthTest {
 
   @ParameterizedTest
   @CsvSource({"'', ''", "/no/such/target, ''", "'', /no/such/staging"})
-  void theDriverAloneAnswersARequestAboutNoMount(String publish, String staging) throws Exception {
+  void onlyTheDriversCheckCountsForAVolumeWithoutMounts(String publish, String staging)
+      throws Exception {
     var request = new HealthRequest("id", publish, staging, Map.of());
     assertThat(reason(mounts.and(any -> Optional.of(HEALTHY)).get(request).orElseThrow()))
         .isEqualTo("healthy");
@@ -287,7 +289,7 @@ class MountHealthTest {
 
   @ParameterizedTest
   @CsvSource({"shared:1, true", "master:1, true", "unbindable, false"})
-  void readsThePropagationOfADirectory(String tag, boolean receives) throws IOException {
+  void receivesMountsReflectsMountPropagation(String tag, boolean receives) throws IOException {
     table("2 1 8:1 / ^ ro " + tag + " - xfs a rw");
     assertThat(mounts.receivesMounts(volume)).isEqualTo(receives);
     assertThat(mounts.receivesMounts(root)).isFalse();

@@ -86,7 +86,8 @@ class QueuingDevicesTest {
     "md0, vda, false",
     "drbd0, sda, false"
   })
-  void aStackQueuesIfOneOfItsDisksDoes(String top, String disk, boolean isRead) throws IOException {
+  void aStackedDeviceIsNotReadIfAnyLayerMayQueue(String top, String disk, boolean isRead)
+      throws IOException {
     addDisk(top + "/slaves/sdz");
     addDisk(top + "/slaves/" + disk);
     assertIsRead(mount("9:9", top), "9:9", isRead);
@@ -119,8 +120,8 @@ class QueuingDevicesTest {
 
   @ParameterizedTest
   @CsvSource({"tcp, 30000, false", "pcie, 30000, true", "pcie, 4294966296, false"})
-  void nvmeIsReadOnlyOnTheLocalBusWithAShortTimeout(
-      String transport, String timeout, boolean isRead) throws IOException {
+  void onlyPcieNvmeWithAShortTimeoutIsRead(String transport, String timeout, boolean isRead)
+      throws IOException {
     Path volume = node.stage("driver", "nvme-reconnecting");
     node.change("state=live; transport=" + transport);
     node.write("sys/devices/virtual/nvme-fabrics/ctl/nvme1/nvme1c1n1/queue/io_timeout", timeout);
@@ -129,7 +130,8 @@ class QueuingDevicesTest {
 
   @ParameterizedTest
   @CsvSource({"120000, true", "120001, false", "4294967295, false", "soon, false", "'', false"})
-  void eachDiskBelowMustHaveAShortTimeout(String timeout, boolean isRead) throws IOException {
+  void aStackedDeviceIsNotReadUnlessEachDiskHasAShortTimeout(String timeout, boolean isRead)
+      throws IOException {
     addDisk("dm-0/slaves/sda");
     addDisk("dm-0/slaves/sdb");
     node.change("sdb/queue/io_timeout=" + timeout);
@@ -145,22 +147,23 @@ class QueuingDevicesTest {
 
   @ParameterizedTest
   @CsvSource({"5, true", "-1, false"})
-  void aScsiDiskMustLimitItsRetries(String retries, boolean isRead) throws IOException {
+  void aScsiDiskWithUnlimitedRetriesIsNotRead(String retries, boolean isRead) throws IOException {
     node.write("sys/devices/sda/device/scsi_disk/0:0:0:0/max_retries", retries);
     assertIsRead(mount("9:9", "sda"), "9:9", isRead);
   }
 
   @ParameterizedTest
   @CsvSource({"0, true", "120, true", "121, false", "off, false", "-1, false", "'', false"})
-  void anIscsiSessionMustHaveAShortTimeout(String timeout, boolean isRead) throws IOException {
+  void anIscsiDiskWithoutAShortSessionTimeoutIsNotRead(String timeout, boolean isRead)
+      throws IOException {
     node.write("sys/devices/host0/session1/iscsi_session/session1/recovery_tmo", timeout);
     assertIsRead(mount("9:9", "host0/session1/target0/block/sda"), "9:9", isRead);
   }
 
   @ParameterizedTest
   @CsvSource({"off, 60, true", "5, 2147483647, true", "off, 2147483647, false", "'', '', false"})
-  void aFibreChannelPortMustHaveOneShortTimeout(String fastFail, String loss, boolean isRead)
-      throws IOException {
+  void aFibreChannelDiskWithoutAShortPortTimeoutIsNotRead(
+      String fastFail, String loss, boolean isRead) throws IOException {
     String port = "sys/devices/host0/rport-0:0-1/fc_remote_ports/rport-0:0-1/";
     node.write(port + "fast_io_fail_tmo", fastFail);
     node.write(port + "dev_loss_tmo", loss);
@@ -169,7 +172,8 @@ class QueuingDevicesTest {
 
   @ParameterizedTest
   @CsvSource({"15, true", "off, false"})
-  void anSrpPortMustHaveOneShortTimeout(String fastFail, boolean isRead) throws IOException {
+  void anSrpDiskWithoutAShortPortTimeoutIsNotRead(String fastFail, boolean isRead)
+      throws IOException {
     String port = "sys/devices/host4/port-4:1/srp_remote_ports/port-4:1/";
     node.write(port + "fast_io_fail_tmo", fastFail);
     node.write(port + "dev_loss_tmo", "off");
@@ -193,14 +197,14 @@ class QueuingDevicesTest {
   }
 
   @Test
-  void aLoadedDiskIsNotRead() throws IOException {
+  void aBusyDiskIsNotRead() throws IOException {
     Path volume = mount("9:9", "sda");
     keepLoaded();
     assertIsRead(volume, "9:9", false);
   }
 
   @Test
-  void anIdleVolumeOnALoadedDiskIsRead() throws IOException {
+  void anIdleVolumeOnABusyDiskIsRead() throws IOException {
     addDisk("sda");
     Path volume = mount("9:9", "dm-0");
     Path slaves = Files.createDirectory(node.root.resolve("sys/devices/dm-0/slaves"));
@@ -210,7 +214,7 @@ class QueuingDevicesTest {
   }
 
   @Test
-  void loadDoesNotClearAFailedRead() throws IOException {
+  void aBusyDiskIsStillReadAfterAFailedRead() throws IOException {
     Path volume = mount("9:9", "sda");
     assertIsRead(volume, "9:9", true);
     keepLoaded();
@@ -237,7 +241,7 @@ class QueuingDevicesTest {
   }
 
   @Test
-  void aMountThatCoversTheFileOfALoopDeviceSaysNothingAboutIt() throws IOException {
+  void aLoopDeviceOnFuseIsNotReadEvenIfTmpfsCoversItsFile() throws IOException {
     Path folder = node.mount("files", "0:9 / @ rw - fuse a rw");
     Path mountinfo = node.root.resolve("proc/self/mountinfo");
     Path image = Files.createFile(folder.resolve("image"));
@@ -256,7 +260,8 @@ class QueuingDevicesTest {
     "sda, elsewhere, false",
     "rbd0, image, false"
   })
-  void aLoopDeviceIsAsItsFile(String backing, String file, boolean isRead) throws IOException {
+  void aLoopDeviceIsNotReadIfItsBackingStorageMayQueue(String backing, String file, boolean isRead)
+      throws IOException {
     Path folder =
         backing.contains("fs")
             ? node.mount("files", "0:9 / @ rw - " + backing + " a rw")

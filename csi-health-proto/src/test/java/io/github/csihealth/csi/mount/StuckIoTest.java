@@ -101,7 +101,7 @@ class StuckIoTest {
   }
 
   @Test
-  void aReadBehindStuckWritesHasItsOwnAge() throws IOException {
+  void aReadBehindStuckWritesIsTimedFromItsOwnStart() throws IOException {
     requests(5, 0, 2);
     check();
     node.advance(600);
@@ -112,7 +112,7 @@ class StuckIoTest {
   }
 
   @Test
-  void aReadThatNoDiskHasGotIsHealthyForAMinuteAndThenDegraded() throws IOException {
+  void aReadThatHasReachedNoDiskIsHealthyForAMinuteAndThenDegraded() throws IOException {
     requests(TOP, 5, 1, 0);
     assertThat(check()).isEqualTo("Healthy");
     node.advance(58);
@@ -139,7 +139,7 @@ class StuckIoTest {
   }
 
   @Test
-  void theTimeOfACompletedRequestIsProgress() throws IOException {
+  void anIncreaseInTotalRequestTimeCountsAsProgress() throws IOException {
     requests(5, 1, 0);
     node.write(TOP + "stat", "12 0 96 0 0 0 0 0 12 9 9");
     node.inEachWait = () -> node.write(TOP + "stat", "12 0 96 1000 0 0 0 0 11 9 9");
@@ -198,7 +198,7 @@ class StuckIoTest {
   }
 
   @Test
-  void aPartitionHasTheStatisticsOfItsDisk() throws IOException {
+  void aPartitionUsesTheIostatsSettingOfItsDisk() throws IOException {
     Path partition = node.stage("driver", "partition-offline");
     Path home = node.root.resolve("sys/dev/block/8:1").toRealPath();
     node.change("0:0:1:0/state=running");
@@ -211,7 +211,7 @@ class StuckIoTest {
   }
 
   @Test
-  void aLoadedDiskIsHealthyAtItsFirstCompletion() throws IOException {
+  void aBusyDiskIsHealthyAtItsFirstCompletion() throws IOException {
     requests(0, 64, 64);
     node.inEachWait = () -> requests(++count, 64, 64);
     assertThat(check()).isEqualTo("Healthy");
@@ -266,7 +266,7 @@ class StuckIoTest {
 
   @ParameterizedTest
   @CsvSource({"0, MountUnresponsive", "1, MountHung"})
-  void timeWithoutALookCountsOnlyIfARequestStayedInFlight(int reads, String reason)
+  void aGapBetweenSamplesCountsOnlyIfARequestStayedInFlight(int reads, String reason)
       throws IOException {
     node.change("dm-1/dm/suspended=1");
     requests(5, reads, 0);
@@ -276,7 +276,7 @@ class StuckIoTest {
   }
 
   @Test
-  void aRequestThatCameLaterSaysNothingAboutTheTimeBefore() throws IOException {
+  void aNewRequestAfterAGapBetweenSamplesDoesNotProveAHang() throws IOException {
     node.change("dm-1/dm/suspended=1");
     check();
     node.freeze(120);
@@ -300,7 +300,7 @@ class StuckIoTest {
   }
 
   @Test
-  void aQueuingDeviceIsFollowedOnceAndForAnHour() throws IOException {
+  void aQueuingDeviceIsSampledByOneTimerForAnHour() throws IOException {
     node.change("[01]:0:0:0/state=blocked");
     check();
     check();
@@ -319,7 +319,7 @@ class StuckIoTest {
 
   @ParameterizedTest
   @CsvSource({"'', MountHung", "sda/, MountUnresponsive"})
-  void withoutAPathOnlyARequestThatAPathCompletedIsProgress(String path, String reason)
+  void whileAllPathsAreDownOnlyACompletionOnAPathIsProgress(String path, String reason)
       throws IOException {
     node.change("[01]:0:0:0/state=blocked");
     assertThat(check()).contains("MountUnresponsive", "2 of 2 paths");

@@ -47,7 +47,7 @@ class VolumeAccessTest {
     "rw - fuse.ceph-fuse ceph-fuse rw, AS_MOUNTED, false, true",
     "rw - tmpfs rclone rw, AS_MOUNTED, false, true"
   })
-  void theCallerOverridesTheMount(
+  void accessAndMountDecideTheReadOnlyFaultAndTheWriteProbe(
       String line, VolumeAccess access, boolean isFault, boolean isProbed) throws IOException {
     Path volume =
         Files.setLastModifiedTime(node.mount(POD, "0:9 / @ " + line), FileTime.fromMillis(0));

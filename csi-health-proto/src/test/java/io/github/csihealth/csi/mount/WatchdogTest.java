@@ -59,7 +59,7 @@ class WatchdogTest {
   }
 
   @Test
-  void aMountThatAnswersLateIsSlowButNotHung() {
+  void aMountThatRespondsLateIsUnresponsiveButNotHung() {
     VolumeHealthReport errors = MountFault.ERRORS.report("");
     run(Kind.READ, errors);
     nanos.addAndGet(Duration.ofMinutes(2).toNanos());

@@ -11,7 +11,7 @@ class PollOrderTest {
   private final PollOrder<String> order = new PollOrder<>();
 
   @Test
-  void aVolumeThatFailsAgainAndAgainIsLeftOutOfMoreAndMorePolls() {
+  void aFailingVolumeIsRetriedWithExponentialBackoff() {
     var polls = new ArrayList<Integer>();
     for (int poll = 1; poll <= 32; poll++) {
       if (order.next(List.of("v1")).isEmpty()) {

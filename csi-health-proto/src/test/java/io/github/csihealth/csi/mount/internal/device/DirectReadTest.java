@@ -34,7 +34,7 @@ class DirectReadTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void noReadChangesTheBufferOfOneThatHangs(boolean hangsInItsRetry) throws Exception {
+  void aHungReadDoesNotShareItsBuffer(boolean hangsInItsRetry) throws Exception {
     var hungReads = new ArrayList<Future<?>>();
     for (byte disk = 1; disk <= 20; disk++) {
       hungReads.add(startHungRead(disk, hangsInItsRetry));
