@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The checks on sysfs trees of real faults, as recorded and with changes. */
 class DeviceStackTest {
@@ -135,12 +134,16 @@ class DeviceStackTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"10.0.0.1@tcp:/fs", "10.0.0.1@tcp:10.0.0.2@tcp:/fs"})
-  void aLustreLayerIsNamedAfterItsWholeSource(String source) throws IOException {
-    Path volume = node.mount("v", "0:9 / @ rw - lustre " + source + " rw");
+  @CsvSource({
+    "lustre, 10.0.0.1@tcp:/fs",
+    "lustre, 10.0.0.1@tcp:10.0.0.2@tcp:/fs",
+    "nfs4, nas:/home/me@example.com"
+  })
+  void aSourceThatCannotHaveCredentialsIsShownWhole(String type, String source) throws IOException {
+    Path volume = node.mount("v", "0:9 / @ rw - " + type + " " + source + " rw");
 
     assertThat(mounts.inspectAll(List.of(volume)).get(volume).layers())
-        .containsExactly(new StorageLayer(source, "lustre", "", List.of()));
+        .containsExactly(new StorageLayer(source, type, "", List.of()));
   }
 
   /** Old kernels name a path after the ID that the target gave the controller. */

@@ -160,8 +160,8 @@ public record Mount(
 
   /** The server and share of a network file system, without a user name or password. */
   public String share() {
-    if (type.equals("lustre")) {
-      return source; // In Lustre, "@" is part of a server's address, as in 10.0.0.1@tcp:/fs.
+    if (isNfs() || type.equals("lustre")) {
+      return source; // These have no credentials, but can have "@", as in 10.0.0.1@tcp:/fs.
     }
     return source.replaceFirst("^(/*).*@", "$1");
   }
