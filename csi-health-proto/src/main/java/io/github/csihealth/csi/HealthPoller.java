@@ -40,6 +40,17 @@ import java.util.function.Supplier;
  * <p>Keep one poller per driver, because it remembers earlier polls. A method that sets an option
  * returns a new poller without that state, so set all options before the first poll. A poller is
  * not thread-safe.
+ *
+ * <h2>Lists</h2>
+ *
+ * <p>A list ends only with an empty {@code next_token}, and restarts once after {@code ABORTED}. It
+ * fails on a repeated token or after 10,000 pages. Pages shrink from 1,000 volumes down to 125 if
+ * they exceed gRPC's message size limit, and grow again later. While per-volume calls succeed in
+ * its place, a failing list is retried with backoff.
+ *
+ * <p>{@code ListVolumes} includes healthy volumes, so a volume or a condition that it omits proves
+ * no recovery. If it has no conditions at all, it is fetched again only after 60 polls, or to
+ * confirm a deletion.
  */
 @Alpha("the health calls are alpha in CSI v1.14")
 @CheckReturnValue

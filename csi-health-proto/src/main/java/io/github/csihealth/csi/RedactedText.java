@@ -133,11 +133,11 @@ public final class RedactedText {
       return false;
     }
     try {
-      // Another copy of csi.proto has an option of its own, which as bytes is the same as ours.
+      // Parse the bytes, because another copy of csi.proto has its own class for this option.
       return FieldOptions.parseFrom(options.toByteString(), CSI_OPTIONS)
           .getExtension(CsiProto.csiSecret);
     } catch (InvalidProtocolBufferException e) {
-      return true; // One field too many is better than one too few.
+      return true; // If in doubt, redact the field.
     }
   }
 }

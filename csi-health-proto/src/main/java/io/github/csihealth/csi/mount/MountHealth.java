@@ -107,16 +107,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MountHealth implements HealthSource<Optional<VolumeHealthReport>> {
 
-  /** Half of the default of {@code HealthService}, so that a hang is reported as a condition. */
+  /**
+   * Half of the default timeout of {@code HealthService}, so that a hang is reported as a
+   * condition.
+   */
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Requests share a mount table for this long. */
+  /** How long requests share one copy of the mount table. */
   private static final Duration TABLE_AGE = Duration.ofSeconds(1);
 
-  /** A driver creates the target before it mounts, and the kubelet waits this long for it. */
+  /**
+   * How long the kubelet waits for a driver to mount a volume on the target that it has created.
+   */
   private static final Duration PUBLISH_TIME = Duration.ofMinutes(2);
 
-  /** So many checks run at once, plus those that take longer than the head start. */
+  /**
+   * The number of concurrent checks. A check that outlasts {@link #HEAD_START_MILLIS} stops
+   * counting.
+   */
   private static final int CONCURRENT_CHECKS = 8;
 
   private static final long HEAD_START_MILLIS = 10;
@@ -237,7 +245,7 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
         if (ofMounts.conditions().isEmpty()) {
           throw e;
         }
-        // Its message may hold a secret.
+        // The exception's message is left out, because it may hold a secret.
         var failed =
             MountFault.CHECK_FAILED.report(
                 "the driver's own check threw " + e.getClass().getName());
@@ -368,7 +376,7 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
       List<Path> paths = inUse(stagingPath);
       Map<Path, VolumeHealthReport> reports =
           Maps.transformValues(remembered(paths, TABLE_AGE), Finding::report);
-      reports.keySet().retainAll(inUse(stagingPath)); // Unstaging in the meantime is no fault.
+      reports.keySet().retainAll(inUse(stagingPath)); // An unstaged volume is not a fault.
       return reports.isEmpty()
           ? VolumeHealthReport.HEALTHY
           : VolumeHealthReport.combine(List.copyOf(reports.values()));
@@ -401,7 +409,10 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
     return findings;
   }
 
-  /** A change is checked again if its mount may have come or gone after the table was read. */
+  /**
+   * Checks the paths. One whose health has changed is checked again if its mount was added or
+   * removed after the table was read.
+   */
   private Map<Path, Finding> confirmed(
       Collection<Path> paths, Duration tableAge, Function<Path, VolumeAccess> access) {
     try {
@@ -422,7 +433,7 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   private boolean isChange(Map.Entry<Path, Finding> found) {
     VolumeHealthReport report = found.getValue().report();
     VolumeHealthReport last = lastReports.getIfPresent(found.getKey());
-    return !MountFault.UNRESPONSIVE.isIn(report) // The caller has waited long enough.
+    return !MountFault.UNRESPONSIVE.isIn(report) // A second check would wait again.
         && !report.conditions().equals(last == null ? List.of() : last.conditions());
   }
 
