@@ -9,6 +9,8 @@ import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.apiserver.Rest;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,7 +21,9 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Replays what a real kube-apiserver v1.37.2 was recorded to answer, request by request. */
 class RecordedFactsTest {
-  private static final String FACTS = "/facts/apiserver-v1.37.2-status-patches.json";
+  /** The recording, which the tests of the model also read. */
+  private static final Path FACTS =
+      Path.of("../csi-health-model/src/test/resources/facts/apiserver-v1.37.2-status-patches.json");
 
   @TestFactory
   Stream<DynamicTest> answersAsRecorded() throws IOException {
@@ -39,7 +43,7 @@ class RecordedFactsTest {
   }
 
   private static List<JsonNode> cases() throws IOException {
-    try (InputStream in = RecordedFactsTest.class.getResourceAsStream(FACTS)) {
+    try (InputStream in = Files.newInputStream(FACTS)) {
       return StreamSupport.stream(
               new ObjectMapper().readTree(in).path("cases").spliterator(), false)
           .toList();
