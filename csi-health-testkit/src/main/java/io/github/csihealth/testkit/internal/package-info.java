@@ -1,4 +1,4 @@
-/** Shared by the testkit's packages. It is no API. */
+/** Helpers that the testkit's packages share. Not API; may change in any release. */
 @NullMarked
 package io.github.csihealth.testkit.internal;
 

@@ -1,4 +1,7 @@
-/** Requests to the API server: single calls, lists and watches, and the sending of due writes. */
+/**
+ * Requests to the API server: single calls, lists and watches, and the sending of due writes. Not
+ * API; may change in any release.
+ */
 @NullMarked
 package io.github.csihealth.runtime.internal.client;
 

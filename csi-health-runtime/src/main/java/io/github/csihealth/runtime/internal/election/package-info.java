@@ -1,4 +1,4 @@
-/** Leader election on a Lease. */
+/** Leader election on a Lease. Not API; may change in any release. */
 @NullMarked
 package io.github.csihealth.runtime.internal.election;
 

@@ -1,4 +1,7 @@
-/** Resource types, object keys, errors and JSON helpers of the in-memory API server. */
+/**
+ * Resource types, object keys, errors and JSON helpers of the in-memory API server. Not API; may
+ * change in any release.
+ */
 @NullMarked
 package io.github.csihealth.testkit.internal.apiserver.base;
 

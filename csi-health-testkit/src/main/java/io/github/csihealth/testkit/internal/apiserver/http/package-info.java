@@ -1,4 +1,7 @@
-/** The HTTP side of the in-memory API server: routing, lists, watches and injected faults. */
+/**
+ * The HTTP side of the in-memory API server: routing, lists, watches and injected faults. Not API;
+ * may change in any release.
+ */
 @NullMarked
 package io.github.csihealth.testkit.internal.apiserver.http;
 

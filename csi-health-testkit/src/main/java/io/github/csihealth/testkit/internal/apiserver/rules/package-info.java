@@ -1,4 +1,7 @@
-/** How the in-memory API server validates and normalizes objects, and which fields it drops. */
+/**
+ * How the in-memory API server validates and normalizes objects, and which fields it drops. Not
+ * API; may change in any release.
+ */
 @NullMarked
 package io.github.csihealth.testkit.internal.apiserver.rules;
 

@@ -1,4 +1,7 @@
-/** The objects of the in-memory API server, and the writes and patches that change them. */
+/**
+ * The objects of the in-memory API server, and the writes and patches that change them. Not API;
+ * may change in any release.
+ */
 @NullMarked
 package io.github.csihealth.testkit.internal.apiserver.store;
 
