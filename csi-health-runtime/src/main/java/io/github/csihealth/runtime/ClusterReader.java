@@ -38,7 +38,7 @@ record ClusterReader(
           case CLAIMS -> "/api/v1/" + scope + "persistentvolumeclaims";
           case VOLUMES -> ApiCaller.VOLUMES;
         };
-    return ListWatcher.builder(api, supervisor, path)
+    return ListWatcher.builder(path)
         .labelSelector(resource == Resource.HEARTBEATS ? Heartbeat.LABEL : "");
   }
 
@@ -53,7 +53,7 @@ record ClusterReader(
         object -> objects.add(resource == Resource.CLAIMS ? identity(object) : object);
     if (resource != Resource.HEARTBEATS) {
       for (String scope : resource == Resource.CLAIMS ? namespaces : Set.of(namespace)) {
-        informer(resource, scope).onChange(keep).build().list();
+        informer(resource, scope).onChange(keep).build(api, supervisor).list();
       }
       return objects;
     }
@@ -61,7 +61,7 @@ record ClusterReader(
     Set<String> scopes = trustedNamespaces.isEmpty() ? namespaces : trustedNamespaces;
     for (String scope : scopes) {
       try {
-        informer(resource, scope).onChange(keep).build().list();
+        informer(resource, scope).onChange(keep).build(api, supervisor).list();
       } catch (ApiException e) {
         if (e.status() != 403 || ++forbidden >= scopes.size()) {
           throw e;

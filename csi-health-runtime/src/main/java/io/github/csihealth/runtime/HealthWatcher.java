@@ -165,7 +165,7 @@ public final class HealthWatcher implements AutoCloseable {
       throws ApiException, InterruptedException {
     ListWatcher.Builder options = reader.informer(resource, namespace).labelSelector(selector);
     try {
-      options.build().checkAccess();
+      options.build(api, supervisor).checkAccess();
     } catch (ApiException e) {
       if (!e.isRetryable()) { // Otherwise the informer retries.
         throw e;
@@ -178,7 +178,7 @@ public final class HealthWatcher implements AutoCloseable {
                 () -> view.listEnded(resource, namespace, clock.instant()))
             .onChange(supervisor.vital(object -> observe(resource, object)))
             .onDelete(supervisor.vital(id -> forget(resource, id)))
-            .build();
+            .build(api, supervisor);
     informers.add(informer);
     try {
       informer.start();

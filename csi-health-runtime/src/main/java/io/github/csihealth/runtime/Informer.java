@@ -41,16 +41,7 @@ public final class Informer implements AutoCloseable {
   private Informer(Builder options) {
     Supervisor supervisor =
         requireNonNullElseGet(options.supervisor, () -> Supervisor.of(Informer.class));
-    Consumer<ObjectId> deleted = options.deleted;
-    watcher =
-        ListWatcher.builder(
-                ApiCallers.supervised(options.api, supervisor), supervisor, options.path)
-            .labelSelector(options.labelSelector)
-            .fieldSelector(options.fieldSelector)
-            .timing(options.firstRetry, options.idleLimit)
-            .onChange(options.changed)
-            .onDelete(id -> deleted.accept(new ObjectId(id.namespace(), id.name(), id.uid())))
-            .build();
+    watcher = options.settings.build(ApiCallers.supervised(options.api, supervisor), supervisor);
   }
 
   /**
@@ -123,14 +114,8 @@ public final class Informer implements AutoCloseable {
   /** Configures an {@link Informer}. */
   public static final class Builder {
     private final KubernetesApi api;
-    private final String path;
-    private String labelSelector = "";
-    private String fieldSelector = "";
-    private Consumer<JsonNode> changed = object -> {};
-    private Consumer<ObjectId> deleted = id -> {};
+    private final ListWatcher.Builder settings;
     private @Nullable Supervisor supervisor;
-    private Duration firstRetry = ListWatcher.FIRST_RETRY;
-    private Duration idleLimit = ListWatcher.IDLE_LIMIT;
 
     private Builder(KubernetesApi api, String path) {
       checkArgument(
@@ -138,7 +123,7 @@ public final class Informer implements AutoCloseable {
           "\"%s\" is not a collection path such as /api/v1/pods",
           path);
       this.api = api;
-      this.path = path;
+      settings = ListWatcher.builder(path);
     }
 
     /**
@@ -146,7 +131,7 @@ public final class Informer implements AutoCloseable {
      * matching is reported as deleted.
      */
     public Builder labelSelector(String selector) {
-      labelSelector = selector;
+      settings.labelSelector(selector);
       return this;
     }
 
@@ -155,13 +140,13 @@ public final class Informer implements AutoCloseable {
      * spec.nodeName=node-1}.
      */
     public Builder fieldSelector(String selector) {
-      fieldSelector = selector;
+      settings.fieldSelector(selector);
       return this;
     }
 
     /** Sets the callback that receives each added or changed object. */
     public Builder onChange(Consumer<JsonNode> callback) {
-      changed = callback;
+      settings.onChange(callback);
       return this;
     }
 
@@ -170,7 +155,7 @@ public final class Informer implements AutoCloseable {
      * only a relist reveals.
      */
     public Builder onDelete(Consumer<ObjectId> callback) {
-      deleted = callback;
+      settings.onDelete(id -> callback.accept(new ObjectId(id.namespace(), id.name(), id.uid())));
       return this;
     }
 
@@ -180,8 +165,7 @@ public final class Informer implements AutoCloseable {
     }
 
     Builder timing(Duration firstRetry, Duration idleLimit) {
-      this.firstRetry = firstRetry;
-      this.idleLimit = idleLimit;
+      settings.timing(firstRetry, idleLimit);
       return this;
     }
 

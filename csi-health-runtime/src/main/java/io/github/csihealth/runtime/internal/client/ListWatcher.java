@@ -42,10 +42,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ListWatcher implements AutoCloseable {
 
-  public static final Duration FIRST_RETRY = Duration.ofSeconds(1);
+  private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
 
   /** How long a response may be silent. The API server sends a bookmark every minute. */
-  public static final Duration IDLE_LIMIT = Duration.ofSeconds(70);
+  private static final Duration IDLE_LIMIT = Duration.ofSeconds(70);
 
   private static final int PAGE_SIZE = 500;
   private static final int BATCH_MILLIS = 100;
@@ -94,9 +94,9 @@ public final class ListWatcher implements AutoCloseable {
 
   private volatile boolean isClosed;
 
-  private ListWatcher(Builder options) {
-    supervisor = options.supervisor;
-    api = options.api;
+  private ListWatcher(Builder options, ApiCaller api, Supervisor supervisor) {
+    this.api = api;
+    this.supervisor = supervisor;
     log = supervisor.log;
     retriesRejections = options.retriesRejections;
     resource = options.path.substring(options.path.lastIndexOf('/') + 1);
@@ -119,11 +119,10 @@ public final class ListWatcher implements AutoCloseable {
   /**
    * Returns a builder.
    *
-   * @param api a client that is already supervised
    * @param collectionPath the API path of the resource, without a query
    */
-  public static Builder builder(ApiCaller api, Supervisor supervisor, String collectionPath) {
-    return new Builder(api, supervisor, collectionPath);
+  public static Builder builder(String collectionPath) {
+    return new Builder(collectionPath);
   }
 
   /** Starts the thread, and blocks until the first list is complete or has failed for good. */
@@ -460,10 +459,10 @@ public final class ListWatcher implements AutoCloseable {
     listed.cancel(false);
   }
 
-  /** Configures an {@link ListWatcher}. */
+  /**
+   * The settings of a {@link ListWatcher}. {@code Informer.Builder} stores its settings here too.
+   */
   public static final class Builder {
-    private final ApiCaller api;
-    private final Supervisor supervisor;
     private final String path;
     private String labelSelector = "";
     private String fieldSelector = "";
@@ -475,9 +474,7 @@ public final class ListWatcher implements AutoCloseable {
     private Duration firstRetry = FIRST_RETRY;
     private Duration idleLimit = IDLE_LIMIT;
 
-    private Builder(ApiCaller api, Supervisor supervisor, String path) {
-      this.api = api;
-      this.supervisor = supervisor;
+    private Builder(String path) {
       this.path = path;
     }
 
@@ -520,8 +517,13 @@ public final class ListWatcher implements AutoCloseable {
       return this;
     }
 
-    public ListWatcher build() {
-      return new ListWatcher(this);
+    /**
+     * Returns a watcher with the current settings, which sends no requests yet.
+     *
+     * @param api a client that is already supervised
+     */
+    public ListWatcher build(ApiCaller api, Supervisor supervisor) {
+      return new ListWatcher(this, api, supervisor);
     }
   }
 }

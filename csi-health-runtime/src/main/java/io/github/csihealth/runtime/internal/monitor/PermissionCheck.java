@@ -54,8 +54,8 @@ record PermissionCheck(ApiCaller api) {
 
   /** Tries it, because the API server may reject the reviews of a user that it does not know. */
   void requireWatches(String claimSelector) throws ApiException, InterruptedException {
-    informer(ApiCaller.VOLUMES).build().checkAccess();
-    informer(ApiCaller.CLAIMS).labelSelector(claimSelector).build().checkAccess();
+    informer(ListWatcher.builder(ApiCaller.VOLUMES)).checkAccess();
+    informer(ListWatcher.builder(ApiCaller.CLAIMS).labelSelector(claimSelector)).checkAccess();
   }
 
   /**
@@ -81,16 +81,16 @@ record PermissionCheck(ApiCaller api) {
 
   private List<String> namespacesOfClaims() throws ApiException, InterruptedException {
     var namespaces = new LinkedHashSet<String>();
-    informer(ApiCaller.CLAIMS)
-        .onChange(claim -> namespaces.add(claim.at("/metadata/namespace").asText()))
-        .build()
-        .list();
+    ListWatcher.Builder claims =
+        ListWatcher.builder(ApiCaller.CLAIMS)
+            .onChange(claim -> namespaces.add(claim.at("/metadata/namespace").asText()));
+    informer(claims).list();
     return List.copyOf(namespaces);
   }
 
-  private ListWatcher.Builder informer(String path) {
+  private ListWatcher informer(ListWatcher.Builder options) {
     var supervisor = new Supervisor(System.getLogger(INFORMER_LOGGER), Supervisor.DEFAULT_PATIENCE);
-    return ListWatcher.builder(api, supervisor, path);
+    return options.build(api, supervisor);
   }
 
   /** The permissions to hold a Lease. Creating it is needed only if it does not exist. */

@@ -62,19 +62,18 @@ final class Term implements AutoCloseable {
         informer(ApiCaller.VOLUMES)
             .onChange(input(this::observeVolume))
             .onDelete(input(id -> forgetVolume(id.name())))
-            .build();
+            .build(settings.api(), settings.supervisor());
     claims =
         informer(ApiCaller.CLAIMS)
             .labelSelector(settings.claimSelector())
             .onChange(input(json -> controller.observe(Claim.fromTree(json))))
             .onDelete(input(id -> controller.forgetClaim(id.uid())))
-            .build();
+            .build(settings.api(), settings.supervisor());
     poller = settings.source().newPoller(settings, this, metrics);
   }
 
   private ListWatcher.Builder informer(String path) {
-    return ListWatcher.builder(settings.api(), settings.supervisor(), path)
-        .retriesRejections(settings.election().isPresent());
+    return ListWatcher.builder(path).retriesRejections(settings.election().isPresent());
   }
 
   private <T> Consumer<T> input(Consumer<T> callback) {
