@@ -78,7 +78,7 @@ class BrokenListTest {
         "401 | {\"kind\": \"Status\", \"code\": 401}",
         "504 | {\"kind\": \"Status\", \"code\": 504, \"message\": \"Too large resource version\"}"
       })
-  void theListIsTriedAgainAndReadinessTells(int code, String body) throws Exception {
+  void aBrokenListIsRetriedAndDoesNotCountAsWatched(int code, String body) throws Exception {
     var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::answer);
     server.setExecutor(Executors.newCachedThreadPool());

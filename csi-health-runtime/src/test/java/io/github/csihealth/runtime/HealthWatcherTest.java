@@ -135,7 +135,7 @@ class HealthWatcherTest {
   }
 
   @Test
-  void faultsOfTheNodeCountToo() {
+  void faultsThatANodeReportsReachTheCondition() {
     server.setPodHealth(
         "shop",
         "db-0",
@@ -203,7 +203,7 @@ class HealthWatcherTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void anOutageThatTheMonitorCouldNotReportMustSettleToo(boolean wasMonitorDead) {
+  void aReplacementWaitsAfterAnOutageThatTheMonitorCouldNotReport(boolean wasMonitorDead) {
     monitor.report("shop", "data-db-0", INACCESSIBLE, "DiskFailure");
     awaitReason(Reason.TOO_EARLY);
     List<String> peers = List.of("data-db-1", "data-db-2");

@@ -97,7 +97,7 @@ class InformerTest {
   }
 
   @Test
-  void theNextWatchGoesOnWhereADeadOneEnded() {
+  void aWatchResumesWithoutARelistAfterALostConnection() {
     eventually("it watches", () -> claims.isWatched(Duration.ZERO));
     long lists = server.requestCount("list", CLAIMS, "");
     relay.dropConnections();
@@ -107,7 +107,7 @@ class InformerTest {
   }
 
   @Test
-  void itIsKnownThatNothingIsSeen() {
+  void aSilentConnectionDoesNotCountAsWatched() {
     relay.setSilent(true);
     eventually("it tells", () -> !claims.isWatched(Duration.ZERO));
     relay.setSilent(false);

@@ -42,7 +42,7 @@ class WatchStateTest {
   }
 
   @Test
-  void anEventEndsTheProbation() {
+  void aWatchAfterARejectedOneCountsOnceItDeliversAnEvent() {
     watch(20, true);
     state.opened();
     assertThat(state.isWatched(Duration.ZERO)).isFalse();

@@ -81,7 +81,7 @@ class LeaderElectorTest {
 
   @Test
   @SuppressWarnings("try") // The first is closed early.
-  void oneLeadsAndTheNextFollowsAtOnceWhenItIsClosed() throws Exception {
+  void aStandbyLeadsAtOnceWhenTheLeaderIsClosed() throws Exception {
     try (LeaderElector first = compete(SLOW)) {
       first.await(() -> true);
       assertThat(first.isHeld()).isTrue();
@@ -189,7 +189,7 @@ class LeaderElectorTest {
   }
 
   @Test
-  void aLeaseThatAnotherTookIsLost() throws Exception {
+  void aLeaderLosesALeaseThatAnotherReplicaTook() throws Exception {
     try (LeaderElector leadership = compete(SLOW)) {
       leadership.await(() -> true);
       String taken =

@@ -113,7 +113,7 @@ class EventsTest {
   }
 
   @Test
-  void theDriversMessageIsToldAndCountsForNothing() {
+  void aNewDriverMessageUpdatesTheExistingEvent() {
     rig.claim("data", FakeDriver.entry(INACCESSIBLE, "PathLost", "path \"a\""));
     rig.start();
     rig.awaitHealth("data", "Inaccessible/PathLost: path \"a\"");
@@ -130,7 +130,7 @@ class EventsTest {
   }
 
   @Test
-  void aPartialRecoveryIsAnnouncedToo() {
+  void aPartialRecoveryEmitsAnEvent() {
     rig.claim("data", SLOW, FakeDriver.entry(INACCESSIBLE, "PathLost", ""));
     rig.start();
     rig.awaitHealth("data", "Inaccessible/PathLost", "Degraded/DiskSlow");
@@ -146,7 +146,7 @@ class EventsTest {
   }
 
   @Test
-  void aStatusThatIsNotKnownIsToldAndCounted() {
+  void anUnrecognizedStatusEmitsAnEventAndIsCounted() {
     rig.claim("data", FakeDriver.entry(99, "NewThing", ""));
     rig.start();
     eventually(
@@ -170,7 +170,7 @@ class EventsTest {
   }
 
   @Test
-  void claimsThatCannotBeWrittenAreCountedWhileThatLasts() {
+  void aRejectedWriteCountsAsFailingUntilItIsNotNeeded() {
     rig.server.failNext(1, MonitorRig.PATCH, Fault.status(403, "No"));
     rig.claim("data", SLOW);
     rig.start();
@@ -180,7 +180,7 @@ class EventsTest {
   }
 
   @Test
-  void whatTheServerDoesNotStoreIsToldAllTheSame() {
+  void healthThatTheApiServerDropsStillEmitsEvents() {
     rig.server.setVolumeHealthEnabled(false);
     rig.claim("data", SLOW);
     HealthMonitor monitor = rig.start();

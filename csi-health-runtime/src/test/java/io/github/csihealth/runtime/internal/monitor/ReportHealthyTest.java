@@ -50,7 +50,7 @@ class ReportHealthyTest {
   }
 
   @Test
-  void aFailureOvertakesTheBacklog() throws Exception {
+  void aFailureIsWrittenBeforeTheBacklogOfHealthyPvcs() throws Exception {
     open(KubernetesVersion.V1_38, 200);
     rig.qps = 5;
     rig.start();

@@ -60,7 +60,7 @@ class SecretsTest {
   }
 
   @Test
-  void whatIsWrongIsToldOnceInAMinuteWithWhatToDo() {
+  void anUnreadableSecretIsReportedOnceAMinuteWithARemedy() {
     isRefused("it does not exist: create it");
     later();
     server.failNext(1, request -> true, Fault.status(403, "Forbidden").withMessage("may not get"));
@@ -78,7 +78,7 @@ class SecretsTest {
   }
 
   @Test
-  void whatIsNotTextIsRefusedAndNotQuoted() {
+  void aBinarySecretIsRejectedAndNotQuoted() {
     server.create(
         "{\"kind\":\"Secret\",\"metadata\":{\"namespace\":\"storage\",\"name\":\"backend\"},\"data\":{\"key\":\"w7/D\"}}");
     isRefused("not all text");

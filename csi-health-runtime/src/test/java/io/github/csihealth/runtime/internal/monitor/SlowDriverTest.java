@@ -113,7 +113,7 @@ class SlowDriverTest {
   }
 
   @Test
-  void aClaimThatIsBoundDuringAPollGetsWhatItSays() {
+  void aPvcThatIsBoundDuringAPollGetsTheReportOfThatPoll() {
     rig.fake.controllerCapabilities(RPC.Type.LIST_VOLUME_HEALTH, RPC.Type.GET_VOLUME_HEALTH);
     rig.interval = LONG;
     rig.claim("early", SLOW);

@@ -79,7 +79,7 @@ class TermTest {
   }
 
   @Test
-  void aFailedListIsNeitherCountedNorVouchedFor() {
+  void aFailedPollIsNotCountedAndMakesHealthStale() {
     rig.claim("data", SLOW);
     rig.start();
     eventually("fresh", () -> freshness() == Freshness.FRESH);
@@ -94,7 +94,7 @@ class TermTest {
   }
 
   @Test
-  void aMonitorThatStopsVouchesForNothing() {
+  void closingTheMonitorMakesHealthStale() {
     rig.claim("data", SLOW);
     rig.start();
     eventually("fresh", () -> freshness() == Freshness.FRESH);
