@@ -7,11 +7,13 @@ metadata:
   labels:
     {{- include "csi-health-node.labels" . | fromYaml | merge (dict) .Values.prometheusRule.labels | toYaml | nindent 4 }}
 spec:
-  {{- $rules := .Files.Get "alerts.yaml" }}
+  {{- /* The pattern below needs LF, and Git on Windows checks files out with CRLF. */}}
+  {{- $allRules := .Files.Get "alerts.yaml" | replace "\r\n" "\n" }}
+  {{- $rules := $allRules }}
   {{- range .Values.prometheusRule.disabledAlerts }}
   {{- /* An alert, with the lines that are indented further. */}}
   {{- $alert := printf "      - alert: %s\n(        .*\n)*" (regexQuoteMeta .) }}
-  {{- if not (regexMatch $alert ($.Files.Get "alerts.yaml")) }}
+  {{- if not (regexMatch $alert $allRules) }}
   {{- fail (print "prometheusRule.disabledAlerts has " . ", which is not an alert in alerts.yaml") }}
   {{- end }}
   {{- $rules = regexReplaceAll $alert $rules "" }}

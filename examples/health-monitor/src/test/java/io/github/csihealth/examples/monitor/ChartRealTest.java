@@ -210,6 +210,28 @@ class ChartRealTest {
         .doesNotContain("ingress:");
   }
 
+  /** Git on Windows checks the chart out with CRLF line endings. */
+  @Test
+  void aChartWithCrlfLineEndingsRendersTheSameObjects(@TempDir Path copy) throws Exception {
+    try (var files = Files.walk(Path.of("chart"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Path target = copy.resolve(file);
+        Files.createDirectories(target.getParent());
+        Files.writeString(target, Files.readString(file).replaceAll("\r?\n", "\r\n"));
+      }
+    }
+    String render =
+        TEMPLATE
+            + IMAGE
+            + "--set 'prometheusRule.enabled=true,prometheusRule.disabledAlerts={NodeVolumeUnknown}'";
+
+    Map<String, JsonNode> objects = byKind(shell.run("cd '" + copy + "'; " + render));
+    assertThat(objects.get("PrometheusRule").findValuesAsText("alert"))
+        .isNotEmpty()
+        .doesNotContain("NodeVolumeUnknown");
+    assertThat(objects).isEqualTo(byKind(shell.run(render)));
+  }
+
   @Test
   void theNotesSayWhatReusedValuesLeaveOff() throws Exception {
     String install = "\"$HELM\" install --dry-run=client agent chart " + IMAGE;
