@@ -140,7 +140,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
       return false;
     }
     if (annotations.containsKey(CLAIM)) {
-      return annotations.get(CLAIM).contains(REPLACE_AFTER);
+      return hadOptedIn(annotations.get(CLAIM));
     }
     return annotations.containsKey(AWAITING_READY)
         || health
@@ -148,6 +148,17 @@ final class Remediator implements Reconciler<PersistentVolume> {
             .filter(claim -> claim.uid().equals(bound.getUid()))
             .filter(claim -> claim.annotations().containsKey(REPLACE_AFTER))
             .isPresent();
+  }
+
+  /**
+   * Whether the PVC that a replacement recorded had opted in. A record that is not JSON has not.
+   */
+  private static boolean hadOptedIn(String claimJson) {
+    try {
+      return Claim.parse(claimJson).annotations().containsKey(REPLACE_AFTER);
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
   }
 
   /** A PVC can have several old PVs. The steps for the others depend on their own opt-in. */

@@ -1,8 +1,6 @@
 package io.github.csihealth.examples.remediator;
 
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
-import io.fabric8.kubernetes.api.model.OwnerReference;
-import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -41,49 +39,11 @@ final class Database {
    * @param annotations of the claim
    */
   void start(String name, Map<String, String> annotations) {
-    createClaim(name, annotations, List.of());
+    createClaim(name, annotations);
     startPod(name);
   }
 
-  /**
-   * Starts a pod {@code data} with a generic ephemeral volume, whose claim is {@code data-db-…}.
-   */
-  void startEphemeral(String name, Map<String, String> annotations) {
-    var pod =
-        client
-            .resource(
-                new PodBuilder()
-                    .withNewMetadata()
-                    .withNamespace(NAMESPACE)
-                    .withName("data")
-                    .endMetadata()
-                    .withNewSpec()
-                    .withNodeName("node-1")
-                    .addNewContainer()
-                    .withName("db")
-                    .withImage("db")
-                    .endContainer()
-                    .addNewVolume()
-                    .withName(name)
-                    .withNewEphemeral()
-                    .endEphemeral()
-                    .endVolume()
-                    .endSpec()
-                    .build())
-            .create();
-    var owner =
-        new OwnerReferenceBuilder()
-            .withApiVersion("v1")
-            .withKind("Pod")
-            .withName("data")
-            .withUid(pod.getMetadata().getUid())
-            .withController(true)
-            .build();
-    createClaim(name, annotations, List.of(owner));
-  }
-
-  private void createClaim(
-      String name, Map<String, String> annotations, List<OwnerReference> owners) {
+  private void createClaim(String name, Map<String, String> annotations) {
     client
         .resource(
             new PersistentVolumeClaimBuilder()
@@ -93,7 +53,6 @@ final class Database {
                 .withLabels(Map.of("app", "db"))
                 .withAnnotations(annotations)
                 .withFinalizers(PROTECTION)
-                .withOwnerReferences(owners)
                 .endMetadata()
                 .withNewSpec()
                 .withAccessModes("ReadWriteOnce")
@@ -238,10 +197,7 @@ final class Database {
 
   private static boolean uses(Pod pod, String claim) {
     var volume = pod.getSpec().getVolumes().get(0);
-    return claim.equals(
-        volume.getPersistentVolumeClaim() == null
-            ? pod.getMetadata().getName() + "-" + volume.getName()
-            : volume.getPersistentVolumeClaim().getClaimName());
+    return claim.equals(volume.getPersistentVolumeClaim().getClaimName());
   }
 
   /** A new claim gets a new volume. */

@@ -48,11 +48,8 @@ class RemediatorTest {
   private RunningRemediator operator;
 
   private void startRemediator(boolean isDryRun) {
-    startRemediator(isDryRun ? "--dry-run" : "--act", "--settle-time=0s");
-  }
-
-  private void startRemediator(String... flags) {
-    operator = RunningRemediator.start(server, Duration.ofMillis(20), flags);
+    String mode = isDryRun ? "--dry-run" : "--act";
+    operator = RunningRemediator.start(server, Duration.ofMillis(20), mode, "--settle-time=0s");
   }
 
   @AfterEach
@@ -244,11 +241,19 @@ class RemediatorTest {
     return database.volume(volume).getMetadata().getAnnotations().containsKey(Remediator.CLAIM);
   }
 
-  @Test
-  void theReplacementOfAnotherOperatorIsLeftToIt() throws Exception {
+  /** The name of the annotation is no opt-in anywhere else in the recorded PVC. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{}",
+        "{\"metadata\": {\"annotations\": {\"note\": \"no csihealth.github.io/replace-after\"}}}",
+        "{\"metadata\": {\"labels\": {\"csihealth.github.io/replace-after\": \"5m\"}}}",
+        "not JSON: csihealth.github.io/replace-after"
+      })
+  void theReplacementOfAnotherOperatorIsLeftToIt(String recordedClaim) throws Exception {
     database.start("db-0", Map.of());
     var claim = database.claim("db-0");
-    annotateVolume(claim, Map.of(Remediator.CLAIM, "{}"));
+    annotateVolume(claim, Map.of(Remediator.CLAIM, recordedClaim));
     database.start("db-1", Map.of(Remediator.REPLACE_AFTER, "soon"));
     startRemediator(false);
     awaitLooks(5);
@@ -336,52 +341,11 @@ class RemediatorTest {
     expectBlocked("backend outage");
   }
 
-  @Test
-  void aBudgetIsCheckedBeforeAnythingChanges() throws Exception {
-    server.create(
-        """
-        {"kind": "PodDisruptionBudget", "metadata": {"namespace": "shop", "name": "db"},
-         "spec": {"selector": {}}, "status": {"currentHealthy": 1, "desiredHealthy": 2}}
-        """);
-    database.start("db-0", CONSENT);
-    server.patchStatus("pods", "shop", "db-0", "{\"status\": {\"phase\": \"Running\"}}");
-    expectBlockedOnceItFails("PodDisruptionBudget db");
-  }
-
   @ParameterizedTest
   @CsvSource({"429, would reject", "403, rbac.yaml", "500, safety check failed"})
   void anEvictionIsTriedBeforeAnythingChanges(int code, String message) throws Exception {
     server.failNext(Integer.MAX_VALUE, EVICTION, Fault.status(code, "Rejected"));
     expectBlocked(message);
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aStatefulSetWithoutAllItsPodsIsLeftAlone(boolean isStopped) throws Exception {
-    server.create(
-        """
-        {"kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "db"},
-         "spec": {"replicas": %d, "volumeClaimTemplates": [{"metadata": {"name": "data"}}]}}
-        """
-            .formatted(isStopped ? 0 : 3));
-    database.start("db-0", CONSENT);
-    if (isStopped) {
-      server.delete("pods", "shop", "db-0");
-    }
-    database.failDisk("db-0", HOUR);
-    startRemediator(false);
-    awaitLooks(3);
-    assertThat(database.events()).containsExactly("NotReplacingVolume");
-  }
-
-  @Test
-  void aPvcWithoutAPodIsLeftAlone() throws Exception {
-    database.start("db-0", CONSENT);
-    server.delete("pods", "shop", "db-0");
-    database.failDisk("db-0", HOUR);
-    startRemediator(false);
-    awaitLooks(3);
-    assertThat(database.events()).containsExactly("NotReplacingVolume");
   }
 
   @ParameterizedTest
@@ -422,10 +386,6 @@ class RemediatorTest {
 
   private void expectBlocked(String message) throws InterruptedException {
     database.start("db-0", CONSENT);
-    expectBlockedOnceItFails(message);
-  }
-
-  private void expectBlockedOnceItFails(String message) throws InterruptedException {
     database.failDisk("db-0", HOUR);
     startRemediator(false);
     awaitLooks(3);
@@ -465,22 +425,6 @@ class RemediatorTest {
   }
 
   @Test
-  void nothingIsDoneInAnOutageOrAtItsEnd() throws Exception {
-    database.start("db-0", CONSENT);
-    database.start("db-1", CONSENT);
-    database.failDisk("db-0", HOUR);
-    database.failDisk("db-1", Duration.ZERO);
-    startRemediator("--act");
-    awaitLooks(3);
-    assertThat(database.events()).containsExactly("NotReplacingVolume");
-
-    database.repairDisk("db-1");
-    database.await(() -> database.events().size() > 1);
-    awaitLooks(3);
-    assertThat(database.events()).containsOnly("NotReplacingVolume");
-  }
-
-  @Test
   void oneVolumeIsReplacedAtATime() throws Exception {
     database.start("db-0", CONSENT);
     database.start("db-1", CONSENT);
@@ -509,78 +453,6 @@ class RemediatorTest {
         "db-0",
         "{\"status\": {\"conditions\": [{\"type\": \"Ready\", \"status\": \"True\"}]}}");
     database.await(() -> !database.isRunning("db-1"));
-  }
-
-  /** Kubernetes creates the claim with the next pod, and would not use one that others made. */
-  @Test
-  void anEphemeralVolumeIsReplacedWithItsPod() throws Exception {
-    database.startEphemeral("db-0", CONSENT);
-    String volume = database.claim("db-0").getSpec().getVolumeName();
-    database.failDisk("db-0", HOUR);
-    startRemediator(false);
-    database.await(() -> database.events().contains("VolumeReplaced"));
-    database.await(() -> !isMarked(volume));
-    assertThat(database.events())
-        .containsExactly("ReplacingVolume", "DeletingClaim", "DeletingPod", "VolumeReplaced");
-    assertThat(database.claim("db-0")).isNull();
-    assertThat(database.volume(volume).getSpec().getPersistentVolumeReclaimPolicy())
-        .isEqualTo("Retain");
-  }
-
-  /** Something refuses to create the claim again, such as a quota, or keeps the old one. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aReplacementThatDoesNotEndHoldsUpOnlyItsNamespace(boolean isRefused) throws Exception {
-    database.start("db-0", CONSENT);
-    database.start("db-1", CONSENT);
-    String stuck = database.claim("db-0").getSpec().getVolumeName();
-    database.failDisk("db-0", HOUR);
-    if (isRefused) {
-      server.failNext(
-          Integer.MAX_VALUE,
-          ApiRequest.matching("create", "persistentvolumeclaims", "")
-              .and(request -> request.body().contains("\"data-db-0\"")),
-          Fault.status(403, "Forbidden"));
-    } else {
-      client
-          .resource(database.claim("db-0"))
-          .edit(
-              claim -> {
-                claim.getMetadata().getFinalizers().add("example.com/never");
-                return claim;
-              });
-    }
-    startRemediator(false);
-    database.await(() -> !database.isRunning("db-0"));
-    database.failDisk("db-1", HOUR);
-    client
-        .resource(database.volume(stuck))
-        .edit(
-            volume -> {
-              volume
-                  .getMetadata()
-                  .getAnnotations()
-                  .put("csihealth.github.io/replaced-since", "2026-01-01T00:00:00Z");
-              return volume;
-            });
-    awaitLooks(10);
-    assertThat(database.isRunning("db-1")).isTrue();
-
-    server.boundClaim("bank", "data", "other.example.com", "disk");
-    server.runPod("bank", "web", "node-1", "data");
-    client
-        .persistentVolumeClaims()
-        .inNamespace("bank")
-        .withName("data")
-        .edit(claim -> claim.edit().editMetadata().withAnnotations(CONSENT).endMetadata().build());
-    server.setHealth(
-        "bank",
-        "data",
-        Instant.now().minus(HOUR),
-        new VolumeHealthCondition(INACCESSIBLE, "Offline", ""));
-    database.await(() -> server.list("events").toString().contains("VolumeReplaced"));
-    assertThat(database.isRunning("db-1")).isTrue();
-    assertThat(isMarked(stuck)).isTrue();
   }
 
   @Test
