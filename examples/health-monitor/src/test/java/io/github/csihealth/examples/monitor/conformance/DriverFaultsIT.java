@@ -5,19 +5,26 @@ import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static io.github.csihealth.testkit.driver.FakeDriver.health;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.examples.monitor.Ports;
 import io.github.csihealth.testkit.driver.DriverFault;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.Status;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,7 +46,6 @@ class DriverFaultsIT {
   private static final Map<String, Consumer<FakeDriver>> FAULTS =
       Map.of(
           "connections break", failing(DriverFault.cut()),
-          "calls hang", failing(DriverFault.hang()),
           "answers are no messages", failing(DriverFault.garbage(0xff)),
           "answers are not UTF-8", failing(DriverFault.invalidUtf8()),
           "calls are refused", failing(DriverFault.status(Status.UNAVAILABLE)),
@@ -56,13 +62,14 @@ class DriverFaultsIT {
   }
 
   @AutoClose private final Scene scene = new Scene();
+  private final int metricsPort = Ports.free();
 
   @BeforeAll
   void start() throws Exception {
     scene.bind("sick");
     scene.bind("fine");
     // A short --timeout would also limit the first call, which waits for a JVM that is starting.
-    scene.start();
+    scene.start("--http-endpoint=127.0.0.1:" + metricsPort);
   }
 
   @BeforeEach
@@ -82,22 +89,66 @@ class DriverFaultsIT {
   @ParameterizedTest
   @FieldSource("faults")
   void aDriverFaultClearsNothingAndPollingResumes(String fault) throws Exception {
-    clearsNothing(() -> FAULTS.get(fault).accept(scene.driver), this::endFaults);
+    clearsNothing(
+        () -> {
+          FAULTS.get(fault).accept(scene.driver);
+          scene.awaitPolls(5);
+        },
+        this::endFaults);
+  }
+
+  @Test
+  void aCallThatHangsClearsNothingAndPollingResumes() throws Exception {
+    var hungCalls = new AtomicInteger();
+    Predicate<Object> counted = request -> hungCalls.incrementAndGet() > 0;
+    clearsNothing(
+        () -> {
+          scene.driver.fail(LIST_VOLUME_HEALTH, DriverFault.hang(), counted);
+          scene.driver.fail(GET_VOLUME_HEALTH, DriverFault.hang(), counted);
+          scene.until("a call hangs", () -> hungCalls.get() > 0);
+        },
+        this::endFaults);
   }
 
   @Test
   void aDriverThatIsKilledIsFoundAgainOnItsSocket() throws Exception {
     try {
-      clearsNothing(scene.driver::stop, scene.driver::restart);
+      clearsNothing(
+          () -> {
+            double before = failedCalls();
+            scene.driver.stop();
+            // One call is enough, because each poll waits for the driver until its timeout.
+            scene.until("a call fails", () -> failedCalls() > before);
+          },
+          scene.driver::restart);
     } finally {
       scene.driver.restart(); // For the other tests, if this one fails.
     }
   }
 
+  /** The health calls that failed, from the monitor's metrics. A stopped driver counts none. */
+  private double failedCalls() {
+    try (var page =
+        URI.create("http://127.0.0.1:" + metricsPort + "/metrics").toURL().openStream()) {
+      return new String(page.readAllBytes(), UTF_8)
+          .lines()
+          .filter(line -> line.startsWith("csi_volume_health_probe_total{"))
+          .filter(line -> line.contains("result=\"error\""))
+          .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+          .sum();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Expects no write during a fault, and one for each PVC after it.
+   *
+   * @param fault injects the fault, and waits until the monitor has met it
+   */
   private void clearsNothing(Runnable fault, Runnable end) throws Exception {
     int writes = writes();
     fault.run();
-    Thread.sleep(500); // Many polls, if they do not hang.
     assertThat(writes()).isEqualTo(writes);
     scene.expectStored("sick", "Degraded/DiskSlow");
 
@@ -106,6 +157,7 @@ class DriverFaultsIT {
     end.run();
     scene.untilStoredSoon("sick", "Degraded/PathLost");
     scene.untilStoredSoon("fine", "Degraded/DiskSlow");
+    assertThat(writes()).isEqualTo(writes + 2);
   }
 
   private int writes() {

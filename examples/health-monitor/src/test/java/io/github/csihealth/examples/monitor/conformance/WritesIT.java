@@ -80,7 +80,7 @@ class WritesIT {
     scene.bind("overtaken", degraded("DiskSlow"));
     scene.start();
     scene.untilStored("overtaken", "Degraded/DiskSlow");
-    Thread.sleep(1500); // The monitor waits a second before it tries again.
+    scene.awaitPolls(15); // Polls are 100 ms apart, and a retry would come after a second.
     assertThat(scene.time("overtaken")).isEqualTo(theirs);
     assertThat(scene.writes("overtaken")).hasSize(1);
   }

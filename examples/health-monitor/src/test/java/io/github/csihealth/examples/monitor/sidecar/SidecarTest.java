@@ -15,6 +15,7 @@ import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
+import io.grpc.Status;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -197,10 +198,15 @@ class SidecarTest {
       assertThat(readiness()).startsWith("waiting for the driver");
       assertThat(page("/healthz")).startsWith("ok");
       assertThat(page("/metrics")).contains(leaderMetric + 0).doesNotContain("Degraded");
-      Thread.sleep(300); // Three retry periods.
+      // A stopped driver cannot count calls, so this one runs and rejects them.
+      int checks = driver.calls(CsiMethods.GET_PLUGIN_INFO);
+      driver.fail(CsiMethods.GET_PLUGIN_INFO, Status.UNAVAILABLE).restart();
+      eventually(
+          "the sidecar keeps checking the driver",
+          () -> driver.calls(CsiMethods.GET_PLUGIN_INFO) > checks + 2);
       assertThat(lease()).doesNotContain("holderIdentity");
 
-      driver.healthy("vol-1").restart();
+      driver.healthy("vol-1").recover(CsiMethods.GET_PLUGIN_INFO);
       eventually("it writes again", () -> server.claim("shop", "data").health().isHealthy());
       assertThat(readiness()).isEqualTo("ok\n");
       assertThat(page("/metrics")).contains(leaderMetric + 1);
