@@ -39,8 +39,12 @@ class LeaderElectionRealIT {
   private static final long LEASE = SECONDS.toNanos(6);
   private static final long RENEW_DEADLINE = SECONDS.toNanos(4);
 
-  /** Two attempts to get the lease, on a busy machine. */
-  private static final long ALLOWANCE = SECONDS.toNanos(8);
+  /**
+   * How often a standby may read a Lease before it takes it. Reads are at least a second apart, so
+   * seven outlast the Lease, and a busy machine makes fewer. The rest allow for a slow last
+   * renewal.
+   */
+  private static final int MAX_READS_OF_A_LEASE = 12;
 
   private static final int LEASE_LOST = 11;
 
@@ -122,11 +126,45 @@ class LeaderElectionRealIT {
         .mapToLong(Request::time);
   }
 
-  /** The time from the leader's last renewal until another one takes the lease. */
-  private long handover() {
-    Replica next = nextLeader();
-    long last = renewals(leader).max().orElseThrow();
-    return renewals(next).filter(time -> time > last).min().orElseThrow() - last;
+  /** When the replica read the Lease. */
+  private static LongStream reads(Replica replica) {
+    return replica.api.requests(Request::isOfLease).stream()
+        .filter(request -> request.method().equals("GET"))
+        .mapToLong(Request::time);
+  }
+
+  /**
+   * Waits for the next leader, and returns when it took the Lease. That is its last attempt,
+   * because it may have lost the race for an earlier takeover.
+   */
+  private long takeover() {
+    return nextLeader().api.requests(Request::isOfLease).stream()
+        .filter(this::isAcquisition)
+        .mapToLong(Request::time)
+        .max()
+        .orElseThrow();
+  }
+
+  private boolean isAcquisition(Request request) {
+    if (request.method().equals("GET")) {
+      return false;
+    }
+    var spec =
+        cluster.admin.getKubernetesSerialization().unmarshal(request.body(), Lease.class).getSpec();
+    return spec.getAcquireTime().equals(spec.getRenewTime());
+  }
+
+  /** How often the next leader read the Lease from this time until it took the Lease. */
+  private long readsBeforeTakeover(long since) {
+    long takeover = takeover();
+    return reads(nextLeader()).filter(time -> time > since && time < takeover).count();
+  }
+
+  private void setHolder(String identity) {
+    lease()
+        .patch(
+            PatchContext.of(PatchType.JSON_MERGE),
+            "{\"spec\": {\"holderIdentity\": \"%s\"}}".formatted(identity));
   }
 
   /** As the upstream sidecar names it, so that both exclude each other. */
@@ -141,8 +179,8 @@ class LeaderElectionRealIT {
   @Test
   void aStandbyLeadsAtOnceAfterTheLeaderIsTerminated() throws Exception {
     leader.process().stop();
-    // The last renewal gives the lease up. Otherwise it would last.
-    assertThat(handover()).isLessThan(LEASE);
+    // The leader has released the Lease, so the first read after its exit finds the Lease free.
+    assertThat(readsBeforeTakeover(System.nanoTime())).isLessThanOrEqualTo(1);
   }
 
   @Test
@@ -154,20 +192,31 @@ class LeaderElectionRealIT {
     long ended = System.nanoTime();
     end.countDown();
     long renewed = renewals(leader).filter(time -> time < start).max().orElseThrow();
-    assertThat(ended - renewed).isBetween(RENEW_DEADLINE, LEASE);
-    assertThat(lastWrite(leader) - renewed).isLessThan(RENEW_DEADLINE);
+    // The renew deadline starts between the read and the write of a renewal.
+    long read = reads(leader).filter(time -> time < renewed).max().orElseThrow();
+    assertThat(ended - read).isGreaterThanOrEqualTo(RENEW_DEADLINE);
+    long takeover = takeover();
+    assertThat(lastWrite(leader)).isLessThan(takeover);
+    assertThat(ended).isLessThan(takeover);
     assertThat(leader.process().output()).contains("error: Lease " + RealCluster.DEPLOYED);
   }
 
+  /**
+   * The leader gets its Lease back after one read, so a leader that waited for its renew deadline
+   * would never exit.
+   */
   @Test
   void aLeaderExitsWhenItsLeaseIsTaken() throws Exception {
-    long start = System.nanoTime();
-    lease()
-        .patch(
-            PatchContext.of(PatchType.JSON_MERGE),
-            "{\"spec\": {\"holderIdentity\": \"somebody else\", \"leaseDurationSeconds\": 1}}");
-    assertThat(leader.process().exitCode()).isEqualTo(LEASE_LOST);
-    assertThat(System.nanoTime() - start).isLessThan(RENEW_DEADLINE);
+    Replica replica = leader;
+    String identity = lease().get().getSpec().getHolderIdentity();
+    setHolder("somebody else");
+    replica.api.divert(
+        request -> request.isOfLease() && request.method().equals("GET"),
+        exchange -> {
+          replica.api.pass(exchange);
+          setHolder(identity);
+        });
+    assertThat(replica.process().exitCode()).isEqualTo(LEASE_LOST);
   }
 
   /** For the others, it is the same as if the leader was killed. */
@@ -177,7 +226,10 @@ class LeaderElectionRealIT {
     leader.driver.recover(LIST_VOLUME_HEALTH); // So that no write is under way.
     leader.awaitPolls(2);
     leader.process().signal("STOP");
-    assertThat(handover()).isBetween(LEASE, LEASE + ALLOWANCE);
+    long takeover = takeover();
+    long renewed = renewals(leader).max().orElseThrow();
+    assertThat(takeover - renewed).isGreaterThanOrEqualTo(LEASE);
+    assertThat(readsBeforeTakeover(renewed)).isLessThanOrEqualTo(MAX_READS_OF_A_LEASE);
 
     int writes = leader.patches("data").size();
     reportChanges(leader);
