@@ -7,16 +7,21 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.Shell;
+import io.github.csihealth.model.HealthPatch;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +34,7 @@ class StatusRealIT {
   private static final Instant LONG_AGO = Instant.parse("2026-01-01T00:00:00Z");
 
   private final RealCluster cluster = RealCluster.shared();
+  private final KubernetesVersion version = KubeApiServer.version();
   private String namespace;
 
   @BeforeEach
@@ -42,14 +48,14 @@ class StatusRealIT {
     storeInPod(volume);
     var storage =
         new StorageHealthCondition(StorageHealthStatusType.STORAGE_UNREACHABLE, "PathLost", "");
+    var health = new StorageHealthStatus(List.of(storage.since(LONG_AGO)));
     store(
         """
         {"apiVersion": "storage.k8s.io/v1", "kind": "CSINode", "metadata": {"name": "%s"},
          "spec": {"drivers": [{"name": "%s", "nodeID": "1"}]}}
         """
             .formatted(namespace, DRIVER),
-        "storageHealth",
-        new StorageHealthStatus(List.of(storage.since(LONG_AGO))).toJson(DRIVER));
+        node -> HealthPatch.ofCsiNode(node, DRIVER, health, version));
 
     Path config = Files.writeString(folder.resolve("kubeconfig"), cluster.server.kubeconfig());
     Program status = Program.run("status", "--kubeconfig=" + config);
@@ -86,17 +92,21 @@ class StatusRealIT {
         "${HOME}: 1e3 #\t\"\uD83D\uDCBE\"\n---\n==== START logs for \n" + "long ".repeat(50);
     storeInPod(new VolumeHealthCondition(VolumeHealthStatusType.DATA_LOSS, "No", message));
     var shell = new Shell(folder, cluster.server.kubeconfig());
-    for (String command :
-        List.of(
-            "get pods,events -o json --show-managed-fields",
-            "get pods,events -o yaml --show-managed-fields",
-            "get pods -o kyaml",
-            "get pod web -o yaml",
-            "get pods -o 'jsonpath={.items[*]}'",
-            "get --raw /api/v1/namespaces/" + namespace + "/pods",
-            "get pods -o yaml --watch --output-watch-events --request-timeout=3s",
-            "cluster-info dump",
-            "cluster-info dump -o yaml")) {
+    var commands =
+        new ArrayList<>(
+            List.of(
+                "get pods,events -o json --show-managed-fields",
+                "get pods,events -o yaml --show-managed-fields",
+                "get pods -o kyaml",
+                "get pod web -o yaml",
+                "get pods -o 'jsonpath={.items[*]}'",
+                "get --raw /api/v1/namespaces/" + namespace + "/pods",
+                "get pods -o yaml --watch --output-watch-events --request-timeout=3s"));
+    // These commands decode pods into kubectl's own types, which drop the fields of a newer server.
+    if (kubectlVersion(shell).compareTo(version) >= 0) {
+      commands.addAll(List.of("cluster-info dump", "cluster-info dump -o yaml"));
+    }
+    for (String command : commands) {
       Path dump =
           Files.writeString(
               folder.resolve("dump"), shell.run("kubectl -n " + namespace + " " + command));
@@ -108,7 +118,13 @@ class StatusRealIT {
     }
   }
 
+  private static KubernetesVersion kubectlVersion(Shell shell) throws Exception {
+    String minor = shell.run("kubectl version --client").split("\\.", -1)[1];
+    return KubernetesVersion.valueOf("V1_" + minor);
+  }
+
   private void storeInPod(VolumeHealthCondition volume) {
+    var health = new VolumeHealthStatus(List.of(volume), LONG_AGO);
     store(
         """
         {"apiVersion": "v1", "kind": "Pod", "metadata": {"namespace": "%s", "name": "web"},
@@ -116,18 +132,17 @@ class StatusRealIT {
            "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]}}
         """
             .formatted(namespace),
-        "volumeHealth",
-        new VolumeHealthStatus(List.of(volume), LONG_AGO).toJson("data"));
+        pod -> HealthPatch.ofPod(pod, "data", health, version));
   }
 
-  private void store(String object, String field, String health) {
-    cluster.admin.resource(object).create();
+  /** Creates an object, and patches its status with the patch for the JSON that was stored. */
+  private void store(String object, Function<String, HealthPatch> patch) {
+    String stored =
+        cluster.admin.getKubernetesSerialization().asJson(cluster.admin.resource(object).create());
     cluster
         .admin
         .resource(object)
         .subresource("status")
-        .patch(
-            PatchContext.of(PatchType.JSON_MERGE),
-            "{\"status\": {\"%s\": [%s]}}".formatted(field, health));
+        .patch(PatchContext.of(PatchType.JSON_MERGE), patch.apply(stored).body());
   }
 }
