@@ -61,15 +61,38 @@ final class ClaimDoubts {
   }
 
   /**
-   * Notes which PVCs are still fresh, so that their grace period begins late.
+   * Updates the grace period of each PVC that has one, so that the period counts from the last time
+   * at which the PVC was fresh.
    *
-   * @param skippedKeys the PVCs that the caller passes to {@link #about}, which notes that too
+   * @param skippedKeys the PVCs whose grace periods the caller updates itself
    */
   void refresh(Set<String> skippedKeys, Instant now) {
     for (String key : List.copyOf(lastFreshByClaim.keySet())) {
       if (!skippedKeys.contains(key)) {
-        var unused = claims.get(key).flatMap(claim -> about(claim, now));
+        claims.get(key).ifPresent(claim -> updateGracePeriod(claim, now));
       }
+    }
+  }
+
+  /**
+   * Restarts the grace period of a PVC whose health is fresh. Ends the period if it has expired, or
+   * if a watch is down.
+   */
+  void updateGracePeriod(Claim claim, Instant now) {
+    if (!needsMonitor(claim)) {
+      return;
+    }
+    if (!isWatched) {
+      forget(key(claim));
+      return;
+    }
+    if (isDriverUnknown(claim)) {
+      return;
+    }
+    if (freshness(claim, now) == Freshness.FRESH) {
+      lastFreshByClaim.put(key(claim), now);
+    } else if (!isInGracePeriod(claim, now)) {
+      forget(key(claim));
     }
   }
 
@@ -82,36 +105,45 @@ final class ClaimDoubts {
     return options.unmonitoredDrivers.contains(volume.driver());
   }
 
-  /** Why the stored health of a bound PVC may be outdated. */
+  /** Returns why the stored health of a bound PVC may be outdated; empty if it can be trusted. */
   Optional<VolumeHealthCondition> about(Claim claim, Instant now) {
-    if (!claim.isBound()) {
+    if (!needsMonitor(claim)) {
       return Optional.empty();
     }
-    Optional<PersistentVolume> volume = volumeOf(claim);
-    if (volume.filter(this::hasUnmonitoredDriver).isPresent()) {
-      return Optional.empty();
-    }
-    String key = key(claim);
     if (!isWatched) {
-      forget(key);
       return Optional.of(WATCH_DOWN);
     }
-    if (options.areVolumesForbidden && volume.isEmpty()) {
+    if (isDriverUnknown(claim)) {
       return Optional.of(DRIVER_UNKNOWN);
     }
-    Freshness freshness = volume.map(pv -> freshness(claim, pv, now)).orElse(Freshness.STALE);
-    if (freshness == Freshness.FRESH) {
-      lastFreshByClaim.put(key, now);
-    }
-    Instant fresh = lastFreshByClaim.get(key);
-    if (fresh != null && now.isBefore(fresh.plus(STALE_GRACE))) {
+    if (isInGracePeriod(claim, now)) {
       return Optional.empty();
     }
-    forget(key);
-    return Optional.of(freshness == Freshness.STALE ? STALE : NO_HEARTBEAT);
+    return switch (freshness(claim, now)) {
+      case FRESH -> Optional.empty();
+      case STALE -> Optional.of(STALE);
+      case NO_HEARTBEAT -> Optional.of(NO_HEARTBEAT);
+    };
   }
 
-  private Freshness freshness(Claim claim, PersistentVolume volume, Instant now) {
+  private boolean needsMonitor(Claim claim) {
+    return claim.isBound() && !isUnmonitored(claim);
+  }
+
+  private boolean isDriverUnknown(Claim claim) {
+    return options.areVolumesForbidden && volumeOf(claim).isEmpty();
+  }
+
+  private boolean isInGracePeriod(Claim claim, Instant now) {
+    Instant lastFresh = lastFreshByClaim.get(key(claim));
+    return lastFresh != null && now.isBefore(lastFresh.plus(STALE_GRACE));
+  }
+
+  private Freshness freshness(Claim claim, Instant now) {
+    PersistentVolume volume = volumeOf(claim).orElse(null);
+    if (volume == null) {
+      return Freshness.STALE;
+    }
     Freshness found =
         Freshness.of(claim, volume, heartbeats.values(), options.trustedNamespaces, now);
     boolean isTrusted = options.driversWithoutHeartbeat.contains(volume.driver());

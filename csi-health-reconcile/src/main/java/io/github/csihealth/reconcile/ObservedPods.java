@@ -137,12 +137,17 @@ final class ObservedPods {
   }
 
   private PodStorageHealth show(Entry entry, Instant now) {
+    updateGracePeriods(entry.pod, now);
     PodStorageHealth health = withDoubts(entry.pod, entry.reported, now);
     if (!health.equals(entry.shown)) {
       entry.shown = health;
       changed(new OwnedPod(entry.pod, entry.owner));
     }
     return health;
+  }
+
+  void updateGracePeriods(Pod pod, Instant now) {
+    claims.of(pod).forEach(claim -> doubts.updateGracePeriod(claim, now));
   }
 
   /** Adds what nobody vouches for as unknown. Inline volumes count only if they have findings. */

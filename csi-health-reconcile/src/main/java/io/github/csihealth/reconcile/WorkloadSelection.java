@@ -88,7 +88,9 @@ final class WorkloadSelection {
         }
       }
       if (users.isEmpty()) {
-        add(nameOf(claim), pods.withDoubts(standIn(claim), reportedOn(claim), now));
+        Pod standIn = standIn(claim);
+        pods.updateGracePeriods(standIn, now);
+        add(nameOf(claim), pods.withDoubts(standIn, reportedOn(claim), now));
       }
     }
     return new WorkloadHealth(found, now);
