@@ -235,7 +235,8 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     }
     VolumeHealthStatus kept = response.healthIn(write.place());
     if (write.isExplicit() && kept.state() != write.health().state()) {
-      return fallBack(write, false, "the API server dropped it");
+      storage.explicitGate.dropped(write.claim());
+      return fallBack(write, "the API server dropped it");
     }
     if (!write.isRemoval() && kept.equals(NONE)) {
       return dropped(write);
@@ -263,7 +264,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
       return backOff(write, Reason.REFUSED, Response.none(""), Duration.ZERO)
           .because("the API server dropped the annotation " + HealthAnnotation.HEALTH);
     }
-    storage.gate.dropped(write.claim(), false);
+    storage.gate.dropped(write.claim());
     if (storage.annotates) {
       return Step.after(Duration.ZERO, Reason.GATE_CLOSED); // The annotation comes next.
     }
@@ -281,8 +282,12 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
       return super.failed(write, reason, response);
     }
     if (write.isExplicit()) {
-      boolean isUnsupported = response.hasCause("reason", "FieldValueNotSupported");
-      return fallBack(write, isUnsupported, id().problem(write, response));
+      if (response.hasCause("reason", "FieldValueNotSupported")) {
+        storage.explicitGate.rejectedAsUnsupported(write.claim());
+      } else {
+        storage.explicitGate.dropped(write.claim());
+      }
+      return fallBack(write, id().problem(write, response));
     }
     Step<ClaimPatch> step = backOff(write, reason, response, ClaimStorage.AFTER_REJECTION);
     if (isCleanup) {
@@ -292,8 +297,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   }
 
   /** Falls back to adverse conditions only, because Healthy or Unknown was not stored. */
-  private Step<ClaimPatch> fallBack(ClaimPatch write, boolean isConclusive, String cause) {
-    storage.explicitGate.dropped(write.claim(), isConclusive);
+  private Step<ClaimPatch> fallBack(ClaimPatch write, String cause) {
     Reason reason = write.health().isHealthy() ? Reason.UP_TO_DATE : Reason.UNKNOWN_STATUS;
     return withProblemOnce(
         Step.after(ClaimStorage.AFTER_REJECTION, reason), EXPLICIT_PROBLEM, cause);

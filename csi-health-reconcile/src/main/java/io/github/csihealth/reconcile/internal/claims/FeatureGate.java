@@ -118,13 +118,21 @@ final class FeatureGate {
     forget(claim);
   }
 
-  /** Conclusive means that the API server itself has said that it cannot store this. */
-  void dropped(Claim claim, boolean isConclusive) {
+  /**
+   * Records that the API server rejected a value as unsupported. No webhook explains that, so the
+   * whole cluster is paused at once.
+   */
+  void rejectedAsUnsupported(Claim claim) {
+    cluster.isConclusive = true;
+    dropped(claim);
+  }
+
+  /** Records that a write to this PVC was not stored, which may be the work of a webhook. */
+  void dropped(Claim claim) {
     namespaces
         .computeIfAbsent(claim.namespace(), name -> new Scope(PVCS_AS_EVIDENCE))
         .dropped(claim.uid());
     cluster.dropped(claim.namespace());
-    cluster.isConclusive |= isConclusive;
     isDisabled |= !hasStored || cluster.isPaused();
   }
 

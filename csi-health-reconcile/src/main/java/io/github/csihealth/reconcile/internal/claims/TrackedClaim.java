@@ -316,8 +316,13 @@ final class TrackedClaim {
         "PersistentVolumeClaim", observed().namespace(), observed().name(), uid());
   }
 
+  /** Returns {@code namespace/name}, which identifies the PVC in maps and snapshots. */
+  String key() {
+    return observed().namespace() + "/" + observed().name();
+  }
+
   @Override
   public String toString() {
-    return observed().namespace() + "/" + observed().name();
+    return key();
   }
 }

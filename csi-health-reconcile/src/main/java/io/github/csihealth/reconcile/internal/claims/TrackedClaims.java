@@ -106,11 +106,11 @@ public final class TrackedClaims {
       heartbeat.ifPresent(HeartbeatPublisher::versionsMayHaveGoneBack);
     }
     tracked.writer.observe(storage.annotates ? claim : withoutOtherAnnotations(claim), false);
-    String predecessor = uidByName.put(tracked.toString(), tracked.uid());
+    String predecessor = uidByName.put(tracked.key(), tracked.uid());
     if (predecessor != null && !predecessor.equals(claim.uid())) {
       forgetClaim(predecessor);
     }
-    rebind(tracked, true);
+    rebindObserved(tracked);
   }
 
   private TrackedClaim track(String uid) {
@@ -139,10 +139,10 @@ public final class TrackedClaims {
   public void forgetClaim(String uid) {
     TrackedClaim claim = byUid.get(uid);
     if (claim != null) {
-      uidByName.remove(claim.toString(), uid);
+      uidByName.remove(claim.key(), uid);
       heartbeat.ifPresent(HeartbeatPublisher::versionsMayHaveGoneBack);
       boolean wasObserved = claim.isObserved();
-      rebind(claim, false);
+      unbindUnobserved(claim);
       if (wasObserved) {
         forgetReport(claim.handle());
       }
@@ -209,24 +209,33 @@ public final class TrackedClaims {
 
   private void rebindClaimOf(PersistentVolume volume) {
     TrackedClaim claim = byUid.get(volume.claimUid());
-    if (claim != null) {
-      rebind(claim, claim.isObserved());
+    if (claim == null) {
+      return;
+    }
+    if (claim.isObserved()) {
+      rebindObserved(claim);
+    } else {
+      unbindUnobserved(claim);
     }
   }
 
-  private void rebind(TrackedClaim claim, boolean isObserved) {
+  /** Binds an observed PVC to the volume of its PV, or records why the PVC is not monitored. */
+  private void rebindObserved(TrackedClaim claim) {
     PersistentVolume volume = volumes.get(claim.observed().volumeName());
-    if (isObserved && volume != null && storage.mismatch(claim.observed(), volume).isEmpty()) {
+    if (volume != null && storage.mismatch(claim.observed(), volume).isEmpty()) {
       bind(claim, volume.volumeHandle());
       return;
     }
     detach(claim);
-    if (isObserved) {
-      claim.unbind(
-          volume == null || volume.driver().equals(storage.driver)
-              ? Binding.BROKEN
-              : Binding.FOREIGN);
-    } else if (reserved.contains(claim.uid())) {
+    boolean isForeign = volume != null && !volume.driver().equals(storage.driver);
+    claim.unbind(isForeign ? Binding.FOREIGN : Binding.BROKEN);
+    refresh(claim);
+  }
+
+  /** Unbinds a PVC that is not observed, and drops it unless a bound PV of the driver names it. */
+  private void unbindUnobserved(TrackedClaim claim) {
+    detach(claim);
+    if (reserved.contains(claim.uid())) {
       claim.unbind(Binding.UNOBSERVED);
     } else {
       claim.unbind(Binding.GONE);
@@ -432,7 +441,7 @@ public final class TrackedClaims {
     var unhealthy = new LinkedHashMap<String, VolumeHealthStatus>();
     monitored()
         .filter(claim -> !claim.health().isHealthy())
-        .forEach(claim -> unhealthy.put(claim.toString(), claim.health()));
+        .forEach(claim -> unhealthy.put(claim.key(), claim.health()));
     return new ControllerSnapshot(
         unhealthy,
         monitored().count(),
@@ -444,6 +453,6 @@ public final class TrackedClaims {
         events.accepted(),
         unknownReports,
         conflicts,
-        monitored().filter(TrackedClaim::isMissing).map(TrackedClaim::toString).toList());
+        monitored().filter(TrackedClaim::isMissing).map(TrackedClaim::key).toList());
   }
 }
