@@ -14,7 +14,6 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.WorkloadHealth;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
-import io.github.csihealth.reconcile.FormerPods.OwnedPod;
 import io.github.csihealth.reconcile.ReplacementRule.Objection;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.replace.ObservedRecords;
@@ -22,6 +21,13 @@ import io.github.csihealth.reconcile.internal.replace.ViewOfClaim;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.Owner;
+import io.github.csihealth.reconcile.internal.view.ClaimDoubts;
+import io.github.csihealth.reconcile.internal.view.ObservedClaims;
+import io.github.csihealth.reconcile.internal.view.ObservedPods;
+import io.github.csihealth.reconcile.internal.view.OwnedPod;
+import io.github.csihealth.reconcile.internal.view.PollStarts;
+import io.github.csihealth.reconcile.internal.view.ViewOptions;
+import io.github.csihealth.reconcile.internal.view.WorkloadSelection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -458,7 +464,7 @@ public final class ClusterView {
   private ReplacementRule rule(
       Claim claim, ReplacementPolicy policy, ClusterSnapshot snapshot, Instant now) {
     var heartbeats = new HeartbeatEvidence(snapshot, options, claims, policy, now);
-    snapshot.list(Resource.HEARTBEATS).ifPresent(unused -> pollStarts.observe(heartbeats.all));
+    snapshot.list(Resource.HEARTBEATS).ifPresent(unused -> pollStarts.observe(heartbeats.leases()));
     return new ReplacementRule(
         claim, policy, claims, failures, snapshot, heartbeats, settleTime, now);
   }

@@ -12,6 +12,9 @@ import io.github.csihealth.reconcile.internal.claims.LastPoll;
 import io.github.csihealth.reconcile.internal.claims.UncheckedVolumes;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.Period;
+import io.github.csihealth.reconcile.internal.view.ObservedClaims;
+import io.github.csihealth.reconcile.internal.view.PollStarts;
+import io.github.csihealth.reconcile.internal.view.ViewOptions;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -38,8 +41,7 @@ final class HeartbeatEvidence {
           Reason.NO_HEARTBEAT,
           "The heartbeat does not say when the volume was polled. Upgrade the health monitor, or set ReplacementPolicy.allowingMissingHeartbeat");
 
-  final List<Heartbeat> all;
-
+  private final List<Heartbeat> all;
   private final Set<String> trustedNamespaces;
   private final ObservedClaims claims;
   private final boolean isForbidden;
@@ -66,6 +68,10 @@ final class HeartbeatEvidence {
             .filter(
                 each -> trustedNamespaces.isEmpty() || trustedNamespaces.contains(each.namespace()))
             .toList();
+  }
+
+  List<HeartbeatLease> leases() {
+    return all.stream().map(each -> each.lease).toList();
   }
 
   Set<Instant> renewals() {
@@ -187,7 +193,7 @@ final class HeartbeatEvidence {
   Optional<Decision> objectionToAge(
       Claim claim, Instant due, PollStarts pollStarts, Optional<Set<Instant>> earlierRenewals) {
     List<Heartbeat> vouching = vouchingFor(claim);
-    Predicate<Heartbeat> hasPolled = each -> !pollStarts.of(each).isBefore(due);
+    Predicate<Heartbeat> hasPolled = each -> !pollStarts.of(each.lease).isBefore(due);
     if (!holdsInEachNamespace(vouching, hasPolled.or(each -> !showsPolls(each.lease, claim)))) {
       return Optional.of(AWAITS_POLL);
     }

@@ -26,6 +26,8 @@ import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.OutageRule;
 import io.github.csihealth.reconcile.internal.safety.Workload;
 import io.github.csihealth.reconcile.internal.safety.WorkloadPod;
+import io.github.csihealth.reconcile.internal.view.ObservedClaims;
+import io.github.csihealth.reconcile.internal.view.PollStarts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

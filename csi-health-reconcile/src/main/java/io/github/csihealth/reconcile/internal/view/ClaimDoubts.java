@@ -1,12 +1,14 @@
-package io.github.csihealth.reconcile;
+package io.github.csihealth.reconcile.internal.view;
 
-import static io.github.csihealth.reconcile.ObservedClaims.key;
+import static io.github.csihealth.reconcile.internal.view.ObservedClaims.key;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.VolumeMode;
+import io.github.csihealth.reconcile.Freshness;
+import io.github.csihealth.reconcile.Heartbeat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -16,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Decides whether a PVC on which nothing is reported counts as healthy, or as unknown. */
-final class ClaimDoubts {
+public final class ClaimDoubts {
 
   /** Any change of a PVC, or of the monitor's leader, makes health stale for a shorter time. */
   private static final Duration STALE_GRACE = Duration.ofSeconds(30);
@@ -39,7 +41,7 @@ final class ClaimDoubts {
   private final Map<String, Instant> lastFreshByClaim = new HashMap<>();
   private boolean isWatched = true;
 
-  ClaimDoubts(ObservedClaims claims, ViewOptions options) {
+  public ClaimDoubts(ObservedClaims claims, ViewOptions options) {
     this.claims = claims;
     this.options = options;
   }
@@ -48,15 +50,15 @@ final class ClaimDoubts {
     return new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, reason, message);
   }
 
-  void putHeartbeat(String key, Optional<Heartbeat> heartbeat) {
+  public void putHeartbeat(String key, Optional<Heartbeat> heartbeat) {
     heartbeats.compute(key, (name, old) -> heartbeat.orElse(null));
   }
 
-  void setWatched(boolean value) {
+  public void setWatched(boolean value) {
     isWatched = value;
   }
 
-  void forget(String claimKey) {
+  public void forget(String claimKey) {
     lastFreshByClaim.remove(claimKey);
   }
 

@@ -1,6 +1,6 @@
-package io.github.csihealth.reconcile;
+package io.github.csihealth.reconcile.internal.view;
 
-import static io.github.csihealth.reconcile.ObservedClaims.key;
+import static io.github.csihealth.reconcile.internal.view.ObservedClaims.key;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.HashBasedTable;
@@ -14,7 +14,7 @@ import io.github.csihealth.model.PodStorageHealth;
 import io.github.csihealth.model.PodStorageHealth.Finding;
 import io.github.csihealth.model.PodStorageHealth.Source;
 import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.reconcile.FormerPods.OwnedPod;
+import io.github.csihealth.reconcile.PodStorageAges;
 import io.github.csihealth.reconcile.internal.safety.Owner;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The storage health of the watched pods of a {@link ClusterView}, and which of it has changed. */
-final class ObservedPods {
+/** The storage health of the watched pods of a {@code ClusterView}, and which of it has changed. */
+public final class ObservedPods {
   /** A pod with what was last computed for it. */
   private static final class Entry {
     Pod pod;
@@ -51,13 +51,13 @@ final class ObservedPods {
   private final Map<String, CsiNode> nodes = new HashMap<>();
   private final Map<String, OwnedPod> changedByUid = new LinkedHashMap<>();
 
-  ObservedPods(ObservedClaims claims, ClaimDoubts doubts) {
+  public ObservedPods(ObservedClaims claims, ClaimDoubts doubts) {
     this.claims = claims;
     this.doubts = doubts;
     formerPods = new FormerPods(claims);
   }
 
-  void put(Pod pod, Owner owner, boolean isListed, Instant now) {
+  public void put(Pod pod, Owner owner, boolean isListed, Instant now) {
     Entry entry = byNamespaceAndName.get(pod.namespace(), pod.name());
     if (entry == null || !entry.pod.uid().equals(pod.uid())) {
       remove(pod.namespace(), pod.name());
@@ -82,12 +82,12 @@ final class ObservedPods {
   }
 
   /** Records a pod that has succeeded, failed or was evicted. */
-  void putEnded(Pod pod, Owner owner) {
+  public void putEnded(Pod pod, Owner owner) {
     remove(pod.namespace(), pod.name());
     formerPods.add(new OwnedPod(pod, owner));
   }
 
-  void remove(String namespace, String name) {
+  public void remove(String namespace, String name) {
     Entry entry = byNamespaceAndName.remove(namespace, name);
     if (entry != null) {
       unindex(entry);
@@ -110,22 +110,22 @@ final class ObservedPods {
         .forEach(volume -> byClaim.remove(key(entry.pod.namespace(), volume.claimName()), entry));
   }
 
-  void claimChanged(String key, boolean isListed, Instant now) {
+  public void claimChanged(String key, boolean isListed, Instant now) {
     byClaim.get(key).forEach(entry -> join(entry, isListed, now));
   }
 
   /** Null if it was deleted. */
-  void putNode(String name, @Nullable CsiNode node, boolean isListed, Instant now) {
+  public void putNode(String name, @Nullable CsiNode node, boolean isListed, Instant now) {
     nodes.compute(name, (key, old) -> node);
     byNode.get(name).forEach(entry -> join(entry, isListed, now));
   }
 
   /** Lets the owners of the PVC's former pods know that its health has changed. */
-  void claimHealthChanged(String key) {
+  public void claimHealthChanged(String key) {
     formerPods.of(key).forEach(this::changed);
   }
 
-  void claimDeleted(String key) {
+  public void claimDeleted(String key) {
     claimHealthChanged(key);
     formerPods.forgetClaim(key);
   }
@@ -200,12 +200,12 @@ final class ObservedPods {
     return formerPods.of(key(claim)).stream().map(OwnedPod::pod).toList();
   }
 
-  void refresh(Instant now) {
+  public void refresh(Instant now) {
     doubts.refresh(byClaim.keySet(), now); // show() refreshes the PVCs that have a pod.
     byNamespaceAndName.values().forEach(entry -> show(entry, now));
   }
 
-  List<OwnedPod> takeChanged() {
+  public List<OwnedPod> takeChanged() {
     List<OwnedPod> changed = List.copyOf(changedByUid.values());
     changedByUid.clear();
     return changed;

@@ -1,4 +1,4 @@
-package io.github.csihealth.reconcile;
+package io.github.csihealth.reconcile.internal.view;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.toUnmodifiableMap;
@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The watched PVCs and PersistentVolumes of a {@link ClusterView}. */
-final class ObservedClaims {
+/** The watched PVCs and PersistentVolumes of a {@code ClusterView}. */
+public final class ObservedClaims {
   /** What a {@link Claim} omits. An unreadable creation time is {@link Instant#MAX}. */
   private record Metadata(
       Instant created, boolean isTerminating, Owner owner, Map<String, String> labels) {
@@ -50,32 +50,32 @@ final class ObservedClaims {
 
   private final ViewOptions options;
 
-  ObservedClaims(ViewOptions options) {
+  public ObservedClaims(ViewOptions options) {
     this.options = options;
   }
 
-  static String key(String namespace, String name) {
+  public static String key(String namespace, String name) {
     return namespace + "/" + name;
   }
 
-  static String key(Claim claim) {
+  public static String key(Claim claim) {
     return key(claim.namespace(), claim.name());
   }
 
-  void put(Claim claim, JsonNode json) {
+  public void put(Claim claim, JsonNode json) {
     claimsByKey.put(key(claim), claim);
     keysByNamespace.put(claim.namespace(), key(claim));
     metadataByKey.put(key(claim), Metadata.read(json));
   }
 
-  Optional<Claim> remove(String key) {
+  public Optional<Claim> remove(String key) {
     metadataByKey.remove(key);
     Optional<Claim> removed = Optional.ofNullable(claimsByKey.remove(key));
     removed.ifPresent(claim -> keysByNamespace.remove(claim.namespace(), key));
     return removed;
   }
 
-  void put(PersistentVolume volume, JsonNode json) {
+  public void put(PersistentVolume volume, JsonNode json) {
     removeVolume(volume.name());
     volumesByName.put(volume.name(), volume);
     FailureDomains.pinnedNode(json).ifPresent(node -> nodeByVolume.put(volume.name(), node));
@@ -84,26 +84,26 @@ final class ObservedClaims {
     }
   }
 
-  void removeVolume(String name) {
+  public void removeVolume(String name) {
     volumesByName.remove(name);
     nodeByVolume.remove(name);
     driverByHiddenVolume.remove(name);
   }
 
   /** The node that the volume of this PVC is pinned to. */
-  Optional<String> nodeOf(Claim claim) {
+  public Optional<String> nodeOf(Claim claim) {
     return Optional.ofNullable(nodeByVolume.get(claim.volumeName()));
   }
 
-  Optional<Claim> get(String key) {
+  public Optional<Claim> get(String key) {
     return Optional.ofNullable(claimsByKey.get(key));
   }
 
-  Collection<Claim> all() {
+  public Collection<Claim> all() {
     return claimsByKey.values();
   }
 
-  List<Claim> in(String namespace) {
+  public List<Claim> in(String namespace) {
     return keysByNamespace.get(namespace).stream().flatMap(key -> get(key).stream()).toList();
   }
 
@@ -111,30 +111,30 @@ final class ObservedClaims {
     return requireNonNull(metadataByKey.get(key(claim))).labels;
   }
 
-  boolean isTerminating(Claim claim) {
+  public boolean isTerminating(Claim claim) {
     return requireNonNull(metadataByKey.get(key(claim))).isTerminating;
   }
 
-  Owner owner(Claim claim) {
+  public Owner owner(Claim claim) {
     return requireNonNull(metadataByKey.get(key(claim))).owner;
   }
 
-  Instant created(Claim claim) {
+  public Instant created(Claim claim) {
     return requireNonNull(metadataByKey.get(key(claim))).created;
   }
 
   /** The PV that this PVC is bound to, if both say so. */
-  Optional<PersistentVolume> volumeOf(Claim claim) {
+  public Optional<PersistentVolume> volumeOf(Claim claim) {
     return Optional.ofNullable(volumesByName.get(claim.volumeName()))
         .filter(volume -> volume.isBoundTo(claim));
   }
 
-  String driverOf(Claim claim) {
+  public String driverOf(Claim claim) {
     return volumeOf(claim).map(PersistentVolume::driver).orElse("");
   }
 
   /** The other bound PVCs of the same driver that are not being deleted. */
-  List<Claim> peersOf(Claim claim) {
+  public List<Claim> peersOf(Claim claim) {
     String driver = driverOf(claim);
     return claimsByKey.values().stream()
         .filter(other -> !other.uid().equals(claim.uid()) && driverOf(other).equals(driver))
@@ -143,26 +143,26 @@ final class ObservedClaims {
   }
 
   /** Whether the driver of this PVC has volumes outside of the watched namespaces. */
-  boolean hasHiddenPeers(Claim claim) {
+  public boolean hasHiddenPeers(Claim claim) {
     return driverByHiddenVolume.containsValue(driverOf(claim));
   }
 
   /** Those of the pod's PVCs that exist. */
-  List<Claim> of(Pod pod) {
+  public List<Claim> of(Pod pod) {
     return pod.volumes().stream()
         .flatMap(volume -> get(key(pod.namespace(), volume.claimName())).stream())
         .toList();
   }
 
   /** The existing PVCs of the pod's volumes with these names. */
-  List<Claim> of(Pod pod, Set<String> volumes) {
+  public List<Claim> of(Pod pod, Set<String> volumes) {
     return pod.volumes().stream()
         .filter(volume -> volumes.contains(volume.name()))
         .flatMap(volume -> get(key(pod.namespace(), volume.claimName())).stream())
         .toList();
   }
 
-  PodStorageHealth storageOf(Pod pod, @Nullable CsiNode node) {
+  public PodStorageHealth storageOf(Pod pod, @Nullable CsiNode node) {
     List<Claim> claims = of(pod);
     List<PersistentVolume> volumes =
         claims.stream().flatMap(claim -> volumeOf(claim).stream()).toList();
@@ -170,7 +170,7 @@ final class ObservedClaims {
   }
 
   /** Whether the watch has delivered every change that this list of all PVCs shows. */
-  boolean areAsNewAs(List<JsonNode> listed) {
+  public boolean areAsNewAs(List<JsonNode> listed) {
     var unlisted = new HashMap<>(claimsByKey);
     String newest = "";
     for (JsonNode object : listed) {

@@ -1,4 +1,4 @@
-package io.github.csihealth.reconcile;
+package io.github.csihealth.reconcile.internal.view;
 
 import static java.util.stream.Collectors.toSet;
 
@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Finds the pods and PVCs of one workload, by their labels, and collects their health. */
-final class WorkloadSelection {
+public final class WorkloadSelection {
   private final ObservedClaims claims;
   private final ObservedPods pods;
   private final ObservedFailures failures;
@@ -27,7 +27,7 @@ final class WorkloadSelection {
   private final Instant now;
   private final Map<String, PodStorageHealth> found = new HashMap<>();
 
-  WorkloadSelection(
+  public WorkloadSelection(
       ObservedClaims claims,
       ObservedPods pods,
       ObservedFailures failures,
@@ -43,7 +43,7 @@ final class WorkloadSelection {
   }
 
   /** The matching pods, and what is reported on those of the workload's PVCs that they lack. */
-  WorkloadHealth byPodLabels() {
+  public WorkloadHealth byPodLabels() {
     var used = new HashSet<String>();
     for (Pod pod : pods.in(namespace)) {
       if (selector.matches(pod.labels())) {
@@ -73,7 +73,7 @@ final class WorkloadSelection {
   }
 
   /** The matching PVCs, each with what the pods that use it and their nodes report about it. */
-  WorkloadHealth byClaimLabels() {
+  public WorkloadHealth byClaimLabels() {
     List<Claim> selected =
         claims.in(namespace).stream()
             .filter(claim -> selector.matches(claims.labels(claim)))

@@ -1,13 +1,12 @@
-package io.github.csihealth.reconcile;
+package io.github.csihealth.reconcile.internal.view;
 
-import static io.github.csihealth.reconcile.ObservedClaims.key;
+import static io.github.csihealth.reconcile.internal.view.ObservedClaims.key;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.SetMultimap;
 import io.github.csihealth.model.Pod;
-import io.github.csihealth.reconcile.internal.safety.Owner;
 import java.util.List;
 
 /** Remembers the pods that have ended or were deleted, for as long as their PVCs exist. */
@@ -15,12 +14,6 @@ final class FormerPods {
 
   /** For each PVC and kind of owner, so that the pods of a CronJob displace no replica. */
   private static final int MAX_PODS = 8;
-
-  record OwnedPod(Pod pod, Owner owner) {
-    String key() {
-      return ObservedClaims.key(pod.namespace(), pod.name());
-    }
-  }
 
   private final ObservedClaims claims;
   private final ListMultimap<String, OwnedPod> byClaim = ArrayListMultimap.create();
@@ -33,20 +26,20 @@ final class FormerPods {
   /** Leaves out generic ephemeral volumes, which no other pod will use. */
   void add(OwnedPod former) {
     forgetPod(former.key());
-    for (Pod.Volume volume : former.pod.volumes()) {
-      String claim = key(former.pod.namespace(), volume.claimName());
+    for (Pod.Volume volume : former.pod().volumes()) {
+      String claim = key(former.pod().namespace(), volume.claimName());
       if (!volume.isEphemeral()
           && claims.get(claim).isPresent()
           && claimsByPod.put(former.key(), claim)) {
         byClaim.put(claim, former);
-        dropOldest(claim, former.owner.kind());
+        dropOldest(claim, former.owner().kind());
       }
     }
   }
 
   private void dropOldest(String claim, String ownerKind) {
     List<OwnedPod> alike =
-        byClaim.get(claim).stream().filter(each -> each.owner.kind().equals(ownerKind)).toList();
+        byClaim.get(claim).stream().filter(each -> each.owner().kind().equals(ownerKind)).toList();
     if (alike.size() > MAX_PODS) {
       byClaim.remove(claim, alike.get(0));
       claimsByPod.remove(alike.get(0).key(), claim);

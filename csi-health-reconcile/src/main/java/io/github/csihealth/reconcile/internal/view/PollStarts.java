@@ -1,5 +1,6 @@
-package io.github.csihealth.reconcile;
+package io.github.csihealth.reconcile.internal.view;
 
+import io.github.csihealth.reconcile.internal.claims.HeartbeatLease;
 import io.github.csihealth.reconcile.internal.claims.LastPoll;
 import java.time.Instant;
 import java.util.HashMap;
@@ -11,37 +12,36 @@ import java.util.Optional;
  * When the last poll behind each heartbeat began. Older monitors publish only when a poll that
  * found a working volume has ended. That poll began after the one before it had ended.
  */
-final class PollStarts {
+public final class PollStarts {
   private record Contacts(Instant previous, Instant last) {}
 
   private Map<String, Contacts> contactsByLease = Map.of();
 
   /** Takes a complete list. */
-  void observe(List<Heartbeat> heartbeats) {
+  public void observe(List<HeartbeatLease> leases) {
     var next = new HashMap<String, Contacts>();
-    for (Heartbeat heartbeat : heartbeats) {
-      Instant contact = heartbeat.lease.contact().last();
+    for (HeartbeatLease lease : leases) {
+      Instant contact = lease.contact().last();
       Contacts known =
-          contactsByLease.getOrDefault(key(heartbeat), new Contacts(Instant.EPOCH, contact));
+          contactsByLease.getOrDefault(key(lease), new Contacts(Instant.EPOCH, contact));
       if (contact.isAfter(known.last)) {
         known = new Contacts(known.last, contact);
       }
-      next.put(key(heartbeat), known);
+      next.put(key(lease), known);
     }
     contactsByLease = next;
   }
 
   /** No later than the start of the last poll; the epoch if that is not known. */
-  Instant of(Heartbeat heartbeat) {
-    return heartbeat
-        .lease
+  public Instant of(HeartbeatLease lease) {
+    return lease
         .lastPoll()
         .map(LastPoll::start)
-        .or(() -> Optional.ofNullable(contactsByLease.get(key(heartbeat))).map(Contacts::previous))
+        .or(() -> Optional.ofNullable(contactsByLease.get(key(lease))).map(Contacts::previous))
         .orElse(Instant.EPOCH);
   }
 
-  private static String key(Heartbeat heartbeat) {
-    return heartbeat.namespace() + "/" + heartbeat.lease.name();
+  private static String key(HeartbeatLease lease) {
+    return lease.namespace() + "/" + lease.name();
   }
 }

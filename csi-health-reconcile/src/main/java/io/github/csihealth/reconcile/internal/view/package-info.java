@@ -1,0 +1,6 @@
+/**
+ * What an operator's watches have shown: PVCs, pods, heartbeats, and the health of workloads. Not
+ * API; may change in any release.
+ */
+@org.jspecify.annotations.NullMarked
+package io.github.csihealth.reconcile.internal.view;
