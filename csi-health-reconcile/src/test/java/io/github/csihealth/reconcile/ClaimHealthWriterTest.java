@@ -1,9 +1,9 @@
 package io.github.csihealth.reconcile;
 
-import static io.github.csihealth.reconcile.fixtures.Cluster.answer;
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
+import static io.github.csihealth.reconcile.fixtures.Plans.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,8 +12,10 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.Plan.Reason;
-import io.github.csihealth.reconcile.fixtures.Cluster;
+import io.github.csihealth.reconcile.fixtures.Plans;
 import io.github.csihealth.reconcile.fixtures.Reachable;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi.SinglePvc;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,15 +31,15 @@ class ClaimHealthWriterTest {
 
   private static final Instant T0 = Instant.parse("2026-01-01T00:00:00Z");
 
-  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(Cluster.DRIVER);
-  private final Cluster cluster = new Cluster("u1");
+  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(SimulatedApi.DRIVER);
+  private final SinglePvc pvc = new SinglePvc("u1");
 
   private Plan plan(VolumeHealthReport report, long seconds) {
-    return cluster.plan(writer, report, T0.plusSeconds(seconds));
+    return pvc.plan(writer, report, T0.plusSeconds(seconds));
   }
 
   private static Plan wait(long seconds, Reason reason) {
-    return Cluster.lookAgain(Duration.ofSeconds(seconds), reason);
+    return Plans.lookAgain(Duration.ofSeconds(seconds), reason);
   }
 
   private static Optional<Duration> seconds(long seconds) {
@@ -63,17 +65,17 @@ class ClaimHealthWriterTest {
 
   @Test
   void recoveryRemovesTheField() {
-    cluster.send(plan(degraded("Slow"), 0));
+    pvc.send(plan(degraded("Slow"), 0));
     assertThat(plan(HEALTHY, 1).write().orElseThrow().body())
         .isEqualTo("{\"metadata\":{\"uid\":\"u1\"},\"status\":{\"healthStatus\":null}}");
   }
 
   @Test
   void whatIsStoredIsNotWrittenAgain() {
-    assertThat(cluster.send(plan(degraded("Slow"), 0))).isEqualTo(Plan.done(Reason.STORED));
+    assertThat(pvc.send(plan(degraded("Slow"), 0))).isEqualTo(Plan.done(Reason.STORED));
     assertThat(plan(degraded("Slow"), 1)).isEqualTo(Plan.done(Reason.UP_TO_DATE));
     assertThat(plan(UNKNOWN, 1)).isEqualTo(Plan.done(Reason.UNKNOWN_STATUS));
-    assertThat(cluster.send(plan(HEALTHY, 2))).isEqualTo(Plan.done(Reason.STORED));
+    assertThat(pvc.send(plan(HEALTHY, 2))).isEqualTo(Plan.done(Reason.STORED));
     assertThat(plan(HEALTHY, 3)).isEqualTo(Plan.done(Reason.UP_TO_DATE));
   }
 
@@ -86,17 +88,17 @@ class ClaimHealthWriterTest {
 
   private HealthChange change(VolumeHealthReport report, long seconds) {
     Plan plan = plan(report, seconds);
-    assertThat(cluster.send(plan).reason()).isEqualTo(Reason.STORED);
+    assertThat(pvc.send(plan).reason()).isEqualTo(Reason.STORED);
     return plan.write().orElseThrow().change();
   }
 
   @Test
   void onlyABoundClaimOfTheDriverGetsItsReport() {
-    Map<String, VolumeHealthReport> reports = Map.of("vol-1", degraded("Slow"));
-    String claim = cluster.claim();
-    String volume = cluster.volume();
+    Map<String, VolumeHealthReport> reports = Map.of(SinglePvc.NAME, degraded("Slow"));
+    String claim = pvc.claim();
+    String volume = pvc.volume();
     assertThat(writer.plan(claim, volume, reports, T0).reason()).isEqualTo(Reason.WRITE);
-    assertThat(writer.plan(claim, volume, Map.of("vol-l", HEALTHY), T0))
+    assertThat(writer.plan(claim, volume, Map.of("typo", HEALTHY), T0))
         .isEqualTo(Plan.done(Reason.NO_REPORT));
     assertThat(writer.plan(claim.replace("u1", "u2"), volume, reports, T0))
         .isEqualTo(Plan.done(Reason.NOT_BOUND));
@@ -107,43 +109,43 @@ class ClaimHealthWriterTest {
 
   @Test
   void whoHasReadTheObjectsCanPassThem() {
-    Claim claim = Claim.parse(cluster.claim());
-    PersistentVolume volume = PersistentVolume.parse(cluster.volume());
-    Plan plan = writer.plan(claim, volume, Map.of("vol-1", degraded("Slow")), T0);
-    assertThat(cluster.send(plan).reason()).isEqualTo(Reason.STORED);
+    Claim claim = Claim.parse(pvc.claim());
+    PersistentVolume volume = PersistentVolume.parse(pvc.volume());
+    Plan plan = writer.plan(claim, volume, Map.of(SinglePvc.NAME, degraded("Slow")), T0);
+    assertThat(pvc.send(plan).reason()).isEqualTo(Reason.STORED);
   }
 
   @Test
   void textThatIsNoJsonIsRefused() {
-    assertThatThrownBy(() -> writer.plan("oops", cluster.volume(), Map.of(), T0))
+    assertThatThrownBy(() -> writer.plan("oops", pvc.volume(), Map.of(), T0))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
   void changesOfMessagesAreWrittenOnceInFiveMinutes() {
-    cluster.send(plan(degraded("Slow:1"), 0));
-    cluster.send(plan(degraded("Slow:2"), 10));
+    pvc.send(plan(degraded("Slow:1"), 0));
+    pvc.send(plan(degraded("Slow:2"), 10));
     assertThat(plan(degraded("Slow:3"), 20)).isEqualTo(wait(290, Reason.PACED));
     assertThat(plan(degraded("Slow:4"), 309)).isEqualTo(wait(1, Reason.PACED));
-    cluster.send(plan(degraded("Slow:5", "Down"), 309));
+    pvc.send(plan(degraded("Slow:5", "Down"), 309));
     assertThat(plan(degraded("Slow:6", "Down"), 310).write()).isPresent();
   }
 
   @Test
   void healthThatGoesBackAndForthIsWrittenEachTime() {
     for (int second = 0; second < 60; second += 2) {
-      cluster.send(plan(degraded("Slow"), second));
-      assertThat(cluster.health.lastTransitionTime()).isEqualTo(T0.plusSeconds(second));
-      cluster.send(plan(HEALTHY, second + 1));
-      assertThat(cluster.health).isEqualTo(VolumeHealthStatus.ABSENT);
+      pvc.send(plan(degraded("Slow"), second));
+      assertThat(pvc.health().lastTransitionTime()).isEqualTo(T0.plusSeconds(second));
+      pvc.send(plan(HEALTHY, second + 1));
+      assertThat(pvc.health()).isEqualTo(VolumeHealthStatus.ABSENT);
     }
-    assertThat(cluster.writes).isEqualTo(60);
+    assertThat(pvc.writes).isEqualTo(60);
   }
 
   @Test
   void aClockThatIsSetBackHoldsUpNothing() {
-    cluster.send(plan(degraded("Slow:1"), 0));
-    cluster.send(plan(degraded("Slow:2"), 10));
+    pvc.send(plan(degraded("Slow:1"), 0));
+    pvc.send(plan(degraded("Slow:2"), 10));
     assertThat(plan(degraded("Slow:3"), 20).write()).isEmpty();
     assertThat(plan(degraded("Slow:3"), 20 - 3600).write()).isPresent();
   }
@@ -202,7 +204,7 @@ class ClaimHealthWriterTest {
 
   @Test
   void aRefusedRecoveryIsWrittenAgainAfterAnHour() {
-    cluster.send(plan(degraded("Slow"), 0));
+    pvc.send(plan(degraded("Slow"), 0));
     answer(plan(HEALTHY, 10), 422, "{}");
     assertThat(plan(HEALTHY, 3609).write()).isEmpty();
     assertThat(plan(HEALTHY, 3610).write()).isPresent();
@@ -227,7 +229,7 @@ class ClaimHealthWriterTest {
       assertThat(plan(degraded("Slow"), now + delay - 1)).isEqualTo(wait(1, reason));
       now += delay;
     }
-    cluster.send(plan(degraded("Slow"), now));
+    pvc.send(plan(degraded("Slow"), now));
     assertThat(answer(plan(HEALTHY, now), status, "").lookAgain()).isEqualTo(seconds(1));
   }
 
@@ -259,7 +261,7 @@ class ClaimHealthWriterTest {
 
   @Test
   void aFailureIsOneEvenIfItsAnswerIsTheClaim() {
-    assertThat(answer(plan(degraded("Slow"), 0), 500, cluster.claim()).lookAgain())
+    assertThat(answer(plan(degraded("Slow"), 0), 500, pvc.claim()).lookAgain())
         .isEqualTo(seconds(1));
   }
 
@@ -273,51 +275,51 @@ class ClaimHealthWriterTest {
 
   @Test
   void theLastAnswerCountsUntilTheCallerKnowsIt() {
-    String old = cluster.claim();
+    String old = pvc.claim();
     plan(HEALTHY, 0);
-    cluster.send(plan(degraded("Slow"), 50));
-    var reports = Map.of("vol-1", degraded("Slow"));
-    assertThat(writer.plan(old, cluster.volume(), reports, T0.plusSeconds(60)))
+    pvc.send(plan(degraded("Slow"), 50));
+    var reports = Map.of(SinglePvc.NAME, degraded("Slow"));
+    assertThat(writer.plan(old, pvc.volume(), reports, T0.plusSeconds(60)))
         .isEqualTo(wait(50, Reason.UP_TO_DATE));
     // Somebody else removes the health: at version 100, which is less than 99 as text, and at 102.
     for (int i = 0; i < 2; i++) {
-      cluster.version++;
-      cluster.health = VolumeHealthStatus.ABSENT;
-      assertThat(cluster.send(plan(degraded("Slow"), 60)).reason()).isEqualTo(Reason.STORED);
+      pvc.incrementVersion();
+      pvc.removeHealth();
+      assertThat(pvc.send(plan(degraded("Slow"), 60)).reason()).isEqualTo(Reason.STORED);
     }
   }
 
   @Test
   void aClusterRestoredFromABackupIsBelievedAfterAMinute() {
-    cluster.send(plan(degraded("Slow:1"), 0));
-    cluster.send(plan(degraded("Slow:2"), 0));
-    cluster.health = VolumeHealthStatus.ABSENT;
-    cluster.version = 5;
+    pvc.send(plan(degraded("Slow:1"), 0));
+    pvc.send(plan(degraded("Slow:2"), 0));
+    pvc.removeHealth();
+    pvc.setVersion(5);
     assertThat(plan(degraded("Slow:2"), 59)).isEqualTo(wait(1, Reason.UP_TO_DATE));
     Plan question = plan(degraded("Slow:2"), 60);
-    assertThat(answer(question, 200, cluster.claim()))
-        .isEqualTo(Cluster.lookAgain(Duration.ZERO, Reason.BUSY));
-    assertThat(cluster.send(plan(degraded("Slow:2"), 60)).reason()).isEqualTo(Reason.STORED);
+    assertThat(answer(question, 200, pvc.claim()))
+        .isEqualTo(Plans.lookAgain(Duration.ZERO, Reason.BUSY));
+    assertThat(pvc.send(plan(degraded("Slow:2"), 60)).reason()).isEqualTo(Reason.STORED);
   }
 
   @Test
   void aClaimThatWasMadeAnewIsBelievedAtOnce() {
-    cluster.send(plan(degraded("Slow"), 0));
-    cluster.uid = "u2";
-    cluster.health = VolumeHealthStatus.ABSENT;
-    cluster.version = 5;
+    pvc.send(plan(degraded("Slow"), 0));
+    pvc.setUid("u2");
+    pvc.removeHealth();
+    pvc.setVersion(5);
     assertThat(plan(degraded("Slow"), 1).write().orElseThrow().body()).contains("\"uid\":\"u2\"");
   }
 
   @Test
   void aPvcThatHasRecoveredIsNoEvidenceAgainstTheFeatureGate() {
-    var other = new Cluster("u2");
-    cluster.gateIsOpen = false;
-    other.gateIsOpen = false;
-    cluster.send(plan(degraded("Slow"), 0));
+    var other = new SinglePvc("u2");
+    pvc.api.gateEnabled = false;
+    other.api.gateEnabled = false;
+    pvc.send(plan(degraded("Slow"), 0));
     other.send(other.plan(writer, degraded("Slow"), T0));
     assertThat(plan(HEALTHY, 1).write()).isEmpty();
-    assertThat(new Cluster("u3").plan(writer, degraded("Slow"), T0.plusSeconds(1)).write())
+    assertThat(new SinglePvc("u3").plan(writer, degraded("Slow"), T0.plusSeconds(1)).write())
         .isPresent();
   }
 
@@ -348,16 +350,16 @@ class ClaimHealthWriterTest {
   @Test
   void noAnnotationIsWrittenWhileAnotherPvcTriesTheStatus() {
     ClaimHealthWriter annotating = writer.withAnnotations();
-    assertThat(cluster.plan(annotating, degraded("Slow"), T0).write()).isPresent();
-    assertThat(new Cluster("u2").plan(annotating, degraded("Slow"), T0))
+    assertThat(pvc.plan(annotating, degraded("Slow"), T0).write()).isPresent();
+    assertThat(new SinglePvc("u2").plan(annotating, degraded("Slow"), T0))
         .isEqualTo(wait(1, Reason.BUSY));
   }
 
   @Test
   void aPvcWhoseWriteWasDroppedIsForgottenADayAfterItsLastPlan() {
-    cluster.gateIsOpen = false;
-    cluster.send(plan(degraded("Slow"), 0));
-    var other = new Cluster("u2");
+    pvc.api.gateEnabled = false;
+    pvc.send(plan(degraded("Slow"), 0));
+    var other = new SinglePvc("u2");
     other.plan(writer, HEALTHY, T0.plusSeconds(3600));
     assertThat(Reachable.strings(writer)).contains("u1");
     other.plan(writer, HEALTHY, T0.plus(Duration.ofDays(1)));
@@ -367,9 +369,9 @@ class ClaimHealthWriterTest {
   @Test
   void healthThatKeepsBeingRemovedWaitsForTheOtherWriter() {
     for (int i = 0; i < 3; i++) {
-      cluster.send(plan(degraded("Slow"), 0));
-      cluster.health = VolumeHealthStatus.ABSENT;
-      cluster.version++;
+      pvc.send(plan(degraded("Slow"), 0));
+      pvc.removeHealth();
+      pvc.incrementVersion();
     }
     assertThat(plan(degraded("Slow"), 0)).isEqualTo(wait(1, Reason.BUSY));
   }
@@ -383,9 +385,9 @@ class ClaimHealthWriterTest {
 
   @Test
   void aPvcWhoseWriteFailedIsForgottenOnceNobodyPlansIt() {
-    cluster.send(plan(degraded("Slow"), 0));
+    pvc.send(plan(degraded("Slow"), 0));
     answer(plan(HEALTHY, 1), 500, "{}");
-    new Cluster("u2").plan(writer, HEALTHY, T0.plusSeconds(3600));
+    new SinglePvc("u2").plan(writer, HEALTHY, T0.plusSeconds(3600));
     assertThat(Reachable.strings(writer)).doesNotContain("u1");
   }
 }

@@ -6,9 +6,9 @@ import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.Plan.Reason;
-import io.github.csihealth.reconcile.fixtures.Cluster;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi.SinglePvc;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -54,9 +54,9 @@ class ClaimHistoryTest {
         .ofMaxSize(30);
   }
 
-  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(Cluster.DRIVER);
-  private final Cluster cluster = new Cluster("u1");
-  private String oldCopy = cluster.claim();
+  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(SimulatedApi.DRIVER);
+  private final SinglePvc pvc = new SinglePvc("u1");
+  private String oldCopy = pvc.claim();
   private Instant now = T0;
 
   @Property
@@ -67,42 +67,42 @@ class ClaimHistoryTest {
       report = step.report;
       play(step);
     }
-    cluster.gateIsOpen = true;
-    Plan plan = cluster.plan(writer, report, now);
+    pvc.api.gateEnabled = true;
+    Plan plan = pvc.plan(writer, report, now);
     for (int i = 0; plan.write().isPresent() || plan.lookAgain().isPresent(); i++) {
       // A first write that was never sent holds up the others for 30 seconds, one at a time.
       assertThat(i).as("plans until the claim is right").isLessThan(35);
       if (plan.write().isPresent()) {
-        plan = cluster.send(plan);
+        plan = pvc.send(plan);
       } else {
         now = now.plus(plan.lookAgain().orElseThrow());
-        plan = cluster.plan(writer, report, now);
+        plan = pvc.plan(writer, report, now);
       }
     }
-    assertThat(cluster.health.conditions()).isEqualTo(report.conditions());
-    assertThat(cluster.plan(writer, UNKNOWN, now).reason()).isEqualTo(Reason.UNKNOWN_STATUS);
+    assertThat(pvc.health().conditions()).isEqualTo(report.conditions());
+    assertThat(pvc.plan(writer, UNKNOWN, now).reason()).isEqualTo(Reason.UNKNOWN_STATUS);
   }
 
   private void play(Step step) {
-    String copy = cluster.claim();
+    String copy = pvc.claim();
     switch (step.event) {
-      case GATE_CLOSES -> cluster.gateIsOpen = false;
-      case GATE_OPENS -> cluster.gateIsOpen = true;
+      case GATE_CLOSES -> pvc.api.gateEnabled = false;
+      case GATE_OPENS -> pvc.api.gateEnabled = true;
       case OLD_COPY -> copy = oldCopy;
       case RESTORED_FROM_A_BACKUP -> {
-        cluster.version = 5;
-        cluster.health = VolumeHealthStatus.ABSENT;
+        pvc.setVersion(5);
+        pvc.removeHealth();
       }
       case MADE_ANEW -> {
-        cluster.uid += "x";
-        cluster.health = VolumeHealthStatus.ABSENT;
-        copy = cluster.claim();
+        pvc.setUid(pvc.uid() + "x");
+        pvc.removeHealth();
+        copy = pvc.claim();
       }
       default -> {}
     }
-    oldCopy = cluster.claim();
-    var reports = Map.of("vol-1", step.report);
-    Plan plan = writer.plan(copy, cluster.volume(), reports, now);
+    oldCopy = pvc.claim();
+    var reports = Map.of(SinglePvc.NAME, step.report);
+    Plan plan = writer.plan(copy, pvc.volume(), reports, now);
     plan.write().ifPresent(write -> answer(write, step.event));
   }
 
@@ -113,17 +113,17 @@ class ClaimHistoryTest {
       case UNAVAILABLE -> write.completed(503, Map.of(), "");
       case NEVER_SENT -> {}
       case STORED_WITHOUT_AN_ANSWER -> {
-        cluster.patch(write);
+        pvc.patch(write);
         write.failed(new IOException("reset"));
       }
-      default -> write.completed(200, Map.of(), cluster.patch(write));
+      default -> write.completed(200, Map.of(), pvc.patch(write));
     }
   }
 
   @Test
   void memoryDoesNotGrow() {
     for (int i = 0; i < 100; i++) {
-      var claim = new Cluster("u" + i);
+      var claim = new SinglePvc("u" + i);
       now = now.plusSeconds(60);
       claim.send(claim.plan(writer, degraded("A:1"), now));
       claim.send(claim.plan(writer, degraded("A:2"), now)); // Remembered for five minutes.

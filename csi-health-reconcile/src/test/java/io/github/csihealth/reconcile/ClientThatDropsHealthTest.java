@@ -4,10 +4,14 @@ import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.Plan.Reason;
-import io.github.csihealth.reconcile.fixtures.Cluster;
+import io.github.csihealth.reconcile.fixtures.Plans;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi.SinglePvc;
+import io.github.csihealth.reconcile.internal.queue.Response;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -22,31 +26,38 @@ class ClientThatDropsHealthTest {
   private static final VolumeHealthStatus SLOW =
       new VolumeHealthStatus(degraded("Slow").conditions(), T0);
 
-  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(Cluster.DRIVER);
-  private final Cluster cluster = new Cluster("u1");
+  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(SimulatedApi.DRIVER);
+  private final SinglePvc pvc = new SinglePvc("u1");
 
   private Plan plan(String claim, VolumeHealthReport report, long seconds) {
-    var reports = Map.of("vol-1", report);
-    return writer.plan(claim, cluster.volume(), reports, T0.plusSeconds(seconds));
+    var reports = Map.of(SinglePvc.NAME, report);
+    return writer.plan(claim, pvc.volume(), reports, T0.plusSeconds(seconds));
   }
 
-  /** The claim as such a client returns it. */
+  /** The PVC as such a client returns it, without its health. */
+  private ObjectNode withoutHealth() {
+    var claim = (ObjectNode) Response.parse(pvc.claim());
+    claim.withObject("/status").remove("healthStatus");
+    return claim;
+  }
+
   private String claim() {
-    return cluster.claim().replaceAll("\"healthStatus\": .*}}", "\"capacity\": {}}}");
+    return withoutHealth().toString();
   }
 
-  /** The claim without its health, from a client that also returns who wrote which fields. */
+  /** The PVC without its health, from a client that also returns its managedFields. */
   private String claimWithOwners() {
-    return claim()
-        .replace(
-            "\"annotations\":",
-            "\"managedFields\": [{\"fieldsV1\": {\"f:status\": {\"f:healthStatus\": {}}}}],"
-                + " \"annotations\":");
+    ObjectNode claim = withoutHealth();
+    claim
+        .withArray("/metadata/managedFields")
+        .addObject()
+        .withObject("/fieldsV1/f:status/f:healthStatus");
+    return claim.toString();
   }
 
   @Test
   void ourOwnWriteShowsItAndItsAnswerCounts() {
-    cluster.send(plan(claim(), degraded("Slow"), 0));
+    pvc.send(plan(claim(), degraded("Slow"), 0));
     Plan next = plan(claim(), degraded("Slow"), 1);
     assertThat(next.reason()).isEqualTo(Reason.CLIENT_DROPS_HEALTH);
     assertThat(next.problem().orElseThrow())
@@ -54,56 +65,56 @@ class ClientThatDropsHealthTest {
     assertThat(plan(claim(), degraded("Slow"), 2)) // The log has it already.
         .isEqualTo(Plan.done(Reason.CLIENT_DROPS_HEALTH));
 
-    cluster.send(plan(claim(), HEALTHY, 3));
-    assertThat(cluster.health).isEqualTo(VolumeHealthStatus.ABSENT);
+    pvc.send(plan(claim(), HEALTHY, 3));
+    assertThat(pvc.health()).isEqualTo(VolumeHealthStatus.ABSENT);
     assertThat(plan(claim(), HEALTHY, 4)).isEqualTo(Plan.done(Reason.UP_TO_DATE));
   }
 
   @Test
   void whatSomebodyWroteBeforeIsAskedForAndCleared() {
-    cluster.health = SLOW;
+    pvc.setHealth(SLOW);
     Plan question = plan(claimWithOwners(), HEALTHY, 60);
     ClaimWrite patch = question.write().orElseThrow();
     assertThat(patch.path()).endsWith("/data/status");
     assertThat(patch.body()).isEqualTo("{\"metadata\":{\"uid\":\"u1\"}}");
     assertThat(patch.change()).isEqualTo(HealthChange.NONE);
-    Plan next = Cluster.answer(question, 200, cluster.claim());
+    Plan next = Plans.answer(question, 200, pvc.claim());
     assertThat(next.lookAgain()).hasValue(Duration.ZERO);
     assertThat(next.reason()).isEqualTo(Reason.CLIENT_DROPS_HEALTH);
     assertThat(next.problem()).isPresent();
 
     Plan recovery = plan(claimWithOwners(), HEALTHY, 60);
     assertThat(recovery.write().orElseThrow().change()).isEqualTo(HealthChange.RECOVERED);
-    cluster.send(recovery);
-    assertThat(cluster.health).isEqualTo(VolumeHealthStatus.ABSENT);
+    pvc.send(recovery);
+    assertThat(pvc.health()).isEqualTo(VolumeHealthStatus.ABSENT);
   }
 
   @Test
   void aVersionOfAClaimIsAskedForOnce() {
-    cluster.health = SLOW;
-    Cluster.answer(plan(claimWithOwners(), degraded("Slow"), 0), 200, cluster.claim());
+    pvc.setHealth(SLOW);
+    Plans.answer(plan(claimWithOwners(), degraded("Slow"), 0), 200, pvc.claim());
     for (int minute = 0; minute < 600; minute += 30) {
       assertThat(plan(claimWithOwners(), degraded("Slow"), minute * 60L).reason())
           .isEqualTo(Reason.CLIENT_DROPS_HEALTH);
     }
-    cluster.version++;
+    pvc.incrementVersion();
     assertThat(plan(claimWithOwners(), degraded("Slow"), 36000).write()).isPresent();
   }
 
   @Test
   void aQuestionThatFailsIsAskedLater() {
-    cluster.health = SLOW;
-    Cluster.answer(plan(claimWithOwners(), HEALTHY, 0), 503, "");
+    pvc.setHealth(SLOW);
+    Plans.answer(plan(claimWithOwners(), HEALTHY, 0), 503, "");
     assertThat(plan(claimWithOwners(), HEALTHY, 0))
-        .isEqualTo(Cluster.lookAgain(Duration.ofSeconds(1), Reason.UNAVAILABLE));
+        .isEqualTo(Plans.lookAgain(Duration.ofSeconds(1), Reason.UNAVAILABLE));
     assertThat(plan(claimWithOwners(), HEALTHY, 1).write()).isPresent();
   }
 
   /** A closed feature gate leaves the name of the field among those that somebody wrote. */
   @Test
   void healthThatTheApiServerDroppedIsNoFaultOfTheClient() {
-    assertThat(Cluster.answer(plan(claimWithOwners(), HEALTHY, 0), 200, claimWithOwners()))
-        .isEqualTo(Cluster.lookAgain(Duration.ZERO, Reason.BUSY));
+    assertThat(Plans.answer(plan(claimWithOwners(), HEALTHY, 0), 200, claimWithOwners()))
+        .isEqualTo(Plans.lookAgain(Duration.ZERO, Reason.BUSY));
     assertThat(plan(claimWithOwners(), HEALTHY, 0)).isEqualTo(Plan.done(Reason.UP_TO_DATE));
   }
 
@@ -111,11 +122,11 @@ class ClientThatDropsHealthTest {
   @Test
   void aRecoveryIsWrittenForACallerWhoGetsNoNews() {
     String old = claim();
-    cluster.send(plan(old, degraded("Slow"), 0));
+    pvc.send(plan(old, degraded("Slow"), 0));
     Plan question = plan(old, HEALTHY, 7200);
-    assertThat(Cluster.answer(question, 200, cluster.claim()).reason())
+    assertThat(Plans.answer(question, 200, pvc.claim()).reason())
         .isEqualTo(Reason.CLIENT_DROPS_HEALTH);
-    cluster.send(plan(old, HEALTHY, 7200));
-    assertThat(cluster.health).isEqualTo(VolumeHealthStatus.ABSENT);
+    pvc.send(plan(old, HEALTHY, 7200));
+    assertThat(pvc.health()).isEqualTo(VolumeHealthStatus.ABSENT);
   }
 }

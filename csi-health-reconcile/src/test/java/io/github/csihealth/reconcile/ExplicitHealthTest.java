@@ -17,7 +17,9 @@ import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.reconcile.fixtures.Cluster;
+import io.github.csihealth.reconcile.fixtures.Plans;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi.SinglePvc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,10 +37,10 @@ class ExplicitHealthTest {
   private static final String UNSUPPORTED =
       "{\"details\": {\"causes\": [{\"reason\": \"FieldValueNotSupported\"}]}}";
 
-  private final Cluster pvc = new Cluster("u1");
-  private final Cluster other = new Cluster("u2");
+  private final SinglePvc pvc = new SinglePvc("u1");
+  private final SinglePvc other = new SinglePvc("u2");
   private ClaimHealthWriter writer =
-      ClaimHealthWriter.forDriver(Cluster.DRIVER).withExplicitHealth();
+      ClaimHealthWriter.forDriver(SimulatedApi.DRIVER).withExplicitHealth();
 
   /** Returns for each write whether it had low priority. */
   private List<Boolean> settle(VolumeHealthReport report, int minute) {
@@ -58,9 +60,9 @@ class ExplicitHealthTest {
     writer = annotates ? writer.withAnnotations() : writer;
     assertThat(settle(HEALTHY, 0)).containsExactly(true);
     assertThat(settle(HEALTHY, 1)).isEmpty();
-    assertThat(pvc.health).isEqualTo(VolumeHealthStatus.reportedHealthy(at(0)));
+    assertThat(pvc.health()).isEqualTo(VolumeHealthStatus.reportedHealthy(at(0)));
     assertThat(settle(FUTURE, 2)).containsExactly(false, true);
-    assertThat(pvc.health.conditions()).hasToString("[Unknown/New]");
+    assertThat(pvc.health().conditions()).hasToString("[Unknown/New]");
     assertThat(settle(SLOW, 3)).containsExactly(false);
     assertThat(settle(FUTURE, 4)).isEmpty();
     assertThat(settle(HEALTHY, 5)).containsExactly(false, true);
@@ -69,27 +71,25 @@ class ExplicitHealthTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void healthyNeverOutlivesAnUnknownReport(boolean annotates) {
-    writer = ClaimHealthWriter.forDriver(Cluster.DRIVER);
+    writer = ClaimHealthWriter.forDriver(SimulatedApi.DRIVER);
     writer = annotates ? writer.withAnnotations() : writer;
-    pvc.health = VolumeHealthStatus.reportedHealthy(at(0));
+    pvc.setHealth(VolumeHealthStatus.reportedHealthy(at(0)));
     assertThat(settle(HEALTHY, 1)).isEmpty();
     assertThat(settle(FUTURE, 2)).containsExactly(false);
-    assertThat(pvc.health).isEqualTo(VolumeHealthStatus.ABSENT);
+    assertThat(pvc.health()).isEqualTo(VolumeHealthStatus.ABSENT);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aServerThatDoesNotStoreThemIsLoggedOnceAndRetriedHourly(boolean drops) {
     for (int hour = 0; hour < 2; hour++) {
-      Cluster inTurn = hour == 0 ? pvc : other;
+      SinglePvc inTurn = hour == 0 ? pvc : other;
       Plan trial = inTurn.plan(writer, HEALTHY, at(60 * hour));
       Plan result =
-          drops
-              ? Cluster.answer(trial, 200, inTurn.claim())
-              : Cluster.answer(trial, 422, UNSUPPORTED);
+          drops ? Plans.answer(trial, 200, inTurn.claim()) : Plans.answer(trial, 422, UNSUPPORTED);
       assertThat(result.problem().isPresent()).isEqualTo(hour == 0);
       if (drops && hour == 0) { // One dropped write may be the work of a webhook.
-        Cluster.answer(other.plan(writer, HEALTHY, at(0)), 200, other.claim());
+        Plans.answer(other.plan(writer, HEALTHY, at(0)), 200, other.claim());
       }
       assertThat(other.plan(writer, HEALTHY, at(60 * hour + 59)).write()).isEmpty();
       assertThat(writer.awaitsHealthyReport(Claim.parse(other.claim()), at(60 * hour + 59)))
@@ -103,7 +103,7 @@ class ExplicitHealthTest {
   @ParameterizedTest
   @ValueSource(ints = {403, 422, 429, 500})
   void aFailureDelaysNoOtherWrite(int code) {
-    Cluster.answer(pvc.plan(writer, HEALTHY, at(0)), code, "{}");
+    Plans.answer(pvc.plan(writer, HEALTHY, at(0)), code, "{}");
     assertThat(settle(HEALTHY, 0)).isEmpty();
     assertThat(other.plan(writer, HEALTHY, at(0)).write()).isPresent();
     assertThat(settle(SLOW, 0)).containsExactly(false);
@@ -120,9 +120,9 @@ class ExplicitHealthTest {
     settle(VolumeHealthReport.of(DOWN), 0);
     assertThat(settle(VolumeHealthReport.combine(List.of(HEALTHY, FUTURE)), 1)).isEmpty();
     settle(VolumeHealthReport.combine(List.of(SLOW, FUTURE)).plus(HEALTHY), 2);
-    assertThat(pvc.health.conditions()).hasToString("[Inaccessible/Down, Degraded/Slow]");
+    assertThat(pvc.health().conditions()).hasToString("[Inaccessible/Down, Degraded/Slow]");
     settle(VolumeHealthReport.combine(List.of(SLOW, HEALTHY)), 3);
-    assertThat(pvc.health.conditions()).isEqualTo(SLOW.conditions());
+    assertThat(pvc.health().conditions()).isEqualTo(SLOW.conditions());
   }
 
   @Test
@@ -144,7 +144,7 @@ class ExplicitHealthTest {
   @Test
   void failuresThatWaitForTheFirstWriteStillGoFirst() {
     Plan first = other.plan(writer, SLOW, at(0));
-    assertThat(new Cluster("u3").plan(writer, SLOW, at(0)).reason()).isEqualTo(Plan.Reason.BUSY);
+    assertThat(new SinglePvc("u3").plan(writer, SLOW, at(0)).reason()).isEqualTo(Plan.Reason.BUSY);
     other.send(first);
     assertThat(settle(HEALTHY, 0)).isEmpty();
     assertThat(settle(HEALTHY, 1)).containsExactly(true);
@@ -166,7 +166,8 @@ class ExplicitHealthTest {
   void onlyAPvcWithoutHealthAwaitsAHealthyReport() {
     Claim unmarked = Claim.parse(pvc.claim());
     assertThat(writer.awaitsHealthyReport(unmarked, at(0))).isTrue();
-    assertThat(ClaimHealthWriter.forDriver(Cluster.DRIVER).awaitsHealthyReport(unmarked, at(0)))
+    assertThat(
+            ClaimHealthWriter.forDriver(SimulatedApi.DRIVER).awaitsHealthyReport(unmarked, at(0)))
         .isFalse();
     settle(HEALTHY, 0);
     assertThat(writer.awaitsHealthyReport(Claim.parse(pvc.claim()), at(0))).isFalse();
@@ -174,16 +175,16 @@ class ExplicitHealthTest {
 
   @Test
   void anHourAfterARejectionPvcsAwaitAHealthyReportAgain() {
-    Cluster.answer(pvc.plan(writer, HEALTHY, at(0)), 422, UNSUPPORTED);
+    Plans.answer(pvc.plan(writer, HEALTHY, at(0)), 422, UNSUPPORTED);
     assertThat(writer.awaitsHealthyReport(Claim.parse(other.claim()), at(60))).isTrue();
   }
 
   @Test
   void aRejectionStopsAllPvcsEvenIfHealthyWasStoredBefore() {
     settle(HEALTHY, 0);
-    Plan rejected = Cluster.answer(other.plan(writer, FUTURE, at(0)), 422, UNSUPPORTED);
+    Plan rejected = Plans.answer(other.plan(writer, FUTURE, at(0)), 422, UNSUPPORTED);
     assertThat(rejected.reason()).isEqualTo(Plan.Reason.UNKNOWN_STATUS);
-    assertThat(new Cluster("u3").plan(writer, HEALTHY, at(1)).write()).isEmpty();
+    assertThat(new SinglePvc("u3").plan(writer, HEALTHY, at(1)).write()).isEmpty();
   }
 
   @Test
@@ -197,9 +198,9 @@ class ExplicitHealthTest {
   void flappingBetweenHealthyAndUnknownIsWrittenWithoutDelay() {
     for (int i = 0; i < 5; i++) {
       settle(HEALTHY, 0);
-      assertThat(pvc.health.state()).isEqualTo(REPORTED_HEALTHY);
+      assertThat(pvc.health().state()).isEqualTo(REPORTED_HEALTHY);
       settle(FUTURE, 0);
-      assertThat(pvc.health.state()).isEqualTo(HealthState.UNKNOWN);
+      assertThat(pvc.health().state()).isEqualTo(HealthState.UNKNOWN);
     }
   }
 
@@ -212,14 +213,14 @@ class ExplicitHealthTest {
 
   @Test
   void aForbiddenHealthyIsNoProblemOfAllPvcs() {
-    Plan next = Cluster.answer(pvc.plan(writer, HEALTHY, at(0)), 403, "{}");
+    Plan next = Plans.answer(pvc.plan(writer, HEALTHY, at(0)), 403, "{}");
     assertThat(next.reason()).isEqualTo(Plan.Reason.UP_TO_DATE);
     assertThat(next.lookAgain()).hasValue(Duration.ofHours(1));
   }
 
   @Test
   void aServerErrorIsNoReasonToGiveUpOnHealthy() {
-    Plan next = Cluster.answer(pvc.plan(writer, HEALTHY, at(0)), 500, "{}");
+    Plan next = Plans.answer(pvc.plan(writer, HEALTHY, at(0)), 500, "{}");
     assertThat(next.reason()).isEqualTo(Plan.Reason.UNAVAILABLE);
     assertThat(settle(HEALTHY, 1)).containsExactly(true);
   }
@@ -227,14 +228,14 @@ class ExplicitHealthTest {
   @Test
   void healthyDoesNotOvertakeARejectedRecovery() {
     settle(SLOW, 0);
-    Cluster.answer(pvc.plan(writer, HEALTHY, at(1)), 422, "{}");
+    Plans.answer(pvc.plan(writer, HEALTHY, at(1)), 422, "{}");
     assertThat(settle(HEALTHY, 2)).isEmpty();
   }
 
   @Test
   void aPvcThatOnlyWaitsToBeMarkedHealthyIsUpToDate() {
-    Cluster.answer(pvc.plan(writer, HEALTHY, at(0)), 500, "{}");
+    Plans.answer(pvc.plan(writer, HEALTHY, at(0)), 500, "{}");
     assertThat(pvc.plan(writer, HEALTHY, at(0)))
-        .isEqualTo(Cluster.lookAgain(Duration.ofSeconds(1), Plan.Reason.UP_TO_DATE));
+        .isEqualTo(Plans.lookAgain(Duration.ofSeconds(1), Plan.Reason.UP_TO_DATE));
   }
 }

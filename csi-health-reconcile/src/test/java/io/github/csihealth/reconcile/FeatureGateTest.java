@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.Plan.Reason;
-import io.github.csihealth.reconcile.fixtures.Cluster;
+import io.github.csihealth.reconcile.fixtures.Plans;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi.SinglePvc;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -23,50 +25,49 @@ class FeatureGateTest {
 
   private static final Instant T0 = Instant.parse("2026-01-01T00:00:00Z");
 
-  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(Cluster.DRIVER);
-  private final Cluster one = new Cluster("u1");
-  private final Cluster other = new Cluster("u2");
+  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(SimulatedApi.DRIVER);
+  private final SinglePvc one = new SinglePvc("u1");
+  private final SinglePvc other = new SinglePvc("u2");
 
-  private Plan plan(Cluster cluster, long seconds) {
-    return cluster.plan(writer, degraded("Slow:" + seconds), T0.plusSeconds(seconds));
+  private Plan plan(SinglePvc pvc, long seconds) {
+    return pvc.plan(writer, degraded("Slow:" + seconds), T0.plusSeconds(seconds));
   }
 
-  private void drop(Cluster cluster, long seconds) {
-    cluster.gateIsOpen = false;
-    assertThat(cluster.send(plan(cluster, seconds)).reason()).isEqualTo(Reason.GATE_CLOSED);
+  private void drop(SinglePvc pvc, long seconds) {
+    pvc.api.gateEnabled = false;
+    assertThat(pvc.send(plan(pvc, seconds)).reason()).isEqualTo(Reason.GATE_CLOSED);
   }
 
   @Test
   @Tag("exhaustive")
   void whileItIsClosedOneWriteInFiveMinutesStandsForAllClaims() throws Exception {
-    List<Cluster> clusters = IntStream.range(0, 100).mapToObj(i -> new Cluster("u" + i)).toList();
-    clusters.forEach(cluster -> cluster.gateIsOpen = false);
+    List<SinglePvc> pvcs = IntStream.range(0, 100).mapToObj(i -> new SinglePvc("u" + i)).toList();
+    pvcs.forEach(pvc -> pvc.api.gateEnabled = false);
     ExecutorService threads = Executors.newFixedThreadPool(16);
     try {
       for (int second = 0; second < 900; second += 20) {
-        reconcile(clusters, second, threads);
-        reconcile(clusters, second, threads); // A PVC may have waited for another's turn.
-        assertThat(clusters.stream().mapToInt(cluster -> cluster.writes).sum())
-            .isEqualTo(2 + second / 300);
+        reconcile(pvcs, second, threads);
+        reconcile(pvcs, second, threads); // A PVC may have waited for another's turn.
+        assertThat(pvcs.stream().mapToInt(pvc -> pvc.writes).sum()).isEqualTo(2 + second / 300);
       }
-      clusters.forEach(cluster -> cluster.gateIsOpen = true);
-      reconcile(clusters, 900, threads);
-      reconcile(clusters, 901, threads);
-      assertThat(clusters).noneMatch(cluster -> cluster.health.equals(VolumeHealthStatus.ABSENT));
+      pvcs.forEach(pvc -> pvc.api.gateEnabled = true);
+      reconcile(pvcs, 900, threads);
+      reconcile(pvcs, 901, threads);
+      assertThat(pvcs).noneMatch(pvc -> pvc.health().equals(VolumeHealthStatus.ABSENT));
     } finally {
       threads.shutdownNow();
     }
   }
 
-  private void reconcile(List<Cluster> clusters, long seconds, ExecutorService threads)
+  private void reconcile(List<SinglePvc> pvcs, long seconds, ExecutorService threads)
       throws Exception {
     List<Callable<Plan>> work =
-        clusters.stream()
+        pvcs.stream()
             .<Callable<Plan>>map(
-                cluster ->
+                pvc ->
                     () -> {
-                      Plan plan = plan(cluster, seconds);
-                      return plan.write().isPresent() ? cluster.send(plan) : plan;
+                      Plan plan = plan(pvc, seconds);
+                      return plan.write().isPresent() ? pvc.send(plan) : plan;
                     })
             .toList();
     for (Future<Plan> done : threads.invokeAll(work)) {
@@ -77,35 +78,35 @@ class FeatureGateTest {
   @Test
   void theFirstWriteGoesAloneAndTheOthersWaitForItsAnswer() {
     Plan first = plan(one, 0);
-    assertThat(plan(other, 0)).isEqualTo(Cluster.lookAgain(Duration.ofSeconds(1), Reason.BUSY));
+    assertThat(plan(other, 0)).isEqualTo(Plans.lookAgain(Duration.ofSeconds(1), Reason.BUSY));
     one.send(first);
     assertThat(plan(other, 1).write()).isPresent();
-    assertThat(plan(new Cluster("u3"), 1).write()).isPresent();
+    assertThat(plan(new SinglePvc("u3"), 1).write()).isPresent();
   }
 
   @Test
   void aClosedGateIsTold() {
-    one.gateIsOpen = false;
+    one.api.gateEnabled = false;
     Plan next = one.send(plan(one, 0));
     assertThat(next.lookAgain()).hasValue(Duration.ofMinutes(5));
     assertThat(next.problem().orElseThrow()).contains("feature gate CSIVolumeHealth");
     assertThat(next.reason().concernsAllClaims()).isTrue();
-    other.gateIsOpen = false;
+    other.api.gateEnabled = false;
     other.send(plan(other, 0));
-    for (Cluster waiting : List.of(one, other)) {
+    for (SinglePvc waiting : List.of(one, other)) {
       assertThat(plan(waiting, 10))
-          .isEqualTo(Cluster.lookAgain(Duration.ofSeconds(290), Reason.GATE_CLOSED));
+          .isEqualTo(Plans.lookAgain(Duration.ofSeconds(290), Reason.GATE_CLOSED));
     }
     assertThat(plan(one, 300).write()).isPresent();
     assertThat(plan(other, 300))
-        .isEqualTo(Cluster.lookAgain(Duration.ofSeconds(1), Reason.GATE_CLOSED));
+        .isEqualTo(Plans.lookAgain(Duration.ofSeconds(1), Reason.GATE_CLOSED));
   }
 
   @Test
   void aClaimThatHoldsHealthTakesUpdatesWhichProveNothing() {
-    other.health = new VolumeHealthStatus(degraded("Old").conditions(), T0);
-    other.gateIsOpen = false;
-    one.gateIsOpen = false;
+    other.setHealth(new VolumeHealthStatus(degraded("Old").conditions(), T0));
+    other.api.gateEnabled = false;
+    one.api.gateEnabled = false;
     one.send(plan(one, 0));
     assertThat(other.send(plan(other, 1)).reason()).isEqualTo(Reason.STORED);
     assertThat(plan(one, 2).write()).isEmpty();
@@ -116,19 +117,19 @@ class FeatureGateTest {
 
   @Test
   void afterAFailedTrialAnotherClaimIsTried() {
-    Cluster.answer(plan(one, 0), 500, "{}");
+    Plans.answer(plan(one, 0), 500, "{}");
     Plan second = plan(other, 0);
     assertThat(second.write().orElseThrow().failed(new Exception()).lookAgain()).isPresent();
-    assertThat(plan(new Cluster("u3"), 0).write()).isPresent();
+    assertThat(plan(new SinglePvc("u3"), 0).write()).isPresent();
   }
 
   @Test
   void aFailedUpdateOfAnotherClaimDoesNotEndTheTrial() {
-    other.health = new VolumeHealthStatus(degraded("Old").conditions(), T0);
+    other.setHealth(new VolumeHealthStatus(degraded("Old").conditions(), T0));
     assertThat(plan(one, 0).write()).isPresent();
-    Cluster.answer(plan(other, 0), 500, "{}");
+    Plans.answer(plan(other, 0), 500, "{}");
     plan(other, 1).write().orElseThrow().failed(new Exception());
-    assertThat(plan(new Cluster("u3"), 1).write()).isEmpty();
+    assertThat(plan(new SinglePvc("u3"), 1).write()).isEmpty();
   }
 
   @Test
@@ -141,10 +142,10 @@ class FeatureGateTest {
   @Test
   void aFailureOfAnotherWriteDoesNotOpenAClosedGate() {
     Plan early = plan(one, 0);
-    other.gateIsOpen = false;
+    other.api.gateEnabled = false;
     other.send(plan(other, 30)); // The trial before it was given up.
-    drop(new Cluster("u3"), 30);
-    Cluster.answer(early, 500, "{}");
+    drop(new SinglePvc("u3"), 30);
+    Plans.answer(early, 500, "{}");
     assertThat(plan(one, 40).write()).isEmpty();
   }
 
@@ -152,9 +153,9 @@ class FeatureGateTest {
   void anOpenGateCanCloseAgain() {
     one.send(plan(one, 0));
     drop(other, 1);
-    drop(new Cluster("u4"), 1);
+    drop(new SinglePvc("u4"), 1);
     assertThat(plan(other, 2))
-        .isEqualTo(Cluster.lookAgain(Duration.ofSeconds(299), Reason.GATE_CLOSED));
-    assertThat(plan(new Cluster("u3"), 2).write()).as("a PVC that was never dropped").isPresent();
+        .isEqualTo(Plans.lookAgain(Duration.ofSeconds(299), Reason.GATE_CLOSED));
+    assertThat(plan(new SinglePvc("u3"), 2).write()).as("a PVC that was never dropped").isPresent();
   }
 }

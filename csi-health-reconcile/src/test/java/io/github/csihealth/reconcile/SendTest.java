@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.Plan.Reason;
-import io.github.csihealth.reconcile.fixtures.Cluster;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi.SinglePvc;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,21 +26,21 @@ class SendTest {
 
   private static final Instant T0 = Instant.parse("2026-01-01T00:00:00Z");
 
-  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(Cluster.DRIVER);
-  private final Cluster cluster = new Cluster("u1");
+  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(SimulatedApi.DRIVER);
+  private final SinglePvc pvc = new SinglePvc("u1");
 
   private Plan plan(VolumeHealthReport report, long seconds) {
-    return cluster.plan(writer, report, T0.plusSeconds(seconds));
+    return pvc.plan(writer, report, T0.plusSeconds(seconds));
   }
 
   private ApiAnswer store(ClaimWrite patch) {
-    return new ApiAnswer(200, Map.of(), cluster.patch(patch));
+    return new ApiAnswer(200, Map.of(), pvc.patch(patch));
   }
 
   @Test
   void whatIsSentIsStored() {
     assertThat(plan(degraded("Slow"), 0).send(this::store)).isEqualTo(Plan.done(Reason.STORED));
-    assertThat(cluster.health.conditions()).isEqualTo(degraded("Slow").conditions());
+    assertThat(pvc.health().conditions()).isEqualTo(degraded("Slow").conditions());
   }
 
   @Test

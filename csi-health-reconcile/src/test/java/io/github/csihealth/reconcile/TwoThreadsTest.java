@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.Plan.Reason;
-import io.github.csihealth.reconcile.fixtures.Cluster;
+import io.github.csihealth.reconcile.fixtures.Plans;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi.SinglePvc;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -17,27 +19,27 @@ import org.junit.jupiter.api.Test;
 class TwoThreadsTest {
 
   private static final Instant T0 = Instant.parse("2026-01-01T00:00:00Z");
-  private static final Plan BUSY = Cluster.lookAgain(Duration.ofSeconds(1), Reason.BUSY);
+  private static final Plan BUSY = Plans.lookAgain(Duration.ofSeconds(1), Reason.BUSY);
 
-  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(Cluster.DRIVER);
-  private final Cluster cluster = new Cluster("u1");
+  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(SimulatedApi.DRIVER);
+  private final SinglePvc pvc = new SinglePvc("u1");
 
   private Plan plan(VolumeHealthReport report, long seconds) {
-    return cluster.plan(writer, report, T0.plusSeconds(seconds));
+    return pvc.plan(writer, report, T0.plusSeconds(seconds));
   }
 
   @Test
   void nothingIsWrittenUntilTheAnswerIsKnown() {
     Plan first = plan(degraded("Slow"), 0);
     assertThat(plan(HEALTHY, 0)).isEqualTo(BUSY); // It would get lost if this said "up to date".
-    cluster.send(first);
-    cluster.send(plan(HEALTHY, 1));
-    assertThat(cluster.health).isEqualTo(VolumeHealthStatus.ABSENT);
+    pvc.send(first);
+    pvc.send(plan(HEALTHY, 1));
+    assertThat(pvc.health()).isEqualTo(VolumeHealthStatus.ABSENT);
   }
 
   @Test
   void anAnswerThatIsNeverToldHoldsTheClaimUpForHalfAMinute() {
-    cluster.patch(plan(degraded("Slow"), 0).write().orElseThrow());
+    pvc.patch(plan(degraded("Slow"), 0).write().orElseThrow());
     assertThat(plan(HEALTHY, 29)).isEqualTo(BUSY);
     assertThat(plan(HEALTHY, 30).write()).isPresent();
   }
@@ -46,13 +48,13 @@ class TwoThreadsTest {
   void ofTwoAnswersTheNewestVersionCountsWhicheverIsToldLast() {
     ClaimWrite early = plan(degraded("Early"), 0).write().orElseThrow();
     ClaimWrite late = plan(degraded("Late"), 30).write().orElseThrow();
-    String old = cluster.claim();
-    String earlyAnswer = cluster.patch(early);
-    String lateAnswer = cluster.patch(late);
+    String old = pvc.claim();
+    String earlyAnswer = pvc.patch(early);
+    String lateAnswer = pvc.patch(late);
     late.completed(200, Map.of(), lateAnswer);
     early.completed(200, Map.of(), earlyAnswer);
-    var reports = Map.of("vol-1", degraded("Late"));
-    assertThat(writer.plan(old, cluster.volume(), reports, T0.plusSeconds(31)).reason())
+    var reports = Map.of(SinglePvc.NAME, degraded("Late"));
+    assertThat(writer.plan(old, pvc.volume(), reports, T0.plusSeconds(31)).reason())
         .isEqualTo(Reason.UP_TO_DATE);
   }
 
@@ -60,18 +62,18 @@ class TwoThreadsTest {
   void anOldWriteThatIsStoredLastIsReplaced() {
     ClaimWrite early = plan(degraded("Early"), 0).write().orElseThrow();
     ClaimWrite late = plan(degraded("Late"), 30).write().orElseThrow();
-    String old = cluster.claim();
-    late.completed(200, Map.of(), cluster.patch(late));
-    early.completed(200, Map.of(), cluster.patch(early));
-    var reports = Map.of("vol-1", degraded("Late"));
-    assertThat(writer.plan(old, cluster.volume(), reports, T0.plusSeconds(31)).write()).isPresent();
+    String old = pvc.claim();
+    late.completed(200, Map.of(), pvc.patch(late));
+    early.completed(200, Map.of(), pvc.patch(early));
+    var reports = Map.of(SinglePvc.NAME, degraded("Late"));
+    assertThat(writer.plan(old, pvc.volume(), reports, T0.plusSeconds(31)).write()).isPresent();
   }
 
   @Test
   void aLateResponseDoesNotEndTheWriteAfterIt() {
     Plan early = plan(degraded("Early"), 0);
     assertThat(plan(degraded("Late"), 30).write()).isPresent();
-    cluster.send(early);
+    pvc.send(early);
     assertThat(plan(degraded("Latest"), 31)).isEqualTo(BUSY);
   }
 
@@ -84,10 +86,10 @@ class TwoThreadsTest {
 
   @Test
   void aRecentRecoveryIsNotForgottenWithTheIdlePvcs() {
-    cluster.send(plan(degraded("Slow"), 0));
-    String old = cluster.claim();
-    cluster.send(plan(HEALTHY, 50));
-    Plan next = writer.plan(old, cluster.volume(), Map.of("vol-1", HEALTHY), T0.plusSeconds(61));
+    pvc.send(plan(degraded("Slow"), 0));
+    String old = pvc.claim();
+    pvc.send(plan(HEALTHY, 50));
+    Plan next = writer.plan(old, pvc.volume(), Map.of(SinglePvc.NAME, HEALTHY), T0.plusSeconds(61));
     assertThat(next.reason()).isEqualTo(Reason.UP_TO_DATE);
   }
 }

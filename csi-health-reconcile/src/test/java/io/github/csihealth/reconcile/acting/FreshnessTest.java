@@ -19,7 +19,6 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
-import io.github.csihealth.reconcile.fixtures.Cluster;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.Pvcs;
 import io.github.csihealth.reconcile.fixtures.SimulatedApi;
@@ -204,7 +203,8 @@ class FreshnessTest {
     json.withObject("/metadata").remove("resourceVersion");
     Claim ofVsphere = Pvcs.vsphere("a0", 0, "inaccessible", 0);
     var volume =
-        new PersistentVolume("pv", Cluster.DRIVER, "", "a0", true, Set.of(), VolumeMode.FILESYSTEM);
+        new PersistentVolume(
+            "pv", SimulatedApi.DRIVER, "", "a0", true, Set.of(), VolumeMode.FILESYSTEM);
     assertThat(check(Claim.fromTree(json), rig.api.volume("data"))).isEqualTo(STALE);
     assertThat(check(ofVsphere, volume)).isEqualTo(NO_HEARTBEAT);
   }

@@ -15,7 +15,6 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.ControllerRequest;
-import io.github.csihealth.reconcile.fixtures.Cluster;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.SimulatedApi;
 import java.io.IOException;
@@ -193,7 +192,7 @@ class ControllerLimitsTest {
 
   @Test
   void invalidOptionsAreRejected() {
-    var options = ClaimHealthController.builder(Cluster.DRIVER);
+    var options = ClaimHealthController.builder(SimulatedApi.DRIVER);
     assertThatThrownBy(() -> ClaimHealthController.forDriver(" ")).hasMessageContaining("driver");
     assertThatThrownBy(() -> options.rateLimit(0, 1)).hasMessageContaining("qps");
     assertThatThrownBy(() -> options.rateLimit(1, 0)).hasMessageContaining("burst");
@@ -207,7 +206,7 @@ class ControllerLimitsTest {
 
   @Test
   void objectsWithoutAnIdentityAreRejected() {
-    var controller = ClaimHealthController.forDriver(Cluster.DRIVER);
+    var controller = ClaimHealthController.forDriver(SimulatedApi.DRIVER);
     assertThatThrownBy(() -> controller.observe(Claim.parse("{\"metadata\": {}}")))
         .hasMessageContaining("metadata.uid");
     assertThatThrownBy(() -> controller.observe(PersistentVolume.parse("{\"metadata\": {}}")))

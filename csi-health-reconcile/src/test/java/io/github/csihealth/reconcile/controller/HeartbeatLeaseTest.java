@@ -13,7 +13,6 @@ import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
-import io.github.csihealth.reconcile.fixtures.Cluster;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.SimulatedApi;
 import java.time.Duration;
@@ -56,7 +55,7 @@ class HeartbeatLeaseTest {
     assertThat(rig.sent(LEASES).get(1).request().body()).doesNotContain("resourceVersion");
     Heartbeat heartbeat = Heartbeat.parseList(rig.api.lease.toString()).get(0);
     assertThat(heartbeat.renewTime()).isEqualTo(T0.plusSeconds(40));
-    assertThat(heartbeat.toString()).contains(Cluster.DRIVER, "storage");
+    assertThat(heartbeat.toString()).contains(SimulatedApi.DRIVER, "storage");
   }
 
   @Test
@@ -64,8 +63,8 @@ class HeartbeatLeaseTest {
     rig.options.shard("tier=gold");
     rig.restart();
     assertThat(rig.api.lease.at("/metadata/name").asText())
-        .isEqualTo(Heartbeat.leaseName(Cluster.DRIVER, "tier=gold"))
-        .isNotEqualTo(Heartbeat.leaseName(Cluster.DRIVER, ""))
+        .isEqualTo(Heartbeat.leaseName(SimulatedApi.DRIVER, "tier=gold"))
+        .isNotEqualTo(Heartbeat.leaseName(SimulatedApi.DRIVER, ""))
         .matches("[a-z0-9-]+");
   }
 

@@ -12,11 +12,11 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.PodHealthAnnotation;
 import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.ActionGuard;
-import io.github.csihealth.reconcile.fixtures.Cluster;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.NodeRig;
 import io.github.csihealth.reconcile.fixtures.Pvcs;
 import io.github.csihealth.reconcile.fixtures.Reachable;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -149,8 +149,8 @@ class ObjectLifetimeTest {
 
   @Test
   void aPvThatIsRecreatedWithAnotherHandleLeavesNothingOfTheOldOne() {
-    observeVolume(Cluster.DRIVER, "old-handle", true);
-    observeVolume(Cluster.DRIVER, "new-handle", true);
+    observeVolume(SimulatedApi.DRIVER, "old-handle", true);
+    observeVolume(SimulatedApi.DRIVER, "new-handle", true);
     assertThat(rig.controller.volumes()).containsExactly("new-handle");
     assertThat(Reachable.strings(rig.controller)).doesNotContain("old-handle");
   }
@@ -178,8 +178,8 @@ class ObjectLifetimeTest {
   @Test
   void aRecentReportWaitsWhileItsPvIsNotBound() {
     rig.report("data", SLOW);
-    observeVolume(Cluster.DRIVER, "data", false);
-    observeVolume(Cluster.DRIVER, "data", true);
+    observeVolume(SimulatedApi.DRIVER, "data", false);
+    observeVolume(SimulatedApi.DRIVER, "data", true);
     assertThat(rig.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/data");
   }
 }

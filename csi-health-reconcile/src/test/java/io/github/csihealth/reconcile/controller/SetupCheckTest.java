@@ -11,9 +11,9 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.NodeHealthController;
-import io.github.csihealth.reconcile.fixtures.Cluster;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.NodeRig;
+import io.github.csihealth.reconcile.fixtures.SimulatedApi;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,7 +49,7 @@ class SetupCheckTest {
     assertThat(warningsWith(Map.of()))
         .singleElement()
         .asString()
-        .contains("dsik.example.com", Cluster.DRIVER, "spec.csi.driver");
+        .contains("dsik.example.com", SimulatedApi.DRIVER, "spec.csi.driver");
   }
 
   @Test
@@ -121,7 +121,8 @@ class SetupCheckTest {
   @Test
   void aReleasedVolumeWithAReportIsNoMistake() {
     rig.controller.observe(
-        new PersistentVolume("pv", Cluster.DRIVER, "old", "", false, Set.of(), VolumeMode.BLOCK));
+        new PersistentVolume(
+            "pv", SimulatedApi.DRIVER, "old", "", false, Set.of(), VolumeMode.BLOCK));
     assertThat(warningsWith(Map.of("old", SLOW))).isEmpty();
   }
 }
