@@ -63,7 +63,9 @@ public final class ClaimHealthWriter {
   /** How metadata.managedFields names the health that a client has written to the status. */
   private static final String OWNED_HEALTH = "\"f:healthStatus\"";
 
-  /** By PVC UID; only for some minutes after a write. */
+  /**
+   * The writers by PVC UID. Each is kept only until it is idle, usually some minutes after a write.
+   */
   @VisibleForTesting final Map<String, ClaimWriter> writers = new HashMap<>();
 
   private ClaimStorage storage;
@@ -184,7 +186,7 @@ public final class ClaimHealthWriter {
 
   private void advance(Instant now) {
     if (now.plus(BETWEEN_SWEEPS).isBefore(storage.time.now())) {
-      // The clock was set back, so no time that was noted means anything now.
+      // The clock was set back, so all recorded times are invalid.
       writers.clear();
       storage =
           new ClaimStorage(

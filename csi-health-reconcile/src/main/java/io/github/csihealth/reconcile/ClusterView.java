@@ -72,7 +72,10 @@ public final class ClusterView {
   private final Set<Listing> listing = new HashSet<>();
   private final Set<Listing> listed = new HashSet<>();
 
-  /** By PVC key, until the PVC's health changes: the heartbeats that were not enough. */
+  /**
+   * By PVC key, the renewal times of the heartbeats when a decision last waited for a heartbeat. An
+   * entry is removed when the PVC's health changes.
+   */
   private final Map<String, Set<Instant>> earlierRenewals = new HashMap<>();
 
   /**
@@ -257,7 +260,8 @@ public final class ClusterView {
   }
 
   /**
-   * A deletion may hide an outage, unless a replacement made it after finding that there is none.
+   * Forgets the failure of a deleted PVC. The deletion may hide an outage, unless a replacement
+   * made it after finding that there is none.
    */
   private void forgetFailure(Claim claim, Instant now) {
     if (records.isBeingReplaced(claim.volumeName())) {
@@ -429,7 +433,7 @@ public final class ClusterView {
     requireNonNull(policy, "policy");
     requireNonNull(snapshot, "snapshot");
     requireNonNull(now, "now");
-    // The last check may call the user's code, which must not hold up the watches.
+    // The last check may call the user's code, which must not block the watches.
     return prepareDecision(namespace, name, policy, snapshot, now).get();
   }
 
@@ -511,7 +515,10 @@ public final class ClusterView {
     return () -> decision.about(claim);
   }
 
-  /** During a list, the last known version of a PVC still shows that there is nothing to do. */
+  /**
+   * Decides while the view is not synced. The decision is never safe, but the last known version of
+   * a PVC can still show that it has not failed.
+   */
   private Decision withoutSync(String key, ReplacementPolicy policy, Instant now) {
     Optional<Decision> notFailed =
         claims

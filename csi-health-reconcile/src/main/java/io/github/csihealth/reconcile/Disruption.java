@@ -44,7 +44,10 @@ public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
       return !claims.isEmpty() && claims.stream().allMatch(Replica::works);
     }
 
-    /** csi-addons reports no severity, so any of its conditions may mean a failure. */
+    /**
+     * Whether the PVC is bound and at worst Degraded. csi-addons reports no severity, so any of its
+     * conditions may mean a failure.
+     */
     private static boolean works(Claim claim) {
       return claim.isBound()
           && claim.nodeHealth().values().stream().allMatch(VolumeHealthStatus::isHealthy)

@@ -42,7 +42,7 @@ public enum HealthChange {
     return between(stored.conditions(), next.conditions());
   }
 
-  /** Both lists are sorted and hold each condition once. */
+  /** Compares two lists of conditions, each of which must be sorted and free of duplicates. */
   static <C extends HealthCondition<C>> HealthChange between(List<C> stored, List<C> next) {
     if (stored.size() != next.size()) {
       return next.isEmpty() ? RECOVERED : CONDITIONS;

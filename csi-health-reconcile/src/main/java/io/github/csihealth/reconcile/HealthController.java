@@ -34,7 +34,7 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
   final Timeline time = new Timeline(true);
   final ControllerLog log;
 
-  /** They take turns: the one that sent last goes to the end. */
+  /** The queues, which are served round-robin: the one that sent last moves to the end. */
   private final List<RequestQueue> queues = new ArrayList<>();
 
   private Instant nextTidyUp = Instant.MIN;
@@ -43,7 +43,7 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
     this.log = new ControllerLog(log, time);
   }
 
-  /** Work that needs the time but no request. It runs at most once a minute. */
+  /** Does periodic work that needs no request. It is called at most once a minute. */
   void tidyUp() {}
 
   final RequestQueue addQueue(RateLimit rate, int maxConcurrent) {

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("exports") // Users need not have the annotation.
 public final class HealthReconciler {
 
-  /** A stored time further ahead than this is an error, not another machine's clock. */
+  /** How far a stored time may be in the future because of clock skew. A later one is an error. */
   private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
   private HealthReconciler() {}

@@ -98,7 +98,9 @@ final class HeartbeatEvidence {
     return ofDriver(claim).stream().filter(each -> each.vouchesFor(claim, now)).toList();
   }
 
-  /** Whether the PVC stores the result of all checks of its volume, as far as the policy asks. */
+  /**
+   * Whether the PVC stores the result of all checks of its volume, as far as the policy requires.
+   */
   boolean isFullyChecked(Claim claim) {
     return switch (freshness(claim)) {
       case FRESH -> vouchingFor(claim).stream().anyMatch(each -> each.lease.coversAllChecks(claim));
@@ -137,7 +139,9 @@ final class HeartbeatEvidence {
     return "there is none for it in " + String.join(", ", new TreeSet<>(trustedNamespaces));
   }
 
-  /** Whether a monitor that vouches for the PVC has found a working volume since this time. */
+  /**
+   * Whether a monitor whose heartbeat covers the PVC has found a working volume since this time.
+   */
   boolean hasFoundWorkingVolumeSince(Claim claim, Instant time) {
     return vouchingFor(claim).stream().anyMatch(each -> each.lease.contact().last().isAfter(time));
   }
@@ -151,10 +155,11 @@ final class HeartbeatEvidence {
   }
 
   /**
-   * The latest time in which a monitor could not check the volume of this PVC. A PVC that is stale
-   * because it is new, has just changed or is not selected has none.
+   * The latest period in which a monitor could not check the volume of this PVC. A PVC that is
+   * stale because it is new, has just changed or is not selected has none.
    *
-   * @param assumedStart for a stale PVC of which a heartbeat does not say that
+   * @param assumedStart the start to use if the PVC is stale and a heartbeat does not say since
+   *     when
    */
   Optional<Period> stalePeriod(Claim claim, Instant assumedStart) {
     boolean isStale = isStale(claim);
@@ -184,11 +189,12 @@ final class HeartbeatEvidence {
   }
 
   /**
-   * Why the failure may have ended before it was due: stored health is as old as the last poll, and
-   * a killed monitor vouches for up to a minute.
+   * Objects unless a running monitor has confirmed the failure since {@code due}. The failure may
+   * have ended before then: stored health is as old as the last poll, and the heartbeat of a killed
+   * monitor stays valid for up to a minute.
    *
-   * @param earlierRenewals those of the heartbeats when an earlier decision waited; empty if none
-   *     has
+   * @param earlierRenewals the renewal times of the heartbeats when an earlier decision waited;
+   *     empty if none has
    */
   Optional<Decision> objectionToAge(
       Claim claim, Instant due, PollStarts pollStarts, Optional<Set<Instant>> earlierRenewals) {
@@ -208,7 +214,8 @@ final class HeartbeatEvidence {
   }
 
   /**
-   * An older monitor shows only the polls that find a working volume, and the oldest shows none.
+   * Whether the Lease can show when the PVC's volume was polled. The Lease of an older monitor
+   * shows only the polls that find a working volume, and that of the oldest shows none.
    */
   private boolean showsPolls(HeartbeatLease lease, Claim claim) {
     if (lease.lastPoll().isPresent()) {

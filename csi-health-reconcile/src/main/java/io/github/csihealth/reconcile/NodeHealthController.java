@@ -53,8 +53,8 @@ import java.util.stream.Stream;
 public final class NodeHealthController extends HealthController {
 
   /**
-   * Per second, for each of Events and patches. It is low because a backend fails on all nodes at
-   * once.
+   * The requests per second, separately for Events and patches. The rate is low because a backend
+   * fails on all nodes at once.
    */
   private static final int QPS = 5;
 

@@ -81,7 +81,10 @@ public final class PodStorageAges {
         storage.healthySince());
   }
 
-  /** Findings with the same key share one stored time. Each storage condition has its own. */
+  /**
+   * Returns a key that is equal for findings that share one stored transition time. Each storage
+   * condition has its own.
+   */
   private static List<?> key(Finding finding) {
     return finding.source() == Source.NODE_STORAGE
         ? List.<Object>of(

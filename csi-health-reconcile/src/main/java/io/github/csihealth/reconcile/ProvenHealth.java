@@ -24,7 +24,7 @@ import java.util.Set;
  */
 public final class ProvenHealth {
 
-  /** Complete lists in a row that lack a volume before it counts as healthy. */
+  /** How many consecutive complete lists must lack a volume before it counts as healthy. */
   private static final int LISTS_AS_PROOF = 2;
 
   /** The number of complete lists in a row that lack a volume, if the driver has no Get. */

@@ -52,7 +52,10 @@ final class ReplacementRule {
    */
   record Objection(Decision decision, Optional<Resource> neededList) {}
 
-  /** More unhealthy PVCs in a namespace are not those of one pod, so pods need not be listed. */
+  /**
+   * The most volumes that one pod is assumed to have. If more PVCs of a namespace have failed, pods
+   * need not be listed to recognize an outage.
+   */
   private static final int MAX_VOLUMES_OF_A_POD = 64;
 
   private final Claim claim;
@@ -116,7 +119,9 @@ final class ReplacementRule {
     return Optional.empty();
   }
 
-  /** Whether the view alone shows a failure that is old enough, and is not part of an outage. */
+  /**
+   * Objects unless the view alone shows a failure that is old enough, and not part of an outage.
+   */
   private Optional<Decision> checkAge() {
     if (!age.isSafe()) {
       return Optional.of(age);
@@ -139,7 +144,7 @@ final class ReplacementRule {
     return workload.get().objection();
   }
 
-  /** Whether the workload can do without this replica. */
+  /** Objects unless the workload can do without this replica. */
   private Optional<Decision> checkReplicas() {
     Optional<Decision> unavailable =
         DisruptionBudgets.objection(users(), list(DISRUPTION_BUDGETS)).or(this::unreadyReplica);
@@ -149,14 +154,19 @@ final class ReplacementRule {
     return copies.get().objectionByAge();
   }
 
-  /** Whether a running monitor has found the failure again since it reached the minimum age. */
+  /**
+   * Objects unless a running monitor has found the failure again since it reached the minimum age.
+   */
   private Optional<Decision> checkConfirmation(
       PollStarts pollStarts, Optional<Set<Instant>> earlierRenewals) {
     Instant due = failedSince().plus(policy.minAge);
     return heartbeats.objectionToAge(claim, due, pollStarts, earlierRenewals);
   }
 
-  /** Whether the watch of PVCs is up to date. A stalled one can hide an outage, or a recovery. */
+  /**
+   * Objects unless the watch of PVCs is up to date. A stalled watch can hide an outage or a
+   * recovery.
+   */
   private Optional<Decision> checkCurrentView() {
     return unless(
         claims.areAsNewAs(list(CLAIMS)),
@@ -165,7 +175,10 @@ final class ReplacementRule {
             "Waiting for the watch of PVCs to catch up with the API server"));
   }
 
-  /** Asks the policy which replicas have the data. It no longer reads the view when it runs. */
+  /**
+   * Returns the final check, which calls the policy to find the replicas with the data. That check
+   * does not read the view, so it can run without the view's lock.
+   */
   Supplier<Decision> lastCheck() {
     Copies found = copies.get();
     Decision safe = Decisions.of(Reason.SAFE, age.message() + ", and all other checks passed");
@@ -190,7 +203,7 @@ final class ReplacementRule {
 
   private boolean isMissing(Resource resource) {
     if (resource == CSI_NODES && workload.get().otherReplicas().isEmpty()) {
-      return false; // They are read only for the storage of other replicas.
+      return false; // CSINodes are needed only for the storage of other replicas.
     }
     return snapshot.list(resource).isEmpty()
         && !(snapshot.isForbidden(resource) && mayBeForbidden(resource));
@@ -215,7 +228,7 @@ final class ReplacementRule {
     return snapshot.list(resource).orElse(List.of());
   }
 
-  /** An outage that no list can explain away, and that therefore costs no request. */
+  /** Objects to an outage that the view alone proves, so that no list has to be requested. */
   private Optional<Decision> obviousOutage() {
     var context =
         new OutageRule.Context(
@@ -241,7 +254,10 @@ final class ReplacementRule {
         .filter(any -> !claims.peersOf(claim).isEmpty() || claims.hasHiddenPeers(claim));
   }
 
-  /** Only a volume that works shows that the backend does. */
+  /**
+   * Objects if the driver has volumes in other failure domains, and no other volume is known to
+   * work. Only a working volume shows that the backend works.
+   */
   private Optional<Decision> missingWitness(FailureDomains domains) {
     List<Claim> peers = claims.peersOf(claim);
     String ownDomain = domains.of(claim);
@@ -261,7 +277,10 @@ final class ReplacementRule {
             "The health of all other volumes of the driver is stale, so this may be a backend outage. Waiting for the monitor to find one that works"));
   }
 
-  /** Only the monitor knows whether a volume outside of the watched namespaces works. */
+  /**
+   * Objects if the driver has volumes outside of the watched namespaces, and no heartbeat shows a
+   * working volume. Only the monitor knows whether those volumes work.
+   */
   private Optional<Decision> missingHiddenWitness() {
     return unless(
         !claims.hasHiddenPeers(claim)

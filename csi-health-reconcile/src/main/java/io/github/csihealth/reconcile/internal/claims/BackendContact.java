@@ -8,17 +8,19 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * When the monitors of a driver have found a working volume. An outage in which their calls fail
- * leaves no other trace. Each leader continues this from the heartbeat Lease.
+ * Records when the monitors of a driver found a working volume, because an outage in which their
+ * calls fail leaves no other trace. Each leader resumes this record from the heartbeat Lease.
  *
- * @param last when that last happened
- * @param gapEnd when it happened again after a gap; the epoch if no gap is known
+ * @param last when a poll last found a working volume
+ * @param gapEnd when a poll first found a working volume after a gap; the epoch if no gap is known
  */
 public record BackendContact(Instant last, Instant gapEnd) {
   private static final String LAST = "csihealth.github.io/last-contact";
   private static final String GAP_END = "csihealth.github.io/contact-restored";
 
-  /** That of a Lease, or one that begins at this time if it has none. */
+  /**
+   * Reads the contact times from a Lease. If it has none, the last contact is {@code otherwise}.
+   */
   static BackendContact read(JsonNode lease, Instant otherwise) {
     return new BackendContact(time(lease, LAST, otherwise), time(lease, GAP_END, Instant.EPOCH));
   }
@@ -28,7 +30,10 @@ public record BackendContact(Instant last, Instant gapEnd) {
     return ObjectFields.parseTime(text).orElse(otherwise);
   }
 
-  /** A clock that was set back counts as a gap too. */
+  /**
+   * Records the next contact. A difference of more than {@code maxPause} from the last contact
+   * counts as a gap, also if the clock was set back.
+   */
   BackendContact then(Instant next, Duration maxPause) {
     boolean isAfterGap = Duration.between(last, next).abs().compareTo(maxPause) > 0;
     return new BackendContact(next, isAfterGap ? next : gapEnd);

@@ -17,12 +17,14 @@ import java.util.HashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A merge patch for one of the places in which a PVC stores health. {@link HealthPlace#NONE} makes
- * it a read that every client can send, also one that cannot parse the health itself.
+ * A merge patch for one of the places in which a PVC stores health. With {@link HealthPlace#NONE},
+ * the patch is empty and serves as a read, which works even with a client that cannot parse the
+ * health.
  *
  * @param stored the health that the PVC has
- * @param health the health that it gets
- * @param value what this place gets: the health, or none if that belongs in the other place
+ * @param health the health that the PVC should have
+ * @param value the value to write to this place: the health, or none if the health belongs in the
+ *     other place
  */
 public record ClaimPatch(
     Claim claim,
@@ -32,14 +34,16 @@ public record ClaimPatch(
     VolumeHealthStatus value)
     implements Write {
 
-  /** What all annotations of an object may have together, names included. */
+  /** Kubernetes' limit for the total size of an object's annotations, including their names. */
   private static final int MAX_ANNOTATION_BYTES = 256 << 10;
 
   static ClaimPatch toStatus(Claim claim, VolumeHealthStatus stored, VolumeHealthStatus health) {
     return new ClaimPatch(claim, stored, health, HealthPlace.STATUS, health);
   }
 
-  /** A patch with this health for the annotation, without messages if they do not fit. */
+  /**
+   * Returns a patch that writes this health to the annotation, without messages if they do not fit.
+   */
   ClaimPatch toAnnotation() {
     var annotations = new HashMap<String, @Nullable String>(claim.annotations());
     annotations.putAll(HealthAnnotation.of(health, claim.uid()));
@@ -60,13 +64,14 @@ public record ClaimPatch(
   }
 
   /**
-   * Whether the status has no health yet. Only then does a disabled feature gate drop the patch.
+   * Whether this patch adds health to a status that has none yet. A disabled feature gate drops
+   * only such a patch.
    */
   boolean isFirst() {
     return place == HealthPlace.STATUS && !isRemoval() && !ClaimStorage.hasStatus(claim);
   }
 
-  /** Whether this only stores Healthy or Unknown. */
+  /** Whether this patch only stores Healthy or Unknown. */
   public boolean isExplicit() {
     return place == HealthPlace.STATUS
         && !value.equals(stored)
@@ -75,8 +80,9 @@ public record ClaimPatch(
 
   boolean changesSomething() {
     VolumeHealthStatus before = claim.healthIn(place);
+    // A removal also applies to an annotation that was copied from another PVC.
     return (place == HealthPlace.ANNOTATION && isRemoval())
-        ? claim.annotations().containsKey(HealthAnnotation.HEALTH) // That of another PVC, too.
+        ? claim.annotations().containsKey(HealthAnnotation.HEALTH)
         : before.state() != value.state() || (!isRemoval() && !before.equals(value));
   }
 

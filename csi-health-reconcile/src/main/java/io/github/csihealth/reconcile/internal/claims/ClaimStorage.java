@@ -13,7 +13,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** What the writers of all PVCs share: their options, and what they found out about the cluster. */
+/** The state that the writers of all PVCs share: their options, and what the API server stores. */
 public final class ClaimStorage {
   static final Duration BETWEEN_TRIALS = Duration.ofMinutes(5);
   static final Duration AFTER_REJECTION = Duration.ofHours(1);
@@ -27,7 +27,10 @@ public final class ClaimStorage {
   /** Whether the API server stores Healthy and Unknown, which need Kubernetes v1.38. */
   final FeatureGate explicitGate;
 
-  /** Until then, adverse conditions wait for a trial, and Healthy must not overtake them. */
+  /**
+   * Writes of Healthy and Unknown wait until this time, so that they do not overtake adverse
+   * conditions that wait for a trial of the feature gate.
+   */
   Instant explicitWaitsUntil = Instant.MIN;
 
   /** Problems that concern all PVCs, and so are reported once. */
@@ -42,7 +45,7 @@ public final class ClaimStorage {
     explicitGate = new FeatureGate(time, AFTER_REJECTION);
   }
 
-  /** Why the health of this PV is not ours to put on this PVC; empty if it is. */
+  /** Returns why this driver must not write the health of the PV to the PVC; empty if it may. */
   public Optional<Reason> mismatch(Claim claim, PersistentVolume volume) {
     if (!volume.isBoundTo(claim)) {
       return Optional.of(Reason.NOT_BOUND);
@@ -62,7 +65,10 @@ public final class ClaimStorage {
     return annotates ? visible(claim) : claim.healthIn(HealthPlace.STATUS);
   }
 
-  /** Our health as readers see it, which includes an annotation that is no longer maintained. */
+  /**
+   * Returns the health that readers see: the status, or else this library's annotation, even if
+   * that is no longer maintained.
+   */
   static VolumeHealthStatus visible(Claim claim) {
     return claim.healthIn(hasStatus(claim) ? HealthPlace.STATUS : HealthPlace.ANNOTATION);
   }

@@ -22,10 +22,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides which patches bring a report into the status or the annotation of one PVC. */
 public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
-  /** After this, the PVC is read: the cluster was restored from a backup, or the cache is stale. */
+  /**
+   * How long the cached PVC may be older than the last response. After this time the PVC is read,
+   * because the cluster was restored from a backup or the cache is stale.
+   */
   private static final Duration MAX_CACHE_LAG = Duration.ofMinutes(1);
 
-  /** How long to remember a PVC that is no longer planned, and whose copies do not show it all. */
+  /**
+   * How long to keep the writer of a PVC that is no longer planned, if the writer knows something
+   * that the cached PVC does not show.
+   */
   private static final Duration MAX_IDLE = Duration.ofDays(1);
 
   private static final VolumeHealthStatus NONE = VolumeHealthStatus.ABSENT;
@@ -50,7 +56,8 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   }
 
   /**
-   * A copy may lack health if it has none, although its managedFields say that some was written.
+   * Records a copy of the PVC. Set {@code mayLackHealth} if the copy has no health, although its
+   * managedFields say that some was written.
    */
   public void observe(Claim claim, boolean mayLackHealth) {
     observe(claim.uid(), claim.resourceVersion(), claim);
@@ -96,7 +103,10 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     return observed().resourceVersion().equals(newest().resourceVersion());
   }
 
-  /** The patches that the report still needs. Healthy and Unknown wait until no other is left. */
+  /**
+   * Returns the patches that the report still needs. A patch of Healthy or Unknown comes only after
+   * all others.
+   */
   private List<ClaimPatch> writesFor(TimedReport report) {
     ClaimPatch status = adverseStatus(report);
     if (!hasSent(status.health())) {
@@ -124,7 +134,8 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   }
 
   /**
-   * Gives confirmed conditions a new time if theirs came with a restore, so that readers trust it.
+   * Gives confirmed conditions a new transition time if the stored one came with a restore of the
+   * PVC, so that readers trust the health.
    */
   private VolumeHealthStatus withoutRestoredTime(Claim claim, VolumeHealthStatus confirmed) {
     Instant created = claim.healthNotBefore();
@@ -148,7 +159,10 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     return nextStepOfMove(status.toAnnotation(), status.clearing(HealthPlace.STATUS));
   }
 
-  /** Tries the status, and adds the annotation if the feature gate is expected to drop that. */
+  /**
+   * Returns the status patch, followed by a patch of the annotation if the feature gate is expected
+   * to drop the status.
+   */
   private List<ClaimPatch> firstWrites(ClaimPatch status) {
     if (storage.gate.drops(status.claim())) {
       ClaimPatch annotation = status.toAnnotation();
@@ -250,7 +264,10 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     return needsMore ? Step.after(Duration.ZERO, Reason.STORED) : Step.done(Reason.STORED);
   }
 
-  /** Plans again at once, and reports a client whose copy had other health than the response. */
+  /**
+   * Requests another plan at once. Reports a problem with the client if its cached PVC had other
+   * health than the response.
+   */
   private Step<ClaimPatch> afterRead(Claim cached, Claim response) {
     if (hasSameHealth(response, cached)) {
       return Step.after(Duration.ZERO, Reason.BUSY);
@@ -325,7 +342,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     storage.explicitGate.forget(observed());
   }
 
-  /** Whether nothing is lost if this writer is forgotten. */
+  /** Whether this writer can be discarded without losing state. */
   public boolean isIdle() {
     boolean knowsMore =
         mayLackHealth
@@ -335,7 +352,9 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     return isAtRest() && (!knowsMore || time.hasReached(observedAt.plus(MAX_IDLE)));
   }
 
-  /** Whether the last patch had these conditions, so that they are not another writer's. */
+  /**
+   * Whether the last patch had these conditions, in which case they are not from another writer.
+   */
   boolean hasSent(VolumeHealthStatus health) {
     return lastSent != null && AdverseHealth.isSame(health, lastSent);
   }

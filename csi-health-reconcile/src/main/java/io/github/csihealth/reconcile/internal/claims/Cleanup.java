@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Logs health that is no longer maintained, and decides where it is safe to remove. */
 final class Cleanup {
-  /** The PVC and PV watches are not in step, so a binding can look broken for a moment. */
+  /**
+   * How long to wait before health counts as unmaintained. The watches of PVCs and PVs are not
+   * synchronized, so a binding can look broken for a moment.
+   */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
   private enum Cause {
@@ -48,7 +51,7 @@ final class Cleanup {
     this.onDue = onDue;
   }
 
-  /** Follows a change of the PVC, and returns the place whose health is to be removed now. */
+  /** Handles a change of the PVC, and returns the place whose health is to be removed now. */
   HealthPlace update(TrackedClaim claim) {
     Cause cause = cause(claim);
     if (leftovers.containsKey(claim) && leftovers.get(claim).cause != cause) {
@@ -66,7 +69,10 @@ final class Cleanup {
     };
   }
 
-  /** Removing the only record of a lasting fault would look like a recovery. */
+  /**
+   * Whether the annotation is outdated, or the status has replaced it. Otherwise it must stay,
+   * because removing the only record of a lasting fault would look like a recovery.
+   */
   private boolean isAnnotationObsolete(TrackedClaim claim) {
     boolean hasNoStatus =
         storage.gate.drops(claim.newest()) && !ClaimStorage.hasStatus(claim.newest());
@@ -91,7 +97,10 @@ final class Cleanup {
     };
   }
 
-  /** Sends nothing itself. */
+  /**
+   * A timer that logs the unmaintained health of one PVC, and then allows its removal. It runs in
+   * the request queue, but sends no request.
+   */
   private final class Leftover implements RequestQueue.Task {
     private final TrackedClaim claim;
     private final Cause cause;
@@ -102,7 +111,8 @@ final class Cleanup {
       this.claim = claim;
       this.cause = cause;
       needsGrace = !claim.isMonitored();
-      queue.schedule(this, Priority.ROUTINE, Instant.MIN); // Observing a PVC tells no time.
+      // The grace period starts in nextRequest, because observing a PVC does not advance the time.
+      queue.schedule(this, Priority.ROUTINE, Instant.MIN);
     }
 
     @Override

@@ -13,23 +13,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out where the API server drops health. While its feature gate is disabled, it responds with
- * 200 to a PVC's first health and drops it, but so does a mutating webhook for the PVCs that it
- * selects. So a dropped write pauses only its PVC, a few pause their namespace, and a few
- * namespaces pause the cluster. While a scope is paused, its PVCs take turns to send one trial per
- * interval. Once any write was stored, a webhook is the likelier cause, and a PVC waits only if it
- * was dropped itself.
+ * Detects for which PVCs the API server drops health. While the feature gate is disabled, the API
+ * server responds with 200 to the first health of a PVC and drops it, but so does a mutating
+ * webhook for the PVCs that it selects. Therefore one dropped write pauses only its PVC, a few PVCs
+ * pause their namespace, and a few namespaces pause the cluster. While a scope is paused, its PVCs
+ * take turns to send one trial write per interval. Once any write was stored, a webhook is the
+ * likelier cause, and a PVC waits only if its own write was dropped.
  */
 final class FeatureGate {
   private static final int PVCS_AS_EVIDENCE = 2;
   private static final int NAMESPACES_AS_EVIDENCE = 3;
 
-  /** How long others wait for the response to a trial, and for the PVC whose turn it is. */
+  /**
+   * How long other PVCs wait for the response to a trial write, and for the PVC whose turn it is.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   private static final Duration DURING_TRIAL = Duration.ofSeconds(1);
 
-  /** When writes to a PVC's namespace and to itself were last dropped. The earliest goes first. */
+  /**
+   * A PVC's position in the order of trials: when a write was last dropped in its namespace, and
+   * for the PVC itself. The earliest goes first.
+   */
   private record Turn(Instant ofNamespace, Instant ofClaim) {
     boolean isBefore(Turn other) {
       return ofNamespace.equals(other.ofNamespace)
@@ -42,7 +47,7 @@ final class FeatureGate {
   private final Duration interval;
   private final Scope cluster = new Scope(NAMESPACES_AS_EVIDENCE);
 
-  /** Only those with a dropped write. */
+  /** The namespaces in which a write was dropped. */
   private final Map<String, Scope> namespaces = new HashMap<>();
 
   private boolean hasStored;
@@ -53,7 +58,10 @@ final class FeatureGate {
     this.interval = interval;
   }
 
-  /** How long a first write must wait. If the time is zero, the caller must send it. */
+  /**
+   * Returns how long the first write of health to a PVC must wait. If the result is zero, the
+   * caller must send the write, because it may be the trial that other PVCs wait for.
+   */
   Duration delay(Claim claim) {
     if (deservesOwnTrial(claim)) {
       return Duration.ZERO;
@@ -100,12 +108,15 @@ final class FeatureGate {
             && !time.hasReached(scopeOf(claim).nextTrial));
   }
 
-  /** Whether the cluster is paused, or has only ever dropped health. This holds nothing back. */
+  /**
+   * Whether the cluster is paused, or has only ever dropped health. The result is for reporting,
+   * and delays no write.
+   */
   boolean isDisabled() {
     return isDisabled;
   }
 
-  /** Whether every first write so far was dropped, and there was one. */
+  /** Whether at least one first write was dropped, and none was stored. */
   boolean hasOnlyDropped() {
     return isDisabled && !hasStored;
   }
@@ -119,7 +130,7 @@ final class FeatureGate {
   }
 
   /**
-   * Records that the API server rejected a value as unsupported. No webhook explains that, so the
+   * Records that the API server itself rejected a value as unsupported. That is conclusive, so the
    * whole cluster is paused at once.
    */
   void rejectedAsUnsupported(Claim claim) {
@@ -136,14 +147,17 @@ final class FeatureGate {
     isDisabled |= !hasStored || cluster.isPaused();
   }
 
-  /** A trial that failed proves nothing, so the next write is the trial. */
+  /**
+   * Ends the trial of a PVC whose write has failed. A failure proves nothing about the feature
+   * gate, so the next write becomes the trial.
+   */
   void failed(Claim claim) {
     Stream.of(cluster, scopeOf(claim))
         .filter(scope -> scope.onTrial.equals(claim.uid()))
         .forEach(scope -> scope.onTrial = "");
   }
 
-  /** Call this when a PVC is gone, or needs no first write any more. */
+  /** Removes the evidence about a PVC that is gone, or no longer needs a first write. */
   void forget(Claim claim) {
     Scope namespace = namespaces.get(claim.namespace());
     if (namespace != null && namespace.forget(claim.uid())) {
@@ -157,7 +171,10 @@ final class FeatureGate {
     private final int quorum;
     private final Map<String, Instant> droppedAt = new HashMap<>();
 
-    /** Members first dropped since a write was last stored. The others have their own trouble. */
+    /**
+     * The members whose first dropped write came after the last stored write. Members that were
+     * dropped earlier have a cause of their own, such as a webhook.
+     */
     private final Set<String> evidence = new HashSet<>();
 
     private boolean isConclusive;
@@ -218,7 +235,7 @@ final class FeatureGate {
       firstInLine = null;
     }
 
-    /** Returns whether no member is left. */
+    /** Removes a member, and returns whether none is left. */
     boolean forget(String member) {
       droppedAt.remove(member);
       evidence.remove(member);

@@ -25,9 +25,10 @@ import java.util.stream.IntStream;
 /**
  * The stored form of a {@link Heartbeat}.
  *
- * @param upToVersion empty if it vouches for nothing
- * @param exceptions a Bloom filter, which nobody may change
- * @param lastPoll empty if an older monitor wrote it
+ * @param upToVersion the newest resourceVersion of a PVC that the heartbeat covers; empty if it
+ *     covers no PVC
+ * @param exceptions a Bloom filter of the PVCs that are not covered. Do not modify it
+ * @param lastPoll empty if an older monitor wrote the Lease
  */
 public record HeartbeatLease(
     String namespace,
@@ -79,7 +80,10 @@ public record HeartbeatLease(
     }
   }
 
-  /** Guava ignores surplus padding, so a damaged filter could read as one without exceptions. */
+  /**
+   * Decodes the Bloom filter, and rejects Base64 that is not canonical. Guava ignores surplus
+   * padding, so a damaged filter could otherwise be read as one without exceptions.
+   */
   private static BitSet decodeFilter(String text) {
     byte[] bytes = BaseEncoding.base64().decode(text);
     checkArgument(BaseEncoding.base64().encode(bytes).equals(text));
@@ -92,7 +96,7 @@ public record HeartbeatLease(
         && !isExcepted(claim, claim.health().isHealthy());
   }
 
-  /** Whether it covers the PVC, and none of the checks of its volume has failed. */
+  /** Whether this heartbeat covers the PVC, and no check of the PVC's volume has failed. */
   public boolean coversAllChecks(Claim claim) {
     return covers(claim) && !isExcepted(claim, true);
   }
@@ -106,9 +110,10 @@ public record HeartbeatLease(
   }
 
   /**
-   * Healthy and unhealthy PVCs have half of the filter each, so that many exceptions among the
-   * former do not make the latter stale. A PVC with a fresh fault, of which another check has
-   * failed, is an exception only in the half of the healthy ones.
+   * Returns the bits of a PVC in the Bloom filter. Healthy and unhealthy PVCs have half of the
+   * filter each, so that many exceptions among healthy PVCs do not make unhealthy ones stale. A PVC
+   * with a fresh fault, of which another check has failed, is an exception only in the half for
+   * healthy PVCs.
    */
   static int[] filterBits(long hash, boolean isHealthy) {
     int half = FILTER_BITS / 2;

@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
 public final class HeartbeatPublisher implements RequestQueue.Task {
   private static final Duration RENEWAL = HeartbeatLease.DURATION.dividedBy(3);
 
-  /** The time between two writes if the heartbeat can vouch for more PVCs. */
+  /** The time between two writes if the heartbeat can cover more PVCs. */
   private static final Duration EXTENSION = Duration.ofSeconds(5);
 
-  /** The time between two writes if the heartbeat must stop vouching for a PVC. */
+  /** The time between two writes if the heartbeat must stop covering a PVC. */
   private static final Duration WITHDRAWAL = Duration.ofSeconds(1);
 
-  /** Its times are by the wall clock. */
+  /** A poll that has ended, with wall-clock times and the IDs of the PVCs that it did not check. */
   private record Poll(Instant start, Instant end, Set<String> uncheckedIds) {}
 
   private final String namespace;
@@ -54,19 +54,21 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   private boolean mayHaveGoneBack;
   private Instant pollExpires = Instant.MIN;
 
-  /** Of the Lease: null if it has to be read, empty if there is none. */
+  /**
+   * The resourceVersion of the Lease: null if the Lease must be read, empty if it does not exist.
+   */
   private @Nullable String resourceVersion;
 
-  /** As the Lease has it. */
+  /** The contact times that were last read from the Lease, or sent to it. */
   private BackendContact contact = new BackendContact(Instant.EPOCH, Instant.EPOCH);
 
-  /** By the wall clock; null until a poll has found a working volume. */
+  /** The wall-clock time at which a poll last found a working volume; null until one has. */
   private @Nullable Instant lastContact;
 
-  /** As the Lease has them. */
+  /** The unchecked volumes that were last read from the Lease, or sent to it. */
   private UncheckedVolumes unchecked = UncheckedVolumes.NONE;
 
-  /** Null until a poll has ended. */
+  /** The last poll; null until one has ended. */
   private @Nullable Poll lastPoll;
 
   private Instant sentAt = Instant.MIN;
@@ -84,12 +86,17 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     sendWithin(RENEWAL);
   }
 
-  /** The earliest that a poll which ends now can have begun, for callers who do not say. */
+  /**
+   * Returns the earliest possible start of a poll that ends now, for callers that pass no start.
+   */
   public Instant earliestPollStart() {
     return lastPoll == null ? time.wall().minus(maxPollAge) : lastPoll.end;
   }
 
-  /** A cluster that is restored from a backup has older versions of PVCs, or lacks the newest. */
+  /**
+   * Makes the next poll recompute the newest covered resourceVersion. A cluster that is restored
+   * from a backup has older versions of PVCs, or lacks the newest.
+   */
   void versionsMayHaveGoneBack() {
     mayHaveGoneBack = true;
   }
@@ -161,7 +168,10 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     }
   }
 
-  /** The halves of the filter that must hold the PVC: true for that of healthy PVCs. */
+  /**
+   * Returns the halves of the Bloom filter that must hold the PVC: true stands for the half for
+   * healthy PVCs, false for the other.
+   */
   private static List<Boolean> exceptedAs(TrackedClaim claim) {
     return switch (claim.binding()) {
       case MONITORED, BROKEN -> {

@@ -9,13 +9,15 @@ import java.util.Optional;
 /**
  * What a heartbeat says about the last poll that has ended.
  *
- * @param start no later than when it began; the epoch before the first poll
+ * @param start a time no later than the start of the poll; the epoch before the first poll
  */
 public record LastPoll(Instant start, UncheckedVolumes unchecked) {
   private static final String START = "csihealth.github.io/poll-start";
   private static final String UNCHECKED = "csihealth.github.io/unchecked";
 
-  /** Empty for the Lease of an older monitor, or a damaged one. */
+  /**
+   * Reads the last poll from a Lease; empty if an older monitor wrote the Lease, or it is damaged.
+   */
   static Optional<LastPoll> read(JsonNode lease) {
     JsonNode annotations = lease.at("/metadata/annotations");
     Optional<Instant> start = ObjectFields.parseTime(annotations.path(START).asText());

@@ -23,7 +23,10 @@ final class SetupCheck {
     hasWorked = true;
   }
 
-  /** A problem must be there at two checks in a row, because informers start one by one. */
+  /**
+   * Logs a warning if two checks in a row find a problem. One is not enough, because informers
+   * start one by one.
+   */
   void check(
       Collection<TrackedClaim> claims, Collection<PersistentVolume> volumes, Set<String> reported) {
     String problem = hasWorked ? "" : problem(claims, volumes, reported);

@@ -11,7 +11,8 @@ import java.time.Instant;
  * A report that may be written long after it arrived.
  *
  * @param since when its conditions were first reported
- * @param isTransition whether the health is known to have differed before that, whatever is stored
+ * @param isTransition whether the health is known to have been different before {@code since},
+ *     whatever is stored
  */
 public record TimedReport(VolumeHealthReport report, Instant since, boolean isTransition) {
   VolumeHealthStatus applyTo(VolumeHealthStatus stored, KubernetesVersion version) {

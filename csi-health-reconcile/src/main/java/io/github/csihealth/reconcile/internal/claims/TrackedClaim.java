@@ -31,7 +31,7 @@ final class TrackedClaim {
     /** The PVC and a PV of the driver are bound to each other. */
     MONITORED,
 
-    /** They are not, or the PV is not known. */
+    /** The PVC and its PV are not bound to each other, or the PV is not known. */
     BROKEN,
 
     /** The PV belongs to another driver. */
@@ -40,7 +40,7 @@ final class TrackedClaim {
     /** A bound PV of the driver names this UID, but the PVC is not observed. */
     UNOBSERVED,
 
-    /** Neither is left. */
+    /** The PVC is not observed, and no bound PV of the driver names its UID. */
     GONE
   }
 
@@ -57,7 +57,10 @@ final class TrackedClaim {
   private @Nullable VolumeHealthReport report;
   private Instant reportedAt = Instant.EPOCH;
 
-  /** The adverse conditions that follow from the reports so far; without any, the stored ones. */
+  /**
+   * The adverse conditions that follow from the reports so far, or the stored ones if there is no
+   * report.
+   */
   private VolumeHealthStatus health = VolumeHealthStatus.ABSENT;
 
   /**
@@ -69,7 +72,7 @@ final class TrackedClaim {
   private boolean isConfirmed;
   private boolean isMissing;
 
-  // As of the last update. Each poll reads them for every PVC.
+  // Cached by update(), because each poll reads these two fields for every PVC.
   private boolean isUnhealthy;
   private boolean isKnownUsable;
 
@@ -89,7 +92,10 @@ final class TrackedClaim {
     handle = volumeHandle;
   }
 
-  /** A report does not outlive its binding: nobody polls the volume until the PVC returns. */
+  /**
+   * Records why the PVC is not monitored, and drops its report. The report would become outdated,
+   * because the volume is not polled until the PVC is bound again.
+   */
   void unbind(Binding reason) {
     binding = reason;
     report = null;
@@ -97,7 +103,7 @@ final class TrackedClaim {
   }
 
   /**
-   * Follows the newest copy of the PVC, from a watch or a response.
+   * Updates the state from the newest copy of the PVC, which comes from a watch or a response.
    *
    * @param isInLastPoll whether the last poll had a report for the volume
    * @return whether another writer has undone health that has to be restored
@@ -139,7 +145,11 @@ final class TrackedClaim {
     return HealthChange.between(before, health);
   }
 
-  /** Clears no adverse condition. Unless it adds one, the health is unknown from now on. */
+  /**
+   * Records that the driver no longer finds the volume, and keeps all adverse conditions. With
+   * {@code asCondition}, an Inaccessible condition is added; otherwise the report counts as
+   * unknown.
+   */
   void reportMissing(boolean asCondition, Instant now) {
     var notFound =
         VolumeHealthReport.of(
@@ -154,7 +164,7 @@ final class TrackedClaim {
 
   /** Schedules the writes of the report, and the removal of the health in an obsolete place. */
   void write(HealthPlace obsolete) {
-    // An unknown report must not cancel a write that an earlier report asked for.
+    // An unknown report must not cancel a write that an earlier report needs.
     VolumeHealthReport effective =
         isUnknown() && !isStored() ? VolumeHealthReport.of(health.conditions()) : report;
     writer.want(
@@ -167,7 +177,7 @@ final class TrackedClaim {
     }
   }
 
-  /** Whether a write is missing, unless the cluster has no place for it. */
+  /** Whether the reported health is not stored yet, although the cluster can store it. */
   boolean isPending() {
     return isReported() && !isStored() && canStore();
   }
@@ -227,7 +237,9 @@ final class TrackedClaim {
     return isUnhealthy;
   }
 
-  /** Returns whether that is a change. */
+  /**
+   * Records whether the last poll checked the volume, and returns whether that value has changed.
+   */
   boolean confirm(boolean wasChecked) {
     boolean isChange = isConfirmed != wasChecked;
     isConfirmed = wasChecked;
@@ -242,7 +254,10 @@ final class TrackedClaim {
         && AdverseHealth.isSame(observed().health(), health);
   }
 
-  /** A report with a failed check clears nothing, so a stored failure may be only a remnant. */
+  /**
+   * Whether a report with a failed check has found the stored failure again. Such a report clears
+   * nothing, so the stored failure may otherwise be left over from an earlier one.
+   */
   private boolean isFaultFoundAgain() {
     List<VolumeHealthCondition> found = Objects.requireNonNull(report).conditions();
     return !found.isEmpty() && isUsable(found) == isUsable(health.conditions());
@@ -294,7 +309,7 @@ final class TrackedClaim {
     return observed().uid();
   }
 
-  /** The volume that is or was monitored; empty if there never was one. */
+  /** The handle of the volume that is or was monitored; empty if there never was one. */
   String handle() {
     return handle;
   }

@@ -35,11 +35,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins PVCs, PVs and reports. Status, annotations, Events and metrics all rely on the binding that
- * is checked here.
+ * Matches the driver's reports with PVCs, through their PVs. The status, annotations, Events and
+ * metrics all rely on the binding that this class checks.
  */
 public final class TrackedClaims {
-  /** A report waits this long for its PVC to be bound. */
+  /** How long a report is kept for a PVC that is not bound yet. */
   private static final Duration MAX_REPORT_AGE = Duration.ofMinutes(10);
 
   private final ClaimStorage storage;
@@ -52,12 +52,15 @@ public final class TrackedClaims {
   private final Map<String, TrackedClaim> byUid = new LinkedHashMap<>();
   private final Map<String, String> uidByName = new HashMap<>();
 
-  /** Those with a PVC or a report. Each poll visits all, and so allocates nothing for one. */
+  /**
+   * The volumes that have a PVC or a report, by handle. Each poll visits all of them, so that path
+   * must not allocate memory per volume.
+   */
   private final Map<String, TrackedVolume> byHandle = new LinkedHashMap<>();
 
   private final Map<String, PersistentVolume> volumes = new HashMap<>();
 
-  /** The PVC UIDs that the driver's bound PVs name. */
+  /** The UIDs in the {@code claimRef} of the driver's bound PVs. */
   private final Multiset<String> reserved = HashMultiset.create();
 
   private long unknownReports;
@@ -118,7 +121,10 @@ public final class TrackedClaims {
         uid, key -> new TrackedClaim(uid, storage, queue, this::responded));
   }
 
-  /** They can be large, and matter only for the space that they leave for ours. */
+  /**
+   * Drops the PVC's annotations to save memory. They are needed only to check whether the health
+   * annotation fits.
+   */
   private static Claim withoutOtherAnnotations(Claim claim) {
     return claim.annotations().isEmpty()
         ? claim
@@ -264,7 +270,7 @@ public final class TrackedClaims {
     return volume.reportedAt.plus(MAX_REPORT_AGE).isAfter(queue.time.wall());
   }
 
-  /** Call this about once a minute. */
+  /** Drops old reports that have no PVC, and checks the setup. Call this about once a minute. */
   public void tidyUp() {
     byHandle.values().removeIf(volume -> volume.claims.isEmpty() && !isRecent(volume));
     setup.check(
@@ -300,7 +306,10 @@ public final class TrackedClaims {
     }
   }
 
-  /** Follows a change of the PVC, its binding, its report, or what its writer knows. */
+  /**
+   * Schedules the writes, Events and heartbeat update of a PVC. Call this after a change of the
+   * PVC, its binding, its report or the state of its writer.
+   */
   private void refresh(TrackedClaim claim) {
     if (claim.update(isInLastPoll(claim.handle()))) {
       conflicts++;
@@ -322,7 +331,9 @@ public final class TrackedClaims {
     reports.forEach((handle, report) -> report(handle, report, now));
   }
 
-  /** Returns whether nothing is left of the volume. */
+  /**
+   * Drops the volume's report, and returns whether the volume can be removed because it has no PVC.
+   */
   private static boolean dropReport(TrackedVolume volume) {
     volume.report = null;
     return volume.claims.isEmpty();
@@ -393,12 +404,12 @@ public final class TrackedClaims {
     refresh(claim);
   }
 
-  /** Notes which volumes the last poll checked, for the heartbeat. */
+  /** Records which volumes the last poll checked, for the heartbeat. */
   public void confirm(Predicate<String> isConfirmed, Instant pollStart) {
     var changed = new ArrayList<TrackedClaim>();
     for (TrackedVolume volume : byHandle.values()) {
       for (TrackedClaim claim : volume.claims) {
-        // Absence from a list confirms only that a healthy volume still is.
+        // A volume that is absent from a list is confirmed only if it was healthy before.
         if (claim.confirm(
             isConfirmed.test(volume.handle) && (volume.report != null || !claim.isUnhealthy()))) {
           changed.add(claim);
@@ -418,7 +429,10 @@ public final class TrackedClaims {
         claim -> storage.isExplicit && storage.awaitsHealthyReport(claim.newest()));
   }
 
-  /** The volumes with a PVC that passes the first test, and then those for the second. */
+  /**
+   * Returns the handles of the volumes with a PVC that matches {@code first}, followed by those
+   * with a PVC that matches {@code second}.
+   */
   private List<String> handles(Predicate<TrackedClaim> first, Predicate<TrackedClaim> second) {
     var handles = new ArrayList<String>(byHandle.size());
     var later = new ArrayList<String>();

@@ -9,13 +9,21 @@ import org.jspecify.annotations.Nullable;
 
 /** One volume handle: the PVCs that are bound to it, and its report in the last poll. */
 final class TrackedVolume {
-  /** Once reported, the source's own instance, which its maps find without comparing text. */
+  /**
+   * The volume handle. After a report, this is the String instance that the source passed, so that
+   * lookups in the source's maps match by identity, without comparing characters.
+   */
   String handle;
 
-  /** Several PVs can have the same handle. */
+  /**
+   * The PVCs that are bound to this volume. There can be several, because PVs can share a handle.
+   */
   final List<TrackedClaim> claims = new ArrayList<>(1);
 
-  /** Also for a PVC that is bound before the next poll. Null if the last poll had none. */
+  /**
+   * The report from the last poll, or null if that poll had none. It is kept for a PVC that is
+   * bound before the next poll.
+   */
   @Nullable VolumeHealthReport report;
 
   Instant reportedAt = Instant.EPOCH;

@@ -17,10 +17,10 @@ import java.util.regex.Pattern;
 
 /**
  * The monitored volumes that polls have failed to check, and since when. In an outage the calls for
- * most volumes may fail, and then their PVCs show nothing. Each leader continues this list from the
+ * most volumes may fail, and then their PVCs show nothing. Each leader resumes this list from the
  * heartbeat Lease.
  *
- * @param gapsById by the {@link #id} of the PVC
+ * @param gapsById the latest gap of each volume, by the {@link #id} of its PVC
  */
 public record UncheckedVolumes(Map<String, Gap> gapsById) {
   static final UncheckedVolumes NONE = new UncheckedVolumes(Map.of());
@@ -28,13 +28,13 @@ public record UncheckedVolumes(Map<String, Gap> gapsById) {
   private static final int MAX_ENTRIES = 32;
   private static final Duration RETENTION = Duration.ofHours(1);
 
-  /** The ID, and the start and end in seconds since the epoch. */
+  /** One stored gap: the PVC's ID, and the start and end in seconds since the epoch. */
   private static final Pattern ENTRY = Pattern.compile("([0-9a-f]{8}):(\\d{1,12})-(\\d{1,12})?");
 
   /**
-   * A time without a successful check.
+   * A period without a successful check of a volume.
    *
-   * @param end {@link Instant#MAX} while it lasts
+   * @param end {@link Instant#MAX} while the gap lasts
    */
   public record Gap(Instant start, Instant end) {
     public boolean isOpen() {
@@ -46,7 +46,7 @@ public record UncheckedVolumes(Map<String, Gap> gapsById) {
     return HexFormat.of().toHexDigits((int) HeartbeatLease.hash(uid));
   }
 
-  /** Empty if the text is damaged. */
+  /** Parses the output of {@link #toText()}; empty if the text is damaged. */
   static Optional<UncheckedVolumes> parse(String text) {
     var gaps = new HashMap<String, Gap>();
     for (String word : Splitter.on(' ').omitEmptyStrings().limit(MAX_ENTRIES).split(text)) {
@@ -65,7 +65,8 @@ public record UncheckedVolumes(Map<String, Gap> gapsById) {
   }
 
   /**
-   * The list after a poll that ended at this time, and did not check the volumes with these IDs.
+   * Returns the list after a poll that ended at {@code now}, and did not check the volumes with
+   * these IDs.
    */
   UncheckedVolumes afterPoll(Set<String> unchecked, Instant now) {
     var gaps = new HashMap<>(gapsById);

@@ -22,17 +22,23 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * Lists the Events from before a restart. Tenants can create Events, so these never count as
- * health: they only decide what to announce.
+ * Lists the Events from before a restart. Tenants can create Events, so listed Events never count
+ * as health: they only decide which Events to emit.
  */
 public final class EventHistory implements RequestQueue.Task {
   /** By default the API server deletes an Event an hour after its last update. */
   private static final Duration LIFETIME = Duration.ofHours(1);
 
-  /** Its conditions are the annotation {@link HealthEvent#CONDITIONS}, or empty. */
+  /**
+   * An Event from a list. {@code conditions} is its annotation {@link HealthEvent#CONDITIONS}, or
+   * empty.
+   */
   private record Listed(EventOccurrence occurrence, String conditions, String resourceVersion) {}
 
-  /** The last Warnings of a predecessor in this process, which stand in for a list of Events. */
+  /**
+   * The last Warnings of the previous controller in this process. They are used until the Events
+   * are listed.
+   */
   final Map<EventSubject, HealthEvent> inherited = new HashMap<>();
 
   private final String source;
@@ -42,7 +48,7 @@ public final class EventHistory implements RequestQueue.Task {
   private final Map<EventSubject, Listed> latest = new HashMap<>();
   private final Runnable onChange;
 
-  /** Those that are not listed yet. An empty name stands for all. */
+  /** The namespaces whose Events are not listed yet. An empty name stands for all namespaces. */
   private final Queue<String> namespaces = new ArrayDeque<>();
 
   private Instant expires = Instant.MAX;
@@ -62,14 +68,16 @@ public final class EventHistory implements RequestQueue.Task {
     inherited.putAll(warnings);
   }
 
-  /** Holds Events back until those from before a restart are listed. */
+  /**
+   * Starts to list the Events of these namespaces. New Events wait for the first attempt to end.
+   */
   public void load(Set<String> inNamespaces) {
     namespaces.addAll(inNamespaces);
     isStarted = true;
     proceed();
   }
 
-  /** Whether the first attempt is still running. */
+  /** Whether the first attempt to list the Events is still running. */
   public boolean isLoading() {
     return isStarted && !isComplete && retry.failures() == 0;
   }
@@ -107,7 +115,7 @@ public final class EventHistory implements RequestQueue.Task {
     inherited.remove(subject);
   }
 
-  /** Forgets the Events once they have expired: their objects may be gone. */
+  /** Forgets the earlier Events once they have expired, because their objects may be gone. */
   public void tidyUp() {
     expires = Comparators.min(expires, time.after(LIFETIME));
     if (time.hasReached(expires)) {

@@ -16,11 +16,14 @@ import java.util.function.Consumer;
  * One occurrence of an Event. The first creates the object, and later ones raise its count. Name
  * and count are fixed, so a retry after a lost response duplicates nothing.
  *
- * @param time of the first attempt to send it, on the {@link Timeline}
+ * @param time the time of the first attempt to send this occurrence, on the {@link Timeline}
  * @param isReturn whether the state comes back after another one, as opposed to being renewed
  */
 record EventOccurrence(HealthEvent event, String name, int count, Instant time, boolean isReturn) {
-  /** When the state of an Event began, if that was after its {@code firstTimestamp}. */
+  /**
+   * The annotation with the time at which an Event's state began, if that was after its {@code
+   * firstTimestamp}.
+   */
   private static final String SINCE = "csihealth.github.io/since";
 
   EventOccurrence(HealthEvent event, String name, int count, Instant time) {
@@ -90,7 +93,10 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time, 
     return new Request("POST", path, json.toString(), onResponse);
   }
 
-  /** A gateway can respond with 200 too, but does not name the Event. */
+  /**
+   * Whether the response shows that this occurrence is stored. A gateway can respond with 200 too,
+   * but does not name the Event.
+   */
   boolean isAcceptedBy(Response response) {
     return response.isSuccess()
         ? response.body().contains(name)

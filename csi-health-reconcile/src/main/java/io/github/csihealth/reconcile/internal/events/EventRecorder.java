@@ -32,10 +32,15 @@ public final class EventRecorder {
 
   private static final Duration RENEWAL = Duration.ofMinutes(25);
 
-  /** For a Warning from before a restart, whose age is not known. */
+  /**
+   * The time until the first renewal of a Warning from before a restart, whose age is not known.
+   */
   private static final Duration FIRST_RENEWAL = Duration.ofMinutes(10);
 
-  /** Event objects per subject whose count is raised when their state returns. */
+  /**
+   * How many Event objects to remember per subject, so that a state that returns raises the count
+   * of its Event.
+   */
   private static final int MAX_SERIES = 4;
 
   public final EventHistory history;
@@ -46,7 +51,10 @@ public final class EventRecorder {
   private long sequence;
   private long accepted;
 
-  /** Earlier Events are listed through a queue of their own, so that no backlog delays that. */
+  /**
+   * Creates a recorder. Earlier Events are listed through {@code historyQueue}, so that a backlog
+   * of new Events need not delay the list.
+   */
   public EventRecorder(String source, RequestQueue queue, RequestQueue historyQueue) {
     this.source = source;
     this.queue = queue;
@@ -57,9 +65,10 @@ public final class EventRecorder {
   }
 
   /**
-   * Sets the state to announce.
+   * Sets the state that the last Event of the subject should show.
    *
-   * @param presumed what counts as announced before a restart, unless a listed Event says otherwise
+   * @param presumed the Event that is assumed to have been emitted before a restart, unless a
+   *     listed Event says otherwise
    */
   public void announce(EventSubject subject, HealthEvent event, Supplier<HealthEvent> presumed) {
     announcers.computeIfAbsent(subject, key -> newAnnouncer(key, presumed.get())).want(event);
@@ -117,10 +126,13 @@ public final class EventRecorder {
     private final List<EventOccurrence> series = new ArrayList<>(0);
     private HealthEvent wanted;
 
-    /** The worst state that ended before it could be announced. It goes first. */
+    /** The worst state that ended before its Event was emitted. That Event is sent first. */
     private @Nullable HealthEvent missed;
 
-    /** Sent, and retried unchanged until the API server accepts or rejects it. */
+    /**
+     * The occurrence that was sent without a definite outcome. It is retried unchanged until the
+     * API server accepts or rejects it.
+     */
     private @Nullable EventOccurrence unconfirmed;
 
     private HealthEvent announced;
@@ -160,7 +172,10 @@ public final class EventRecorder {
       resume();
     }
 
-    /** Continues from the Events before a restart, if they are known by now. */
+    /**
+     * Schedules the next Event, taking into account those from before a restart once they are
+     * listed.
+     */
     void resume() {
       if (isPresumed && history.isComplete()) {
         isPresumed = false;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 /** The object that an Event is about, or with a {@code fieldPath} one part of it. */
 public record EventSubject(
     String kind, String namespace, String name, String uid, String fieldPath) {
-  /** Where the Events of objects without a namespace are. */
+  /** The namespace for the Events of cluster-scoped objects. */
   public static final String CLUSTER_NAMESPACE = "default";
 
   private static final String NODE = "Node";
@@ -14,12 +14,17 @@ public record EventSubject(
     this(kind, namespace, name, uid, "");
   }
 
-  /** As the kubelet does, it gives the node's name as its UID. */
+  /**
+   * Returns the subject for a driver's storage backend on a node. Like the kubelet, it uses the
+   * node's name as the UID.
+   */
   public static EventSubject ofBackend(String node, String driver) {
     return new EventSubject(NODE, "", node, node, "drivers{" + driver + "}");
   }
 
-  /** What a listed Event is about. A Node has no namespace, although its Events have one. */
+  /**
+   * Returns the subject of a listed Event. A Node has no namespace, although its Events have one.
+   */
   static EventSubject ofEvent(JsonNode event) {
     JsonNode object = event.path("involvedObject");
     String kind = object.path("kind").asText();

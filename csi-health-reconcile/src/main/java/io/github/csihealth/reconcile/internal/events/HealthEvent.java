@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 /**
  * What an Event says about the health of a volume or a storage backend.
  *
- * @param conditions their statuses and reasons; empty if there are none, or for an Event that was
- *     listed
+ * @param conditions the statuses and reasons of the conditions; empty if there are none, or for an
+ *     Event that was listed
  */
 public record HealthEvent(String reason, String conditions, String message, Priority priority) {
   /** The annotation that holds {@link #conditions} if the message alone is ambiguous. */
@@ -85,7 +85,7 @@ public record HealthEvent(String reason, String conditions, String message, Prio
     if (known.isEmpty()) {
       return new HealthEvent(BACKEND_RECOVERED, "", start + "no condition", Priority.RECOVERY);
     }
-    // One backend serves many volumes, so it does not queue behind them.
+    // A backend serves many volumes, so its Event has the highest priority.
     return new HealthEvent(
         BACKEND_ABNORMAL,
         keys(known, StorageHealthCondition::statusText),
@@ -109,9 +109,9 @@ public record HealthEvent(String reason, String conditions, String message, Prio
   }
 
   /**
-   * The conditions that an Event announces; absent if its reason is not about health.
+   * Parses the conditions that an Event reports; empty if its reason is not about health.
    *
-   * @param keys its annotation {@link #CONDITIONS}; empty if it has none
+   * @param keys the Event's annotation {@link #CONDITIONS}; empty if it has none
    */
   public static Optional<List<VolumeHealthCondition>> parse(
       String reason, String message, String keys) {
@@ -133,8 +133,8 @@ public record HealthEvent(String reason, String conditions, String message, Prio
   }
 
   /**
-   * Conditions are written in order, so one out of order or not among the keys is the driver's
-   * text.
+   * Parses the conditions in a message. They are written in sorted order, so a match that is out of
+   * order or not among the keys is part of the driver's text.
    */
   private static List<VolumeHealthCondition> conditionsIn(String message, String keys) {
     List<String> listed = Splitter.on(", ").omitEmptyStrings().splitToList(keys);
@@ -166,7 +166,7 @@ public record HealthEvent(String reason, String conditions, String message, Prio
     return keys(health.conditions(), VolumeHealthCondition::statusText);
   }
 
-  /** Such as {@code DataLoss/Corrupt, Degraded/Slow}. */
+  /** Joins the statuses and reasons, as in {@code DataLoss/Corrupt, Degraded/Slow}. */
   private static <C extends HealthCondition<C>> String keys(
       List<C> conditions, Function<C, String> statusText) {
     return conditions.stream()
@@ -204,7 +204,7 @@ public record HealthEvent(String reason, String conditions, String message, Prio
         && !conditionsIn(message, "").equals(conditionsIn(message, conditions));
   }
 
-  /** Whether both announce the same state, perhaps with other messages from the driver. */
+  /** Whether both Events report the same state, perhaps with different messages from the driver. */
   public boolean isSameState(HealthEvent other) {
     return reason.equals(other.reason)
         && (message.equals(other.message)

@@ -7,7 +7,7 @@ import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 import java.util.Map;
 
 /**
- * What the pods of a node share.
+ * The options, Event recorder and patch queue that the pods and the CSINode of a node share.
  *
  * @param checkByReason the check that reports a reason, where that is declared
  */

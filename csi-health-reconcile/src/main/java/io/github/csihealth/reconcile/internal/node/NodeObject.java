@@ -26,7 +26,7 @@ public abstract class NodeObject<T> extends ObjectWriter<T, NodePatch> {
     refresh();
   }
 
-  /** Follows a change of the object or of its desired health. */
+  /** Schedules or cancels the next write, after a change of the object or of its desired health. */
   void refresh() {
     missingWrites().stream()
         .findFirst()

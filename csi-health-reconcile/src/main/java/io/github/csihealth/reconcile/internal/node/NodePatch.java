@@ -23,7 +23,7 @@ record NodePatch(
     priority = change == HealthChange.MESSAGES ? Priority.ROUTINE : priority;
   }
 
-  /** Those that change something, the most urgent first. */
+  /** Returns the patches that change something, the most urgent first. */
   static List<NodePatch> inOrder(Stream<NodePatch> patches) {
     return patches
         .filter(patch -> patch.change != HealthChange.NONE)

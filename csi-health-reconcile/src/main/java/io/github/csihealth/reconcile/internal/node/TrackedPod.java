@@ -29,9 +29,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What is reported, stored and announced about the volumes of one pod UID. */
+/** Tracks the reported health, the stored health and the Events of the volumes of one pod UID. */
 public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
-  /** The JSON is kept only for status patches, which repeat the entries of the other volumes. */
+  /**
+   * One version of the pod. Its JSON is kept only for status patches, which repeat the entries of
+   * the other volumes.
+   */
   record Copy(Pod pod, boolean hasMounts, String json) {}
 
   private final Map<String, TrackedVolume> volumes = new HashMap<>();
@@ -160,7 +163,10 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
         hasConflict());
   }
 
-  /** An unreadable annotation stays unknown until a check has a result. */
+  /**
+   * Returns the patch that the annotation needs, if any. An unreadable annotation stays unknown
+   * until a check has a result.
+   */
   private List<NodePatch> toAnnotation() {
     Map<String, VolumeHealthStatus> wanted =
         PodHealthAnnotation.storable(
@@ -184,7 +190,10 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
     return NodePatch.inOrder(patches).stream().limit(1).toList();
   }
 
-  /** Another time is a transition too: the volume has recovered and failed again. */
+  /**
+   * Classifies a change of health. A different transition time counts as a change of conditions,
+   * because the volume has recovered and failed again.
+   */
   private static HealthChange change(VolumeHealthStatus from, VolumeHealthStatus to) {
     return from.isReportedHealthy() == to.isReportedHealthy()
             && (to.isHealthy()

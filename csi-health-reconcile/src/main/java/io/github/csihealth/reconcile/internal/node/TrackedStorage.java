@@ -63,7 +63,7 @@ public final class TrackedStorage extends NodeObject<TrackedStorage.Copy> {
     StorageHealthStatus wanted =
         Maps.filterKeys(byDriver, newest().csiNode.drivers()::contains)
             .getOrDefault(driver, StorageHealthStatus.ABSENT);
-    // One backend serves many volumes, so it does not queue behind them.
+    // A backend serves many volumes, so its patch has the highest priority.
     return new NodePatch(
         driver,
         wanted.conditions(),

@@ -20,11 +20,12 @@ import java.util.TreeSet;
  * only its own conditions, and only if it succeeds.
  */
 final class TrackedVolume {
-  /** What each check last reported, with what it has not cleared since. */
+  /** The last report of each check, plus its earlier conditions that it has not cleared yet. */
   private final Map<String, VolumeHealthReport> byCheck = new HashMap<>();
 
   /**
-   * Stored before the first report, by a check that is not known. All must succeed to clear them.
+   * The conditions that were stored before the first report, and whose check is not known. They are
+   * cleared only once all checks succeed.
    */
   private final Set<VolumeHealthCondition> inherited = new TreeSet<>();
 
@@ -63,7 +64,7 @@ final class TrackedVolume {
     }
   }
 
-  /** Whether it has been known to be healthy or unhealthy after a report. */
+  /** Whether any report so far has left the volume healthy or unhealthy, instead of unknown. */
   boolean hasResult() {
     return hasResult;
   }

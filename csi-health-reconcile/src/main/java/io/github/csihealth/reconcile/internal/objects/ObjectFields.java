@@ -59,7 +59,10 @@ public final class ObjectFields {
     return object.at("/status/phase").asText();
   }
 
-  /** {@link Instant#MAX} if the time is missing or unreadable, so that it is never in the past. */
+  /**
+   * Parses a timestamp. Returns {@link Instant#MAX} if it is missing or unreadable, so that it is
+   * never in the past.
+   */
   public static Instant time(JsonNode text) {
     return parseTime(text.asText()).orElse(Instant.MAX);
   }

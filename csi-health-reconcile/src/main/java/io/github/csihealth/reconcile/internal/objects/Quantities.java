@@ -13,7 +13,7 @@ public final class Quantities {
 
   private Quantities() {}
 
-  /** Returns false if one of them is not a quantity. */
+  /** Whether the first quantity is less than the second; false if either cannot be parsed. */
   public static boolean isLess(String first, String second) {
     Optional<BigDecimal> left = parse(first);
     Optional<BigDecimal> right = parse(second);

@@ -1,6 +1,6 @@
 package io.github.csihealth.reconcile.internal.objects;
 
-/** Compares the resourceVersions of one kind of object, which are whole numbers without a limit. */
+/** Compares the resourceVersions of one kind of object, which are integers of any length. */
 public final class ResourceVersions {
   private ResourceVersions() {}
 

@@ -34,7 +34,10 @@ public final class ControllerLog {
     log(Level.WARNING, () -> message);
   }
 
-  /** Warns once in a while for each of a few topics, and logs the repetitions at DEBUG. */
+  /**
+   * Logs a warning at most every 10 minutes per topic, and the repetitions at DEBUG. Topics are
+   * never forgotten, so use only a few.
+   */
   public void warnThrottled(String topic, String message) {
     if (time.hasReached(quietUntil.getOrDefault(topic, Instant.MIN))) {
       quietUntil.put(topic, time.after(THROTTLE));
@@ -44,7 +47,9 @@ public final class ControllerLog {
     }
   }
 
-  /** Warns only the first time for each of a few topics. */
+  /**
+   * Logs a warning only the first time for a topic. Topics are never forgotten, so use only a few.
+   */
   public void warnOnce(String topic, String message) {
     if (quietUntil.put(topic, Instant.MAX) == null) {
       warn(message);

@@ -7,7 +7,10 @@ public enum Priority {
   DATA_LOSS,
   INACCESSIBLE,
 
-  /** Before Degraded, because automation may act on the condition that is still stored. */
+  /**
+   * A recovery. It precedes Degraded, because automation may act on the condition that is still
+   * stored.
+   */
   RECOVERY,
   DEGRADED,
 
@@ -28,7 +31,9 @@ public enum Priority {
         };
   }
 
-  /** How many others may overtake before this priority gets a turn, so that nothing starves. */
+  /**
+   * How many requests may overtake this priority before it gets a turn, so that it does not starve.
+   */
   int patience() {
     return this == OPTIONAL ? 100 : 10;
   }

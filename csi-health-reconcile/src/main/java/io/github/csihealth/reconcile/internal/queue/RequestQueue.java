@@ -15,9 +15,15 @@ public final class RequestQueue {
   /** A request without a response counts as failed after this time. */
   public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** Decides what to send only when its turn has come, so that the request has the newest state. */
+  /**
+   * A source of requests. The queue calls a task only when it can send, so that the request
+   * reflects the newest state.
+   */
   public interface Task {
-    /** The response handler must schedule the task again if it may have more to do. */
+    /**
+     * Returns the request to send now, if any. Its response handler must schedule the task again if
+     * the task may have more to do.
+     */
     Optional<Request> nextRequest();
   }
 
@@ -38,7 +44,9 @@ public final class RequestQueue {
     this.maxConcurrent = maxConcurrent;
   }
 
-  /** Replaces what was scheduled for the task, unless it awaits a response. */
+  /**
+   * Sets the priority and due time of a task. Does nothing while the task has a request in flight.
+   */
   public void schedule(Task task, Priority priority, Instant due) {
     if (!inFlight.containsKey(task)) {
       tasks.add(task, priority, due, time.now());
@@ -70,14 +78,14 @@ public final class RequestQueue {
     return Optional.empty();
   }
 
-  /** Ignores a request that is not in flight here. */
+  /** Passes a response to its handler, unless the request is not in flight in this queue. */
   public void completed(InFlight sent, Response response) {
     if (inFlight.remove(sent.task, sent)) {
       sent.request.onResponse().accept(response);
     }
   }
 
-  /** Fails the requests whose outcome is overdue. */
+  /** Fails the requests that have timed out. */
   public void expire() {
     while (time.hasReached(firstDeadline())) {
       completed(
@@ -90,7 +98,10 @@ public final class RequestQueue {
     return inFlight.isEmpty() ? Instant.MAX : inFlight.values().iterator().next().deadline;
   }
 
-  /** {@link Instant#MAX} if nothing is scheduled or in flight. */
+  /**
+   * Returns when the next request can be sent or times out; {@link Instant#MAX} if nothing is
+   * scheduled or in flight.
+   */
   public Instant nextWakeUp() {
     Instant due = inFlight.size() < maxConcurrent ? tasks.nextDue(time.now()) : Instant.MAX;
     return Comparators.min(Comparators.max(due, rate.nextToken()), firstDeadline());

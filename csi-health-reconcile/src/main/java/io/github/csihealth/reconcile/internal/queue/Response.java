@@ -42,7 +42,7 @@ public record Response(int status, Map<String, List<String>> headers, String bod
     }
   }
 
-  /** Stands for a response that never came. */
+  /** Returns a placeholder for a request that got no response. */
   public static Response none(Object cause) {
     return new Response(NO_RESPONSE, Map.of(), String.valueOf(cause));
   }
@@ -87,7 +87,10 @@ public record Response(int status, Map<String, List<String>> headers, String bod
             advice(message, permission));
   }
 
-  /** Admission, quotas and RBAC share status codes, so the message decides. */
+  /**
+   * Returns advice to append to an error. The message determines it, because admission, quotas and
+   * RBAC share status codes.
+   */
   private String advice(String message, String permission) {
     if (ADMISSION.matcher(message).find()) {
       return "; ask the owner of that admission webhook or policy to let the request pass";
@@ -114,7 +117,7 @@ public record Response(int status, Map<String, List<String>> headers, String bod
     return parse(body);
   }
 
-  /** A missing node if the text is not JSON. */
+  /** Parses JSON, and returns a missing node if the text is not valid. */
   public static JsonNode parse(String body) {
     try {
       return JSON.readTree(body);

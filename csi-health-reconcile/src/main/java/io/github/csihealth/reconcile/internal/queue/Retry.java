@@ -4,7 +4,7 @@ import com.google.common.collect.Comparators;
 import java.time.Duration;
 import java.time.Instant;
 
-/** When to repeat something that has failed: exponential backoff, from 1 to 256 seconds. */
+/** Computes when to retry after a failure, with exponential backoff from 1 to 256 seconds. */
 public final class Retry {
   private static final int MAX_DOUBLINGS = 8;
 
@@ -18,7 +18,10 @@ public final class Retry {
     this.jitterKey = jitterKey;
   }
 
-  /** Counts a failure, and waits at least this long, such as for a Retry-After. */
+  /**
+   * Counts a failure, and delays the retry by {@code atLeast} or more, such as for a Retry-After
+   * header.
+   */
   public void backOff(Duration atLeast) {
     Duration delay = Duration.ofSeconds(1L << Math.min(failures++, MAX_DOUBLINGS));
     due = time.afterJittered(Comparators.max(delay, atLeast), jitterKey);

@@ -6,11 +6,13 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Derives a time that never goes back from the caller's clock, so that setting that clock back
- * delays nothing.
+ * Derives a monotonic time from the caller's clock, so that setting that clock back delays nothing.
  */
 public final class Timeline {
-  /** Threads that read one clock can arrive this much out of order. */
+  /**
+   * How far back a time may be without counting as a change of the clock. Threads that read the
+   * same clock can arrive out of order.
+   */
   private static final Duration DISORDER = Duration.ofSeconds(2);
 
   private final boolean hasJitter;
@@ -21,12 +23,15 @@ public final class Timeline {
     this.hasJitter = hasJitter;
   }
 
-  /** Takes a time that may have been read long ago, such as before a poll. */
+  /**
+   * Advances to a wall-clock time that may have been read long ago, such as before a poll. An
+   * earlier time is ignored.
+   */
   public void advance(Instant wall) {
     now = Comparators.max(now, wall.plus(setBack));
   }
 
-  /** Takes the current time. */
+  /** Advances to the current wall-clock time, and compensates if the clock was set back. */
   public void set(Instant wall) {
     if (wall.plus(DISORDER).isBefore(wall())) {
       setBack = Duration.between(wall, now);
@@ -60,8 +65,8 @@ public final class Timeline {
   }
 
   /**
-   * After the delay and up to a fifth more. The jitter differs between keys and times, but is
-   * reproducible.
+   * Returns the time after the delay, plus a jitter of up to 20%. The jitter differs between keys
+   * and times, but is reproducible.
    */
   Instant afterJittered(Duration delay, String key) {
     int hash =

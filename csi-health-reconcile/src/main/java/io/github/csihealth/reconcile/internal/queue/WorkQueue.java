@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Items by due time and priority, each at most once. Items of one priority leave in the order in
- * which they became due.
+ * A queue that orders items by due time and priority, and holds each at most once. Items of one
+ * priority leave in the order in which they became due.
  */
 final class WorkQueue<T> {
   private static final List<Priority> PRIORITIES = List.of(Priority.values());
@@ -31,8 +31,8 @@ final class WorkQueue<T> {
   private long sequence;
 
   /**
-   * Replaces what was scheduled for the item. If it stays due with the same priority, it keeps its
-   * place.
+   * Adds an item, or replaces its priority and due time. An item that stays due with the same
+   * priority keeps its position.
    */
   void add(T item, Priority priority, Instant due, Instant now) {
     if (due.isAfter(now)) {
@@ -74,7 +74,7 @@ final class WorkQueue<T> {
     return item;
   }
 
-  /** {@link Instant#MAX} if the queue is empty. */
+  /** Returns when the next item is due; {@link Instant#MAX} if the queue is empty. */
   Instant nextDue(Instant now) {
     return ready.isEmpty() ? (timers.isEmpty() ? Instant.MAX : timers.first().due) : now;
   }

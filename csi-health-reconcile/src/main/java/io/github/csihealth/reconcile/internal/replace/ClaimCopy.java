@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * The PVC that a replacer creates in place of the old one.
  *
- * @param remarks sentences about what it keeps or leaves out, to append to a message
+ * @param remarks sentences about what the new PVC keeps or leaves out, to append to a message
  */
 record ClaimCopy(JsonNode json, String remarks) {
   static final String BIND_COMPLETED = "pv.kubernetes.io/bind-completed";
@@ -53,7 +53,7 @@ record ClaimCopy(JsonNode json, String remarks) {
   static ClaimCopy toCreate(OldVolume volume, ClusterRequests api) {
     JsonNode claim = volume.recordedClaim();
     if (!(claim.path("spec") instanceof ObjectNode spec)) {
-      return new ClaimCopy(claim, ""); // The API server will say what is wrong with it.
+      return new ClaimCopy(claim, ""); // The API server will reject it with a reason.
     }
     String remarks = "";
     // Provisioners reject a selector, so on a provisioned volume it comes from a restore.
@@ -80,7 +80,10 @@ record ClaimCopy(JsonNode json, String remarks) {
     return new ClaimCopy(claim, remarks + reads.skippedChecks());
   }
 
-  /** Only a PVC or a VolumeSnapshot in the same namespace can be checked. */
+  /**
+   * Whether a data source is known to be deleted. Only a PVC or a VolumeSnapshot in the same
+   * namespace can be checked.
+   */
   private static boolean isGone(JsonNode source, ClusterRequests api) {
     if (!source.path("namespace").asText(api.namespace()).equals(api.namespace())) {
       return false;

@@ -15,12 +15,15 @@ final class ClaimFields {
     return texts(claim.at("/metadata/finalizers"));
   }
 
-  /** Whether it is the PVC of a generic ephemeral volume, which comes and goes with its pod. */
+  /**
+   * Whether the PVC is that of a generic ephemeral volume, which is created and deleted with its
+   * pod.
+   */
   static boolean isEphemeral(JsonNode claim) {
     return Owner.controllerOrFirst(claim).kind().equals("Pod");
   }
 
-  /** The name of its StorageClass; empty if that is left to the cluster's default. */
+  /** The name of the PVC's StorageClass; empty if the PVC leaves that to the cluster's default. */
   static Optional<String> storageClass(JsonNode claim) {
     JsonNode annotation =
         claim.at("/metadata/annotations").path("volume.beta.kubernetes.io/storage-class");
@@ -29,8 +32,8 @@ final class ClaimFields {
   }
 
   /**
-   * What keeps the next PVC from taking the place of the old one, such as "1Gi instead of 500Gi".
-   * More space or more access modes do not.
+   * Describes why the next PVC cannot replace the old one, such as "1Gi instead of 500Gi"; empty if
+   * it can. More space and more access modes are accepted.
    */
   static Optional<String> difference(JsonNode old, JsonNode next) {
     if (Quantities.isLess(size(next), size(old))) {

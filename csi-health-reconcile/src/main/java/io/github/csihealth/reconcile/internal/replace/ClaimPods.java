@@ -37,7 +37,7 @@ record ClaimPods(String claim, List<WorkloadPod> all) {
     return anyClaim.equals(claim) || users().stream().anyMatch(pod -> pod.uses(anyClaim));
   }
 
-  /** Whether this is another PVC, which exactly the same pods use. */
+  /** Whether {@code otherClaim} is a different PVC that is used by exactly the same pods. */
   boolean hasSamePods(String otherClaim) {
     List<WorkloadPod> users = WorkloadPod.usersOf(claim, all);
     return !otherClaim.equals(claim)

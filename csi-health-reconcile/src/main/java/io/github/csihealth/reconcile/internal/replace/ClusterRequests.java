@@ -38,7 +38,7 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
       isNamespaceDeleted = response.isNamespaceDeleted();
     }
 
-    /** Whether the object has changed or gone since it was read. */
+    /** Whether the object was changed or deleted since it was read. */
     boolean isConflict() {
       return status == 404 || status == 409;
     }
@@ -49,13 +49,13 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
     }
   }
 
-  /** A missing node if there is none. */
+  /** Reads a PVC, and returns a missing node if it does not exist. */
   JsonNode claim(String name) {
     return get(
         inNamespace("persistentvolumeclaims/" + escape(name)), "get on persistentvolumeclaims");
   }
 
-  /** It has a missing node if there is none. */
+  /** Reads a PV. If it does not exist, the result wraps a missing node. */
   OldVolume volume(String name) {
     return new OldVolume(get(VOLUMES + "/" + escape(name), "get on persistentvolumes"));
   }
@@ -84,7 +84,10 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
     return list(inNamespace(APPS, "statefulsets"), "list on statefulsets", set -> true);
   }
 
-  /** The owner, if it is a ReplicaSet or a ReplicationController; otherwise a missing node. */
+  /**
+   * Reads the owner if it is a ReplicaSet or a ReplicationController; otherwise returns a missing
+   * node.
+   */
   JsonNode replicaSet(Owner owner) {
     String name = escape(owner.name());
     return switch (owner.isCustom() ? "" : owner.kind()) {
@@ -95,19 +98,19 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
     };
   }
 
-  /** A missing node if there is none. */
+  /** Reads a StorageClass, and returns a missing node if it does not exist. */
   JsonNode storageClass(String name) {
     return get("/apis/storage.k8s.io/v1/storageclasses/" + escape(name), "get on storageclasses");
   }
 
-  /** A missing node if there is none. */
+  /** Reads a VolumeSnapshot, and returns a missing node if it does not exist. */
   JsonNode snapshot(String name) {
     return get(
         inNamespace("/apis/snapshot.storage.k8s.io/v1", "volumesnapshots/" + escape(name)),
         "get on volumesnapshots");
   }
 
-  /** Returns the PV as it was stored. */
+  /** Updates a PV, and returns it as the API server stored it. */
   OldVolume update(OldVolume volume) {
     String path = VOLUMES + "/" + escape(volume.name());
     return new OldVolume(

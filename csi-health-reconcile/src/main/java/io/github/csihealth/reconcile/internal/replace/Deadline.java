@@ -47,7 +47,7 @@ record Deadline(StepContext context, OldVolume volume) {
     return withAge(blocked, blocked.checkAgain());
   }
 
-  /** Setting {@code Retain} again is no progress either. */
+  /** Whether the step makes no progress. That includes setting {@code Retain} again. */
   private static boolean isWait(ReplacementStep step) {
     return WAITS.contains(step.kind())
         || (step.kind() == Kind.RETAINING_VOLUME && step.reason() == Reason.NOT_REVERSIBLE);

@@ -25,10 +25,13 @@ import java.util.Set;
  */
 record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
 
-  /** After this many replacements of a PVC that gave no Ready pod, none begins. */
+  /** No further replacement of a PVC begins after this many that did not lead to a Ready pod. */
   private static final int MAX_FRUITLESS = 2;
 
-  /** Waiting is likely to end these, so a replacement that has begun is not abandoned for them. */
+  /**
+   * The objections that usually end by themselves. A replacement that has begun waits for them,
+   * instead of being abandoned.
+   */
   private static final Set<Reason> MOMENTARY =
       Set.of(
           Reason.INCOMPLETE_VIEW,
@@ -148,14 +151,20 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
     return step;
   }
 
-  /** Records that no deletion was made, so that one by someone else is not finished. */
+  /**
+   * Records that the PVC was not deleted, so that the replacement does not finish a deletion by
+   * another client.
+   */
   private void withdraw(OldVolume deleting) {
     if (volume.stage() == Stage.PENDING) {
       context.api().update(deleting.pendingAgain());
     }
   }
 
-  /** The objection may be the effect of a deletion by another instance, which must be finished. */
+  /**
+   * Abandons the replacement, unless the PVC has changed since it was read. The objection may be
+   * the effect of a deletion by another instance, which must be finished.
+   */
   private ReplacementStep abandonIfNotDeleted(Decision objection) {
     if (!context.claim().equals(claim)) {
       return waiting(PVC_CHANGED, volume);

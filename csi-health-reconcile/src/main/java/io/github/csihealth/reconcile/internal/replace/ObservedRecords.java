@@ -16,7 +16,7 @@ public final class ObservedRecords {
   /**
    * The last version of a PV, and its history.
    *
-   * @param firstSeen when the watch first showed it with a record
+   * @param firstSeen when the watch first showed the PV with a record
    * @param lastUndone when the watch last replaced a version whose {@code Retain} had been undone;
    *     {@link Instant#MIN} if never
    */

@@ -13,13 +13,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds out, before a PVC is deleted, whether it can go and whether an equal one can come. It
- * objects only to what is bound to fail. The {@link Deadline} catches the rest.
+ * Checks, before a PVC is deleted, that the deletion can finish and that an equivalent PVC can
+ * follow. This class objects only to what is certain to fail; the {@link Deadline} catches the
+ * rest.
  */
 record Obstacles(
     StepContext context, JsonNode claim, OldVolume volume, ClaimPods pods, OptionalReads reads) {
 
-  /** A copy of a failed volume never completes, so its finalizer is never removed. */
+  /**
+   * The finalizers that protect a PVC while it is copied, and the kind of each copy. A copy of a
+   * failed volume never completes, so its finalizer is never removed.
+   */
   private static final Map<String, String> COPIES_BY_FINALIZER =
       Map.of(
           "snapshot.storage.kubernetes.io/pvc-as-source-protection", "VolumeSnapshot",
@@ -29,7 +33,8 @@ record Obstacles(
 
   Optional<Decision> find() {
     Optional<String> obstacle = unfinishedCopy();
-    // An ephemeral volume goes with its pod, and the next pod gets a PVC from the same template.
+    // An ephemeral volume is deleted with its pod, and the next pod gets a PVC from the same
+    // template.
     if (obstacle.isEmpty() && !ClaimFields.isEphemeral(claim)) {
       obstacle = successorWithNode().or(this::unequalSuccessor);
     }
@@ -46,7 +51,10 @@ record Obstacles(
                 ::formatted);
   }
 
-  /** The scheduler places no pod on a Terminating PVC, but a pod with a nodeName needs none. */
+  /**
+   * Objects if the workload creates its pods with a nodeName. The scheduler places no pod on a
+   * Terminating PVC, but such a pod bypasses the scheduler.
+   */
   private Optional<String> successorWithNode() {
     for (Owner owner : pods.owners()) {
       Optional<JsonNode> workload = reads.ifAllowed(() -> context.api().replicaSet(owner));
@@ -93,7 +101,7 @@ record Obstacles(
         .findFirst();
   }
 
-  /** Whether a person paired the PVC with its PV, and no provisioner or pool supplied it. */
+  /** Whether a user paired the PVC with its PV, and no provisioner or pool supplied the PV. */
   private boolean isHandPicked() {
     if (volume.wasProvisioned()) {
       return false;

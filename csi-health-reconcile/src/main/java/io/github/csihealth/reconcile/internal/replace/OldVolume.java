@@ -13,46 +13,64 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A PV, whose annotations record the progress of its replacement. A method that changes them
- * returns a copy, which keeps the {@code resourceVersion} as a precondition.
+ * A PV whose annotations record the progress of its replacement. A method that changes them returns
+ * a copy with the same {@code resourceVersion}, which is the precondition of the update.
  */
 public record OldVolume(JsonNode json) {
-  /** Until there is a new PVC: the JSON to create it from. */
+  /**
+   * The annotation with the JSON from which to create the new PVC. It is removed once the new PVC
+   * exists.
+   */
   static final String CLAIM = "csihealth.github.io/claim";
 
-  /** From then until a pod is Ready on the new PVC. */
+  /** The annotation that is set from when the new PVC exists until a pod that uses it is Ready. */
   static final String AWAITING_READY = "csihealth.github.io/awaiting-ready";
 
   private static final String SINCE = "csihealth.github.io/replaced-since";
 
-  /** Absent if the replacement takes turns with all others in its namespace. */
+  /**
+   * The annotation with the kind and name of the workload whose replacements run one at a time.
+   * Without it, the replacement takes turns with all others in its namespace.
+   */
   private static final String WORKLOAD = "csihealth.github.io/workload";
 
-  /** Absent in the records of older remediators, whose deletions count as requested. */
+  /**
+   * The annotation that says whether the deletion of the PVC is pending or was requested. The
+   * records of older remediators lack it, and their deletions count as requested.
+   */
   private static final String DELETION = "csihealth.github.io/deletion";
 
-  /** When the replacement last made progress. Absent in the records of earlier releases. */
+  /**
+   * The annotation with the time of the replacement's last progress. The records of earlier
+   * releases lack it.
+   */
   private static final String WAITING_SINCE = "csihealth.github.io/waiting-since";
 
-  /** How many more pods may be evicted. Absent until the first is. */
+  /**
+   * The annotation with the number of pods that may still be evicted. It is absent until the first
+   * eviction.
+   */
   private static final String EVICTIONS_LEFT = "csihealth.github.io/evictions-left";
 
   private static final String PENDING = "pending";
 
   private static final String LABEL = "csihealth.github.io/replaced";
 
-  /** How far the replacement is. */
+  /** The stage of a replacement, according to the annotations of its old PV. */
   enum Stage {
-    /** It has not begun, or is over. */
+    /** No replacement has begun, or the replacement is over. */
     NONE,
 
-    /** It asks for its turn. If the PVC is deleted now, that is someone else's doing. */
+    /**
+     * The replacement is recorded, but has not deleted the PVC. A deletion in this stage came from
+     * another client.
+     */
     PENDING,
 
     /** The deletion of the PVC was requested, or is about to be. */
     DELETING,
 
-    /** There is a new PVC. */
+    /** The new PVC exists, and the replacement waits for a Ready pod. */
     AWAITING_READY
   }
 
@@ -87,12 +105,12 @@ public record OldVolume(JsonNode json) {
     return json.at("/spec/claimRef/uid").asText("");
   }
 
-  /** Whether it is or was bound to a PVC of this name, or is reserved for one. */
+  /** Whether this PV is or was bound to a PVC of this name, or is reserved for one. */
   boolean isAbout(String namespace, String claimName) {
     return namespace().equals(namespace) && claimName().equals(claimName);
   }
 
-  /** Whether the next PVC of its name will be bound to it. */
+  /** Whether this PV is reserved for the next PVC of a name: its {@code claimRef} has no UID. */
   boolean isReserved() {
     return !claimName().isEmpty() && claimUid().isEmpty();
   }
@@ -102,7 +120,7 @@ public record OldVolume(JsonNode json) {
         || name().equals("pvc-" + claimUid());
   }
 
-  /** Whether this is the PVC that it is or was bound to, and not a later one of that name. */
+  /** Whether this PV is or was bound to the given PVC, and not to another of the same name. */
   boolean belongsTo(JsonNode claim) {
     return claim.at("/metadata/uid").asText("none").equals(claimUid());
   }
@@ -115,7 +133,9 @@ public record OldVolume(JsonNode json) {
     return ObjectFields.isTerminating(json);
   }
 
-  /** Whether it outlives its PVC. */
+  /**
+   * Whether this PV survives the deletion of its PVC: it has {@code Retain} and is not Terminating.
+   */
   boolean isKept() {
     return reclaimPolicy().equals("Retain") && !isTerminating();
   }
@@ -150,7 +170,7 @@ public record OldVolume(JsonNode json) {
     return annotations().path(WORKLOAD).asText();
   }
 
-  /** The copy of the old PVC, newly parsed. */
+  /** Parses the recorded copy of the old PVC. Each call returns a new tree. */
   JsonNode recordedClaim() {
     return Response.parse(annotations().path(CLAIM).asText());
   }
@@ -177,8 +197,9 @@ public record OldVolume(JsonNode json) {
   }
 
   /**
-   * Records that this version of the PVC is about to be deleted. Each attempt has another value, so
-   * that it invalidates the copies of other instances. Only the first is progress.
+   * Records that this version of the PVC is about to be deleted. Each attempt writes a different
+   * value, so that the resourceVersion changes and updates by other instances conflict. Only the
+   * first attempt counts as progress.
    */
   OldVolume deleting(JsonNode claim, Instant now) {
     OldVolume deleting =
@@ -188,7 +209,10 @@ public record OldVolume(JsonNode json) {
     return stage() == Stage.PENDING ? deleting.progressed(now) : deleting;
   }
 
-  /** Takes back an attempt to delete the PVC, and the progress that it was. */
+  /**
+   * Reverts an attempt to delete the PVC, and resets the time of the last progress to the start of
+   * the replacement.
+   */
   OldVolume pendingAgain() {
     return with(DELETION, PENDING).progressed(since()).labeled(false);
   }
@@ -209,7 +233,10 @@ public record OldVolume(JsonNode json) {
         .labeledIfReleased();
   }
 
-  /** The reclaim policy stays, because another instance may be about to delete the PVC. */
+  /**
+   * Removes the record of the replacement. The reclaim policy stays, because another instance may
+   * be about to delete the PVC.
+   */
   OldVolume abandoned() {
     return without(CLAIM, DELETION, WORKLOAD, SINCE, WAITING_SINCE, EVICTIONS_LEFT).labeled(false);
   }
@@ -219,7 +246,8 @@ public record OldVolume(JsonNode json) {
   }
 
   /**
-   * Earlier releases did not label at the deletion. A volume that is in use again gets no label.
+   * Labels a Released PV as replaced, because earlier releases did not do that at the deletion. A
+   * PV that is bound or reserved again gets no label.
    */
   private OldVolume labeledIfReleased() {
     return ObjectFields.hasPhase(json, "Released") && !isReserved() ? labeled(true) : this;

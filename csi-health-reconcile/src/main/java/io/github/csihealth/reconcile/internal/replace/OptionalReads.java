@@ -6,7 +6,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** Runs the reads of checks that are skipped without their permission, and remembers those. */
+/**
+ * Runs the reads of checks that are skipped if RBAC forbids them, and collects the missing
+ * permissions.
+ */
 final class OptionalReads {
   private final Set<String> missingPermissions = new TreeSet<>();
 

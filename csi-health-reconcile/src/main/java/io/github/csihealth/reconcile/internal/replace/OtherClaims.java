@@ -15,7 +15,10 @@ import java.util.Optional;
 /** The other PVCs of the pods that a replacement evicts. */
 record OtherClaims(ClusterRequests api, ClaimPods pods) {
 
-  /** Objects if one was deleted by someone else. It can be rescued only while its pod runs. */
+  /**
+   * Objects if another client has deleted one of the other PVCs. The data of that PVC can be
+   * rescued only while its pod runs.
+   */
   Optional<Decision> objectionToEvictions() {
     for (String name : pods.otherClaims()) {
       JsonNode other = api.claim(name);
@@ -37,8 +40,8 @@ record OtherClaims(ClusterRequests api, ClaimPods pods) {
   }
 
   /**
-   * The name of one that is to be deleted before the pods are evicted: its replacement has begun,
-   * or it has failed like this PVC and would pin the next pod to its node.
+   * Returns the name of another PVC that should be deleted before the pods are evicted: its
+   * replacement has begun, or it has failed like this PVC and would pin the next pod to its node.
    */
   Optional<String> toBeReplacedWith(JsonNode failed) {
     for (String name : pods.otherClaims()) {
@@ -50,8 +53,8 @@ record OtherClaims(ClusterRequests api, ClaimPods pods) {
   }
 
   /**
-   * Objects if one is inaccessible and local, and cannot be replaced. It would pin the next pod to
-   * the broken node.
+   * Objects if one of the other PVCs is inaccessible and local, and cannot be replaced. That PVC
+   * would pin the next pod to the broken node.
    */
   Optional<Decision> objectionToPinning(StepContext context, OptionalReads reads) {
     for (String name : pods.otherClaims()) {

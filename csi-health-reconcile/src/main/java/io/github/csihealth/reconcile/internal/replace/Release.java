@@ -17,10 +17,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Gets the pods out of the way of a PVC that is Terminating. */
+/** Evicts the pods that keep a Terminating PVC from being deleted, and waits until it is gone. */
 record Release(StepContext context, JsonNode claim, OldVolume volume) {
 
-  /** Evictions beyond one for each pod, for pods that were scheduled as the PVC was deleted. */
+  /**
+   * The number of evictions allowed in addition to one per pod, for pods that were scheduled while
+   * the PVC was being deleted.
+   */
   private static final int SPARE_EVICTIONS = 2;
 
   ReplacementStep takeStep() {
@@ -56,7 +59,10 @@ record Release(StepContext context, JsonNode claim, OldVolume volume) {
         Steps.retainedAgain(message, volume), () -> context.api().update(volume.retained()));
   }
 
-  /** Lets the failed volumes of a pod go with one eviction, if the others follow in time. */
+  /**
+   * Delays the first eviction for the pod's other failed volumes, so that one eviction releases
+   * them all. The wait ends at the {@link Deadline}.
+   */
   private Optional<ReplacementStep> awaitOtherVolumes(OtherClaims others) {
     if (volume.evictionsLeft().isPresent() || new Deadline(context, volume).remaining().isZero()) {
       return Optional.empty();

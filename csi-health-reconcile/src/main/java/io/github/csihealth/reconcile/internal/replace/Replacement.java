@@ -27,7 +27,10 @@ import java.util.Optional;
  */
 public record Replacement(StepContext context) {
 
-  /** A PVC has several records if its new volumes have failed too. The latest comes first. */
+  /**
+   * Orders the records of a PVC from the latest to the earliest. A PVC has several if its new
+   * volumes have failed too.
+   */
   private static final Comparator<OldVolume> LATEST_FIRST =
       Comparator.comparing((OldVolume volume) -> !volume.isInProgress())
           .thenComparing(

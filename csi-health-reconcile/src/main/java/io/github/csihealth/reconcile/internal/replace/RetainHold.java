@@ -9,14 +9,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Lets the reclaim policy {@code Retain} stand for a while before a step relies on it, because
- * another controller may set it back.
+ * Waits for the reclaim policy to stay {@code Retain} for a while before a step relies on it,
+ * because another controller may revert it.
  */
 record RetainHold(StepContext context, JsonNode claim, OldVolume volume) {
   private static final Duration SHORTEST = Duration.ofSeconds(5);
   private static final Duration LONGEST = Duration.ofSeconds(30);
 
-  /** The wait, unless {@code Retain} has stood long enough or is not set. */
+  /** Returns a step that waits; empty if {@code Retain} has lasted long enough or is not set. */
   Optional<ReplacementStep> remaining() {
     Instant now = context.now();
     // A test's clock may stand still, and a record may have no time or one from a wrong clock.
@@ -44,7 +44,10 @@ record RetainHold(StepContext context, JsonNode claim, OldVolume volume) {
     return Comparators.max(volume.since(), seen.get().lastUndone());
   }
 
-  /** A short settle time or minimum age shortens the wait too. */
+  /**
+   * Returns how long {@code Retain} must last. A short settle time or minimum age shortens this
+   * wait too.
+   */
   private Duration length() {
     Duration length = Comparators.min(context.view().settleTime(), LONGEST);
     Instant failure = Claim.fromTree(claim).health().lastTransitionTime();

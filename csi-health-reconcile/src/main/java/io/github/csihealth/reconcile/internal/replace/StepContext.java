@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** What one reconciliation of a PVC works with. */
+/** The inputs of one reconciliation of a PVC. */
 public record StepContext(
     String claimName,
     Supplier<Decision> decider,
@@ -18,16 +18,19 @@ public record StepContext(
     ViewOfClaim view,
     Instant now) {
 
-  /** See the methods of the same meaning in {@code ReplacementEngine}. */
+  /**
+   * The options of a replacement. The corresponding methods of {@code ReplacementEngine} explain
+   * them.
+   */
   public record Options(
       boolean recreatesClaims, boolean isOneAtATime, Predicate<ReplacementStep> approval) {}
 
-  /** For questions about another PVC of the namespace. No step may be taken with it. */
+  /** Returns a context for checks of another PVC in the namespace. Do not take a step with it. */
   StepContext about(String otherClaim) {
     return new StepContext(otherClaim, decider, options, api, view, now);
   }
 
-  /** Reads the PVC. It is a missing node if there is none. */
+  /** Reads the PVC, and returns a missing node if it does not exist. */
   JsonNode claim() {
     return api.claim(claimName);
   }
@@ -46,7 +49,7 @@ public record StepContext(
     return step;
   }
 
-  /** Removes the record of a replacement that is not to go on. */
+  /** Abandons a replacement by removing its record, unless the caller declines that step. */
   ReplacementStep abandon(Decision objection, OldVolume volume) {
     return take(Steps.abandoned(objection, volume), () -> api.update(volume.abandoned()));
   }

@@ -19,13 +19,19 @@ final class Steps {
     return of(volume, kind, Reason.SAFE, message, AT_ONCE);
   }
 
-  /** The {@link RetainHold} follows, so the next step does not come at once. */
+  /**
+   * Returns the step that sets {@code Retain}. The next step is delayed, because the {@link
+   * RetainHold} follows.
+   */
   static ReplacementStep retained(String message, OldVolume volume) {
     return of(
         volume, Kind.RETAINING_VOLUME, Reason.SAFE, message, Optional.of(Duration.ofSeconds(1)));
   }
 
-  /** An admission webhook may undo it, so the next step does not follow at once. */
+  /**
+   * Returns the step that sets {@code Retain} again. The next step is delayed, because an admission
+   * webhook may revert the change.
+   */
   static ReplacementStep retainedAgain(String message, OldVolume volume) {
     return of(volume, Kind.RETAINING_VOLUME, Reason.NOT_REVERSIBLE, message, SOON);
   }

@@ -46,7 +46,7 @@ record Succession(StepContext context, OldVolume volume) {
     }
   }
 
-  /** Accepts a new PVC, whoever created it, unless it cannot take the place of the old one. */
+  /** Accepts a new PVC from any client, unless it cannot take the place of the old one. */
   ReplacementStep accept(JsonNode claim) {
     if (claim.at("/spec/volumeName").asText().equals(volume.name())) {
       return rejected(claim, "names the old PV, and cannot be bound. Create it with another PV");

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets the replacements of a workload take turns, without a lock. Each first stores its record on
- * its own PV, and then lists the others. So of two, at least one sees the other before it deletes
- * anything.
+ * Serializes the replacements of a workload without a lock. Each replacement first stores its
+ * record on its own PV, and then lists the others. So of two concurrent replacements, at least one
+ * sees the other before it deletes anything.
  */
 final class Turn {
-  /** A replacement that takes longer no longer holds up other namespaces. */
+  /** How long a replacement can block those in other namespaces. */
   private static final Duration PATIENCE = Duration.ofMinutes(10);
 
   private static final Comparator<OldVolume> SENIORITY =
@@ -26,9 +26,10 @@ final class Turn {
   private final List<OldVolume> rivals;
 
   /**
-   * Finds the rivals of a replacement.
+   * Finds the rivals of a replacement: the other replacements that it must not overlap with.
    *
-   * @param unfinished listed after its record was stored, if it is to delete its PVC
+   * @param unfinished the PVs of all unfinished replacements. Before a deletion, they must have
+   *     been listed after the record on {@code own} was stored
    * @param isOneAtATime whether recent replacements in other namespaces count too
    */
   Turn(
@@ -59,7 +60,8 @@ final class Turn {
     if (!mayBeSameWorkload) {
       return false;
     }
-    // The failed volumes of a pod go together, and it cannot become Ready before all are replaced.
+    // The failed volumes of a pod are replaced together, because the pod cannot become Ready before
+    // all of them are.
     if (other.isInProgress()) {
       return !pods.hasSamePods(other.claimName());
     }
@@ -76,7 +78,10 @@ final class Turn {
     return rivals.stream().filter(rival -> !outranks(rival)).findFirst().map(Turn::waitFor);
   }
 
-  /** Their records must be removed before the PVC is deleted. That fails if one has gone on. */
+  /**
+   * Returns the PVs of the competing replacements. Remove their records before deleting the PVC:
+   * the update conflicts if one of them has advanced since it was listed.
+   */
   List<OldVolume> rivals() {
     return rivals;
   }

@@ -10,8 +10,8 @@ import java.util.Set;
  * What the watches have shown about the unfinished replacements of one PVC. It may be outdated, so
  * it only says which PVs to read, and how long they have been as they are.
  *
- * @param volumeOfDeletedClaim the PV of the PVC, if that is Terminating. The watch of PVs may not
- *     have shown its record yet
+ * @param volumeOfDeletedClaim the PV of the PVC, if the PVC is Terminating. The watch of PVs may
+ *     not have shown its record yet
  */
 public record ViewOfClaim(
     List<ObservedRecords.Entry> entries,

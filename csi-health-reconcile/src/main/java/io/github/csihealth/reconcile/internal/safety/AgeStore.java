@@ -17,24 +17,29 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Since when objects have had each health status, by the rules that {@code ConditionAges} states.
- * An object can have several parts, each with its own transition time. This class is thread-safe.
+ * Tracks since when objects have had each health status, by the rules that {@code ConditionAges}
+ * states. An object can have several parts, each with its own transition time. This class is
+ * thread-safe.
  */
 public final class AgeStore {
   /**
-   * An earlier time is an error, such as an unset clock. Kubernetes stores health since 2026; the
-   * year before is for tests, whose clocks often begin with that year.
+   * The earliest plausible transition time. An earlier one is an error, such as an unset clock.
+   * Kubernetes stores health since 2026; the year before is for tests, whose clocks often begin
+   * with that year.
    */
   private static final Instant EARLIEST = Instant.parse("2025-01-01T00:00:00Z");
 
-  /** A watch shows a transition sooner. */
+  /**
+   * The longest time that a working watch needs to show a transition. One that is seen later may
+   * hide a recovery.
+   */
   private static final Duration LATE = Duration.ofMinutes(1);
 
   /**
-   * The health that a claim had last, and since when it has had each status.
+   * The last health of one part of an object, and since when it has had each status.
    *
-   * @param mayBeCopied whether the health may describe another object, and so passes its age to no
-   *     other
+   * @param mayBeCopied whether the health may describe another object, in which case different
+   *     health does not inherit its age
    */
   private record Observation(
       VolumeHealthStatus health,
@@ -44,7 +49,7 @@ public final class AgeStore {
   /** The only part of a PVC. */
   private static final Object WHOLE = "";
 
-  /** By UID and part; only those with conditions. */
+  /** The last observations by UID and part, only for parts with conditions. */
   private final Map<String, Map<Object, Observation>> observations = new ConcurrentHashMap<>();
 
   public void observe(Claim claim, Instant now, boolean isListed) {
@@ -57,7 +62,7 @@ public final class AgeStore {
         isListed);
   }
 
-  /** Takes the unhealthy parts of an object, and returns since when each has had its statuses. */
+  /** Records the unhealthy parts of an object, and returns since when each has had its statuses. */
   public synchronized Map<Object, Map<VolumeHealthStatusType, Instant>> observe(
       String uid,
       Map<Object, VolumeHealthStatus> parts,
@@ -86,7 +91,7 @@ public final class AgeStore {
       boolean isListed) {
     Instant stored = plausibleTime(health, now);
     Instant storedBefore = before == null ? null : plausibleTime(before.health, now);
-    // A time that did not move on is not that of a new condition.
+    // A stored time that did not advance is not the start of a new condition.
     boolean isNew = stored != null && (storedBefore == null || stored.isAfter(storedBefore));
     Instant start = isNew ? stored : now;
     Map<VolumeHealthStatusType, Instant> known =
@@ -102,7 +107,7 @@ public final class AgeStore {
     return new Observation(health, starts, mayBeCopied);
   }
 
-  /** Whether a status that both have may have been gone in between. */
+  /** Whether the volume may have recovered unobserved between the two versions of its health. */
   private static boolean mayHaveRecovered(
       VolumeHealthStatus before, VolumeHealthStatus health, Instant now, boolean isListed) {
     Instant stored = plausibleTime(health, now);
@@ -111,8 +116,8 @@ public final class AgeStore {
     }
     return isListed
         || (stored != null && stored.isBefore(now.minus(LATE)))
-        // The same conditions with another time went and came back. A new message explains the
-        // time, because upstream's sidecar moves it with each one.
+        // The same conditions with another time mean a recovery and a new failure. A new message
+        // explains the time, because upstream's sidecar updates it with each message.
         || HealthChange.between(before, health) == HealthChange.NONE;
   }
 

@@ -8,10 +8,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Whether the data of a failed volume is somewhere else too.
+ * Decides whether another replica has a copy of a failed volume's data.
  *
- * @param replicas the other ones of the workload, which are all Ready
- * @param mayBeOnlyCopy whether the policy allows that none has the data
+ * @param replicas the other replicas of the workload, which are all Ready
+ * @param mayBeOnlyCopy whether the policy allows a replacement although no other replica has the
+ *     data
  */
 public record Copies(List<Replica> replicas, boolean mayBeOnlyCopy) {
 
@@ -23,7 +24,10 @@ public record Copies(List<Replica> replicas, boolean mayBeOnlyCopy) {
    */
   public record Replica(Pod pod, Optional<String> fault, boolean isOlderThanTrouble) {}
 
-  /** The objection if nobody says which replicas have the data. */
+  /**
+   * Returns the objection for a policy that does not say which replicas have the data. A replica
+   * then counts as a copy if its PVC is older than the first sign of trouble.
+   */
   public Optional<Decision> objectionByAge() {
     return objection(replicas)
         .or(
@@ -40,7 +44,10 @@ public record Copies(List<Replica> replicas, boolean mayBeOnlyCopy) {
             });
   }
 
-  /** The objection if exactly these replicas have the data. */
+  /**
+   * Returns the objection, given that exactly the replicas that match {@code hasCopy} have the
+   * data.
+   */
   public Optional<Decision> objectionGiven(Predicate<Pod> hasCopy) {
     return objection(replicas.stream().filter(replica -> hasCopy.test(replica.pod)).toList());
   }

@@ -14,7 +14,7 @@ public final class Decisions {
     return new Decision(reason, message, Optional.empty());
   }
 
-  /** For a cause that usually ends within seconds. */
+  /** Returns a decision to check again in 5 seconds, for a cause that usually ends that soon. */
   public static Decision soon(Decision.Reason reason, String message) {
     return waitFor(Duration.ofSeconds(5), reason, message);
   }
@@ -23,7 +23,9 @@ public final class Decisions {
     return isProven ? Optional.empty() : Optional.of(objection);
   }
 
-  /** The reason to wait, unless the end has come. */
+  /**
+   * Returns a {@code SETTLING} decision that waits until {@code end}; empty once that is reached.
+   */
   public static Optional<Decision> settling(String cause, Instant end, Instant now) {
     String message = cause + "; waiting until " + end.truncatedTo(ChronoUnit.SECONDS);
     return now.isBefore(end)

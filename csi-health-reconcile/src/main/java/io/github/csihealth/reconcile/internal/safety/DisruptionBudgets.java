@@ -19,8 +19,8 @@ public final class DisruptionBudgets {
   private DisruptionBudgets() {}
 
   /**
-   * Why one of the pods would not be evicted. They count together, because none can come back until
-   * all have released their PVC.
+   * Returns why one of the pods would not be evicted. Their evictions count together, because no
+   * pod can be recreated until all have released the PVC.
    */
   public static Optional<Decision> objection(List<WorkloadPod> pods, List<JsonNode> budgets) {
     Multiset<JsonNode> disruptions = LinkedHashMultiset.create();
@@ -78,7 +78,10 @@ public final class DisruptionBudgets {
     return budget.at("/metadata/name").asText();
   }
 
-  /** No selector selects no pod, and an empty one all. */
+  /**
+   * Whether a PodDisruptionBudget selects the pod. A missing selector selects no pod, and an empty
+   * one selects all.
+   */
   private static boolean selects(JsonNode budget, WorkloadPod pod) {
     JsonNode selector = budget.at("/spec/selector");
     return selector.isObject() && matches(selector, pod.pod().labels());

@@ -12,20 +12,26 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Which volumes fail as one: those that are pinned to the same node, or used by the same pods. */
+/**
+ * Groups the volumes that fail together: those that are pinned to the same node, or used by the
+ * same pods.
+ */
 public final class FailureDomains {
-  /** Each volume fails by itself. */
+  /** Treats each volume as a failure domain of its own. */
   public static final FailureDomains NONE =
       new FailureDomains(claim -> Optional.empty(), List.of());
 
-  /** Drivers have topology keys of their own, such as {@code topology.topolvm.io/node}. */
+  /**
+   * Matches the keys of a node affinity that name a single node. Drivers have topology keys of
+   * their own, such as {@code topology.topolvm.io/node}.
+   */
   private static final Pattern NODE_KEY =
       Pattern.compile("(?i)metadata\\.name|(.*/)?(host|node)([-_.]?(name|id))?");
 
   private final Function<Claim, Optional<String>> nodeOf;
   private final Map<String, String> podsByClaim = new HashMap<>();
 
-  /** The function returns the {@link #pinnedNode} of a PVC's volume. */
+  /** Creates the domains. {@code nodeOf} returns the {@link #pinnedNode} of a PVC's volume. */
   public FailureDomains(Function<Claim, Optional<String>> nodeOf, List<WorkloadPod> pods) {
     this.nodeOf = nodeOf;
     ListMultimap<String, WorkloadPod> byClaim = ArrayListMultimap.create();
@@ -54,7 +60,7 @@ public final class FailureDomains {
     return Optional.empty();
   }
 
-  /** A text that is equal for the PVCs of one domain. */
+  /** Returns a key that is equal for the PVCs of one failure domain. */
   public String of(Claim claim) {
     return nodeOf
         .apply(claim)

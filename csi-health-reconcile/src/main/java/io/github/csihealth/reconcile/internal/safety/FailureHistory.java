@@ -21,15 +21,18 @@ import java.util.stream.Stream;
 /** The failures of one PVC, as far as its observed versions prove them. */
 final class FailureHistory {
 
-  /** Lists that follow each other more closely miss no outage. */
+  /** The shortest time between two observations in which a list may have missed an outage. */
   static final Duration GAP = Duration.ofMinutes(1);
 
-  /** A volume that recovers for a shorter time may not have served a new replica its data. */
+  /**
+   * A recovery that is shorter than this does not reset {@link #unhealthySince()}, because a new
+   * replica may not have copied the volume's data in that time.
+   */
   private static final Duration BRIEF_RECOVERY = Duration.ofMinutes(10);
 
   private final AgeStore ages;
 
-  /** The latest one of each status. */
+  /** The latest period of each status. */
   private final Map<VolumeHealthStatusType, Period> periods =
       new EnumMap<>(VolumeHealthStatusType.class);
 
@@ -47,7 +50,9 @@ final class FailureHistory {
     nodesNotBefore = later(Instant.MIN, first.healthNotBefore());
   }
 
-  /** Call this after the ages have observed the PVC. */
+  /**
+   * Records a version of the PVC. Call this after the {@link AgeStore} has observed that version.
+   */
   void observe(Claim claim, Instant now, boolean isListed) {
     boolean isAfterGap = isListed && !now.isBefore(lastObserved.plus(GAP));
     if (!wasUnhealthyAfter(now.minus(BRIEF_RECOVERY))) {
@@ -91,7 +96,7 @@ final class FailureHistory {
     return periods.values().stream().anyMatch(period -> period.end().isAfter(time));
   }
 
-  /** When its present trouble began, whatever the status was then. */
+  /** When the PVC's current failure began, whatever its status was then. */
   Instant unhealthySince() {
     return unhealthySince;
   }

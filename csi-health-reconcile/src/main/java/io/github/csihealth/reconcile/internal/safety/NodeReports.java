@@ -14,7 +14,7 @@ import java.util.Optional;
 /** What the per-node reports on a PVC prove. Unlike the status, they must be renewed. */
 record NodeReports(Map<String, VolumeHealthStatus> health, Map<String, Instant> lastChecked) {
 
-  /** A report that was not renewed for this long says nothing about the present. */
+  /** How long a node's report stays valid without being renewed. */
   static final Duration MAX_AGE = Duration.ofMinutes(5);
 
   static NodeReports of(Claim claim) {
@@ -23,8 +23,8 @@ record NodeReports(Map<String, VolumeHealthStatus> health, Map<String, Instant> 
   }
 
   /**
-   * For how long all nodes that still check the volume have proven the status; empty if they do
-   * not.
+   * Returns for how long all nodes that still check the volume have reported the status; empty if
+   * their reports do not prove it.
    */
   Optional<Duration> age(VolumeHealthStatusType status, Instant notBefore, Instant now) {
     Instant start = notBefore;

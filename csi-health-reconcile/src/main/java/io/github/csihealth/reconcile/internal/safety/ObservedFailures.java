@@ -18,7 +18,10 @@ import java.util.Set;
 
 /** The failures of all observed PVCs, by driver. */
 public final class ObservedFailures {
-  /** A PV stays Bound for a moment after its PVC has gone, and must not bring the UID back. */
+  /**
+   * How many UIDs of deleted PVCs to remember. A PV stays Bound for a moment after its PVC was
+   * deleted, and must not add that UID again.
+   */
   private static final int REMEMBERED_DELETIONS = 1000;
 
   private final Duration settleTime;
@@ -47,7 +50,10 @@ public final class ObservedFailures {
     history(claim).observe(claim, now, isUnwatched);
   }
 
-  /** Informers deliver their first list as watch events. */
+  /**
+   * Whether a PVC that is seen for the first time may come from the initial list, which informers
+   * deliver as watch events.
+   */
   private boolean isFoundAtStart(Claim claim, Instant now) {
     start = Comparators.min(start, now);
     Instant since = claim.health().lastTransitionTime();
@@ -116,7 +122,7 @@ public final class ObservedFailures {
         : history.checkAge(claim, statuses, minAge, now);
   }
 
-  /** The reason to think that an observed PVC has not failed alone, if there is one. */
+  /** Returns an objection if the failure of an observed PVC may be part of an outage. */
   public Optional<Decision> outage(
       Claim claim, Set<VolumeHealthStatusType> statuses, OutageRule.Context context, Instant now) {
     var rule = new OutageRule(history(claim), statuses, context, settleTime, now);

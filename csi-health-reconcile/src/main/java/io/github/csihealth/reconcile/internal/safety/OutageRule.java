@@ -15,20 +15,28 @@ import java.util.function.Function;
 
 /**
  * Distinguishes one failed volume from an outage of its backend. It counts {@link FailureDomains},
- * not volumes. Add each other volume of the driver, and then ask for the objection.
+ * not volumes. Add each other volume of the driver, and then call {@link #objection}.
  */
 public final class OutageRule {
 
-  /** More failures are always an outage. This also bounds the work per check during one. */
+  /**
+   * The most failure domains that can fail without counting as an outage. This limit also bounds
+   * the work per check during an outage.
+   */
   private static final int MAX_FAILED = 10;
 
-  /** Failures that begin further apart have separate causes. */
+  /** Failures that begin at least this far apart are assumed to have separate causes. */
   private static final Duration UNRELATED = Duration.ofDays(1);
 
-  /** A volume that turned stale further from the failure says nothing about it. */
+  /**
+   * A stale volume is ignored if it turned stale more than this long before or after the failure.
+   */
   private static final Duration UNRELATED_IF_STALE = Duration.ofHours(1);
 
-  /** Names no PVC, because Events must not show those of other tenants. */
+  /**
+   * The decision during an outage. Its message names no PVC, because Events must not reveal the
+   * PVCs of other tenants.
+   */
   public static final Decision OUTAGE =
       Decisions.of(
           Reason.OUTAGE,
@@ -42,7 +50,7 @@ public final class OutageRule {
   /**
    * What is known about the other volumes, besides their stored health.
    *
-   * @param stalePeriod the latest time in which the monitor could not check a volume
+   * @param stalePeriod the latest period in which the monitor could not check a volume
    */
   public record Context(FailureDomains domains, Function<Claim, Optional<Period>> stalePeriod) {
     public static final Context NONE = new Context(FailureDomains.NONE, claim -> Optional.empty());
@@ -55,7 +63,7 @@ public final class OutageRule {
   private final Instant now;
   private final String ownDomain;
 
-  // The other domains.
+  // The failure domains other than that of the failed volume.
   private final Set<String> all = new HashSet<>();
   private final Set<String> failed = new HashSet<>();
   private final Set<String> recovered = new HashSet<>();
@@ -81,14 +89,19 @@ public final class OutageRule {
     lastGap = volume.unwatchedUntil();
   }
 
-  /** The statuses with which a volume does not work, for a caller who acts on these. */
+  /**
+   * Returns the statuses that count as a failure of another volume: all but Degraded, plus those
+   * that the caller acts on.
+   */
   public static Set<VolumeHealthStatusType> symptoms(Set<VolumeHealthStatusType> statuses) {
     var symptoms = EnumSet.complementOf(EnumSet.of(VolumeHealthStatusType.DEGRADED));
     symptoms.addAll(statuses);
     return symptoms;
   }
 
-  /** Returns whether further volumes can change the result. */
+  /**
+   * Adds another volume of the driver, and returns whether further volumes can change the result.
+   */
   boolean add(FailureHistory peer) {
     String domain = context.domains.of(peer.last());
     hasPeers = true;

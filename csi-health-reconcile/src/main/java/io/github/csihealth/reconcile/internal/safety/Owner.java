@@ -5,17 +5,23 @@ import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import java.util.Set;
 
 /**
- * The owner that controls an object, or else its first. All texts are empty if there is none.
+ * The controller of an object, or else its first owner. All strings are empty if it has no owner.
  *
- * @param isCustom whether it is a custom resource, which can have the kind of a built-in one
+ * @param isCustom whether the owner is a custom resource, which can have the kind of a built-in one
  */
 public record Owner(String kind, String name, String uid, boolean isCustom) {
 
-  /** No owner, and those whose pods do not replicate each other's data. */
+  /**
+   * The kinds of owner whose pods do not replicate each other's data. The empty kind stands for no
+   * owner.
+   */
   private static final Set<String> WITHOUT_REPLICAS =
       Set.of("", "ReplicaSet", "ReplicationController", "DaemonSet", "Job");
 
-  /** The owners of pods that an administrator starts to rescue or copy data. */
+  /**
+   * The kinds of owner of the pods that an administrator starts to rescue or copy data. The empty
+   * kind stands for no owner.
+   */
   private static final Set<String> ONE_OFF = Set.of("", "Job");
 
   public static Owner controllerOrFirst(JsonNode object) {

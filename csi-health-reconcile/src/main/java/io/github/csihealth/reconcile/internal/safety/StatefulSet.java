@@ -9,9 +9,10 @@ import java.util.regex.Pattern;
 /**
  * Which pods and PVCs a StatefulSet has.
  *
- * @param replicas 0 while it is being deleted
- * @param claimTemplates their names
- * @param isOrdered whether it creates a pod only while those with lower ordinals are Ready
+ * @param replicas the desired number of replicas; 0 while the StatefulSet is being deleted
+ * @param claimTemplates the names of the volumeClaimTemplates
+ * @param isOrdered whether the StatefulSet creates a pod only while those with lower ordinals are
+ *     Ready
  */
 record StatefulSet(
     String name,
@@ -38,15 +39,15 @@ record StatefulSet(
     return pod.owner().uid().equals(uid);
   }
 
-  /** Whether the pod is one of its replicas, and is not about to be scaled away. */
+  /** Whether the pod is a replica of this StatefulSet that no scale-down is about to remove. */
   boolean wants(WorkloadPod pod) {
     long ordinal = ordinal(pod.name(), name);
     return isOwnerOf(pod) && ordinal >= firstOrdinal && ordinal < firstOrdinal + replicas;
   }
 
   /**
-   * Whether the replicas that have no pod have never started: they follow all that have one, and
-   * have no PVC.
+   * Whether the replicas without a pod have never started: their ordinals follow those of all
+   * existing pods, and they have no PVC.
    */
   boolean isScalingUp(List<WorkloadPod> wantedPods, List<String> claims) {
     long firstMissing = firstOrdinal + wantedPods.size();

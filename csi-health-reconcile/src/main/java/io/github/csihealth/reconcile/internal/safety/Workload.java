@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The workload behind a PVC.
+ * The workload that uses a PVC.
  *
- * @param objection why it is not understood, or not running
+ * @param objection why the workload is unknown, stopped or incomplete
  * @param otherReplicas the pods that have their own PVC for the same purpose
  * @param volumes the names under which the pods mount those PVCs
  */
@@ -22,12 +22,13 @@ public record Workload(
   /**
    * The PVC to find the workload of.
    *
-   * @param unhealthySince a pod that was created later may have come to rescue its data
+   * @param unhealthySince when the PVC became unhealthy. A pod that was created later may be
+   *     rescuing its data
    */
   public record FailedClaim(String name, Owner owner, Instant unhealthySince) {}
 
   /**
-   * Finds it among the objects of the PVC's namespace.
+   * Finds the workload of a PVC among the objects of its namespace.
    *
    * @param allClaims the names of all PVCs
    * @param replicaOwners the kinds, besides StatefulSet, whose pods are replicas of each other;
@@ -99,7 +100,10 @@ public record Workload(
     return running(user, List.of(), claim.name);
   }
 
-  /** An evicted pod is a replica that is down, until a new pod of its owner has taken its PVCs. */
+  /**
+   * Whether a pod counts toward its workload. An evicted pod counts as a replica that is down,
+   * until a new pod of its owner uses its PVCs.
+   */
   private static boolean isPartOfAWorkload(WorkloadPod pod, List<WorkloadPod> all) {
     if (!pod.hasEnded()) {
       return true;

@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 
-/** A pod, with what the health model omits. */
+/** A pod with its owner and its JSON, for the fields that {@link Pod} omits. */
 public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
   /** How long a kubelet may need after the grace period, to kill containers and unmount volumes. */
   private static final Duration CLEANUP_TIME = Duration.ofMinutes(2);
@@ -49,20 +49,20 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
     return ObjectFields.isTerminating(json);
   }
 
-  /** Whether it is Terminating, and a working node would have removed it by now. */
+  /** Whether the pod is Terminating, and a working node would have removed it by now. */
   public boolean isOverdue(Instant now) {
     return ObjectFields.deletionTime(json).isBefore(now.minus(CLEANUP_TIME));
   }
 
   /**
-   * Whether it is a replica that has stopped although its owner wants it, as after an eviction or
-   * the loss of its node.
+   * Whether the pod is a replica that has stopped although its owner wants it, as after an eviction
+   * or the loss of its node.
    */
   boolean isDisruptedReplica() {
     return owner.mayHaveReplicas() && (hasPhase("Failed") || isTrue("DisruptionTarget"));
   }
 
-  /** Whether a StatefulSet created it, and was then deleted with {@code --cascade=orphan}. */
+  /** Whether the pod's StatefulSet was deleted with {@code --cascade=orphan}. */
   boolean isOrphanOfStatefulSet() {
     return owner.kind().isEmpty()
         && json.at("/metadata/labels").has("statefulset.kubernetes.io/pod-name");
@@ -76,7 +76,7 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
   }
 
   /**
-   * Since when it has been unready, or its node has reported a fault of this PVC; {@link
+   * Since when the pod has been unready, or its node has reported a fault of this PVC; {@link
    * Instant#MAX} if neither.
    */
   public Instant troubleSince(String claim) {
@@ -106,7 +106,7 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
         .or(MissingNode.getInstance());
   }
 
-  /** The names of its volumes that use this PVC. */
+  /** The names of the pod's volumes that use this PVC. */
   Set<String> volumesOf(String claim) {
     return pod.volumes().stream()
         .filter(volume -> volume.claimName().equals(claim))
@@ -118,7 +118,7 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
     return claims().contains(claim);
   }
 
-  /** The names of all its PVCs. */
+  /** The names of all PVCs of the pod. */
   public List<String> claims() {
     return pod.volumes().stream()
         .map(Pod.Volume::claimName)
@@ -126,7 +126,7 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
         .toList();
   }
 
-  /** Whether it has a PVC in one of the volumes with these names. */
+  /** Whether the pod has a PVC in one of the volumes with these names. */
   boolean hasClaimIn(Set<String> volumes) {
     return pod.volumes().stream()
         .anyMatch(volume -> volumes.contains(volume.name()) && !volume.claimName().isEmpty());

@@ -20,7 +20,10 @@ import java.util.Set;
 /** Decides whether a PVC on which nothing is reported counts as healthy, or as unknown. */
 public final class ClaimDoubts {
 
-  /** Any change of a PVC, or of the monitor's leader, makes health stale for a shorter time. */
+  /**
+   * How long a PVC that was fresh still counts as healthy. Any change of a PVC, or of the monitor's
+   * leader, makes health stale for a shorter time.
+   */
   private static final Duration STALE_GRACE = Duration.ofSeconds(30);
 
   private static final VolumeHealthCondition STALE =
@@ -152,7 +155,10 @@ public final class ClaimDoubts {
     return found == Freshness.NO_HEARTBEAT && isTrusted ? Freshness.FRESH : found;
   }
 
-  /** Without access to PVs, the provisioner stands in for the driver. A static volume has none. */
+  /**
+   * Returns the PV of a PVC. If RBAC forbids watching PVs, returns a substitute whose driver is the
+   * PVC's provisioner; a statically provisioned volume has none.
+   */
   private Optional<PersistentVolume> volumeOf(Claim claim) {
     if (!options.areVolumesForbidden) {
       return claims.volumeOf(claim);

@@ -12,7 +12,10 @@ import java.util.List;
 /** Remembers the pods that have ended or were deleted, for as long as their PVCs exist. */
 final class FormerPods {
 
-  /** For each PVC and kind of owner, so that the pods of a CronJob displace no replica. */
+  /**
+   * How many pods to remember per PVC and kind of owner, so that the pods of a CronJob displace no
+   * replica.
+   */
   private static final int MAX_PODS = 8;
 
   private final ObservedClaims claims;
@@ -23,7 +26,10 @@ final class FormerPods {
     this.claims = claims;
   }
 
-  /** Leaves out generic ephemeral volumes, which no other pod will use. */
+  /**
+   * Remembers a pod for each of its PVCs, except generic ephemeral volumes, which no other pod will
+   * use.
+   */
   void add(OwnedPod former) {
     forgetPod(former.key());
     for (Pod.Volume volume : former.pod().volumes()) {
@@ -46,7 +52,10 @@ final class FormerPods {
     }
   }
 
-  /** Call this when a new pod has the name, because its volumes are those that count. */
+  /**
+   * Forgets a former pod. Call this when a new pod has its name, because only the new pod's volumes
+   * count.
+   */
   void forgetPod(String pod) {
     for (String claim : claimsByPod.removeAll(pod)) {
       byClaim.get(claim).removeIf(former -> former.key().equals(pod));

@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The watched PVCs and PersistentVolumes of a {@code ClusterView}. */
 public final class ObservedClaims {
-  /** What a {@link Claim} omits. An unreadable creation time is {@link Instant#MAX}. */
+  /**
+   * The metadata that a {@link Claim} omits. An unreadable creation time is {@link Instant#MAX}.
+   */
   private record Metadata(
       Instant created, boolean isTerminating, Owner owner, Map<String, String> labels) {
     static Metadata read(JsonNode claim) {
@@ -123,7 +125,7 @@ public final class ObservedClaims {
     return requireNonNull(metadataByKey.get(key(claim))).created;
   }
 
-  /** The PV that this PVC is bound to, if both say so. */
+  /** The PV of this PVC, if the two are bound to each other. */
   public Optional<PersistentVolume> volumeOf(Claim claim) {
     return Optional.ofNullable(volumesByName.get(claim.volumeName()))
         .filter(volume -> volume.isBoundTo(claim));
@@ -147,7 +149,7 @@ public final class ObservedClaims {
     return driverByHiddenVolume.containsValue(driverOf(claim));
   }
 
-  /** Those of the pod's PVCs that exist. */
+  /** The PVCs of the pod that exist. */
   public List<Claim> of(Pod pod) {
     return pod.volumes().stream()
         .flatMap(volume -> get(key(pod.namespace(), volume.claimName())).stream())

@@ -68,7 +68,7 @@ public final class ObservedPods {
       return;
     }
     if (!entry.pod.labels().equals(pod.labels()) || !entry.owner.equals(owner)) {
-      entry.shown = null; // It may belong to another workload now.
+      entry.shown = null; // The pod may belong to another workload.
     }
     unindex(entry);
     entry.pod = pod;
@@ -114,13 +114,13 @@ public final class ObservedPods {
     byClaim.get(key).forEach(entry -> join(entry, isListed, now));
   }
 
-  /** Null if it was deleted. */
+  /** Records a node's CSINode, or with null its deletion. */
   public void putNode(String name, @Nullable CsiNode node, boolean isListed, Instant now) {
     nodes.compute(name, (key, old) -> node);
     byNode.get(name).forEach(entry -> join(entry, isListed, now));
   }
 
-  /** Lets the owners of the PVC's former pods know that its health has changed. */
+  /** Marks the former pods of a PVC as changed, so that their owners learn of its new health. */
   public void claimHealthChanged(String key) {
     formerPods.of(key).forEach(this::changed);
   }
@@ -150,7 +150,10 @@ public final class ObservedPods {
     claims.of(pod).forEach(claim -> doubts.updateGracePeriod(claim, now));
   }
 
-  /** Adds what nobody vouches for as unknown. Inline volumes count only if they have findings. */
+  /**
+   * Returns the reported health, plus an unknown finding for each PVC whose health may be outdated.
+   * Inline volumes count only if they have findings. Call {@link #updateGracePeriods} first.
+   */
   PodStorageHealth withDoubts(Pod pod, PodStorageHealth reported, Instant now) {
     var findings = new ArrayList<>(reported.findings());
     for (Pod.Volume volume : pod.volumes()) {
@@ -178,7 +181,7 @@ public final class ObservedPods {
     return show(requireNonNull(byNamespaceAndName.get(pod.namespace(), pod.name())), now);
   }
 
-  /** The part of that health which concerns the PVCs with these names. */
+  /** The part of a pod's health that concerns the PVCs with these names. */
   PodStorageHealth healthOf(Pod pod, Predicate<String> claimNames, Instant now) {
     PodStorageHealth all = healthOf(pod, now);
     return new PodStorageHealth(

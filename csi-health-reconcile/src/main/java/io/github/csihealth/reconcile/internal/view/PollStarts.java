@@ -9,15 +9,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * When the last poll behind each heartbeat began. Older monitors publish only when a poll that
- * found a working volume has ended. That poll began after the one before it had ended.
+ * Tracks when the last poll of each heartbeat's monitor began. Older monitors publish only the end
+ * of the last poll that found a working volume. For them, the previously published end is a lower
+ * bound of the start.
  */
 public final class PollStarts {
   private record Contacts(Instant previous, Instant last) {}
 
   private Map<String, Contacts> contactsByLease = Map.of();
 
-  /** Takes a complete list. */
+  /** Records a complete list of the heartbeats, and forgets all others. */
   public void observe(List<HeartbeatLease> leases) {
     var next = new HashMap<String, Contacts>();
     for (HeartbeatLease lease : leases) {
@@ -32,7 +33,7 @@ public final class PollStarts {
     contactsByLease = next;
   }
 
-  /** No later than the start of the last poll; the epoch if that is not known. */
+  /** Returns a time no later than the start of the last poll; the epoch if that is not known. */
   public Instant of(HeartbeatLease lease) {
     return lease
         .lastPoll()

@@ -2,16 +2,18 @@ package io.github.csihealth.reconcile.internal.view;
 
 import java.util.Set;
 
-/** What a {@code ClusterView} covers and trusts; see its setters. The view's lock guards it. */
+/**
+ * The options of a {@code ClusterView}, whose setters explain them. The view's lock guards them.
+ */
 public final class ViewOptions {
   public final Set<String> trustedNamespaces;
 
-  /** Empty for all. */
+  /** The watched namespaces; empty for all. */
   public Set<String> namespaces = Set.of();
 
   public Set<String> driversWithoutHeartbeat = Set.of();
 
-  /** The empty name stands for volumes without CSI. */
+  /** The drivers that nothing monitors. The empty name stands for volumes without CSI. */
   public Set<String> unmonitoredDrivers = Set.of();
 
   public boolean areVolumesForbidden;

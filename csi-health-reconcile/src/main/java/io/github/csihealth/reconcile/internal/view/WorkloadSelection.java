@@ -42,7 +42,10 @@ public final class WorkloadSelection {
     this.now = now;
   }
 
-  /** The matching pods, and what is reported on those of the workload's PVCs that they lack. */
+  /**
+   * Returns the health of the matching pods, and of the workload's unhealthy PVCs that none of them
+   * uses.
+   */
   public WorkloadHealth byPodLabels() {
     var used = new HashSet<String>();
     for (Pod pod : pods.in(namespace)) {
@@ -127,7 +130,7 @@ public final class WorkloadSelection {
     return "pvc/" + claim.name();
   }
 
-  /** A pod with only this PVC, and no node. */
+  /** Returns a placeholder pod with only this PVC, and no node. */
   private static Pod standIn(Claim claim) {
     var volume = new Pod.Volume(claim.name(), claim.name(), false, "");
     return new Pod(claim.namespace(), "", "", Map.of(), List.of(), "", List.of(volume));

@@ -20,7 +20,7 @@ public final class AdverseHealth {
             status.lastTransitionTime());
   }
 
-  /** Compares statuses and reasons. */
+  /** Whether both have the same adverse statuses and reasons. Messages and times are ignored. */
   public static boolean isSame(VolumeHealthStatus one, VolumeHealthStatus other) {
     HealthChange change = HealthChange.between(of(one), of(other));
     return change == HealthChange.NONE || change == HealthChange.MESSAGES;

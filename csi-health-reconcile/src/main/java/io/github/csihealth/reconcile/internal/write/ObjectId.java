@@ -5,14 +5,14 @@ import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.reconcile.Plan.Reason;
 import io.github.csihealth.reconcile.internal.queue.Response;
 
-/** Names an object, and interprets errors about it. Messages call it by its kind, such as PVC. */
+/** Identifies an object, and interprets API errors about it. Messages use its kind, such as PVC. */
 public record ObjectId(String kind, String resource, String namespace, String name) {
 
   /** Why a write was not applied. */
   Reason reasonOf(Response response) {
     return switch (response.status()) {
       case 404 -> isNamedIn(response) ? Reason.GONE : Reason.UNAVAILABLE;
-      case 409 -> Reason.BUSY; // Another writer was faster, which is normal.
+      case 409 -> Reason.BUSY; // A conflict with another writer is normal.
       case 422 -> response.hasCause("field", "metadata.uid") ? Reason.GONE : Reason.REFUSED;
       case 400, 413, 415 -> Reason.REFUSED;
       case 401, 403 -> Reason.FORBIDDEN;
@@ -20,7 +20,9 @@ public record ObjectId(String kind, String resource, String namespace, String na
     };
   }
 
-  /** A gateway can respond with 404 too, but does not name the object. */
+  /**
+   * Whether an error names this object. A gateway can respond with 404 too, but without the name.
+   */
   private boolean isNamedIn(Response response) {
     JsonNode details = response.json().path("details");
     return details.path("kind").asText().equals(resource)

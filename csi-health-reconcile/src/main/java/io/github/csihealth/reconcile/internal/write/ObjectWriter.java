@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class ObjectWriter<T, W extends Write> {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  /** Writes of one part per transition, before further ones back off. */
+  /** How often one part may be written per transition, before further writes back off. */
   private static final int FREE_WRITES = 2;
 
   private static final int BACKOFFS_UNTIL_WARNING = 5;
@@ -45,7 +45,10 @@ public abstract class ObjectWriter<T, W extends Write> {
 
   private record Copy<T>(String version, T object) {}
 
-  /** What a failure was about, if a change of the content or the object may end it. */
+  /**
+   * The content and the resourceVersion of a rejected write. If either changes, the write may be
+   * retried early.
+   */
   private record Rejection(Object content, String version, Instant time) {}
 
   private record Failure(Retry retry, Reason reason, @Nullable Rejection rejection) {}
@@ -54,7 +57,7 @@ public abstract class ObjectWriter<T, W extends Write> {
   private final Duration maxCacheLag;
   private final Map<String, Failure> failures = new HashMap<>();
 
-  /** The part of each write since the last transition. */
+  /** The {@link Write#part} of the writes that were stored since the last transition. */
   private final List<String> written = new ArrayList<>(0);
 
   private final Retry rewrite;
@@ -69,7 +72,10 @@ public abstract class ObjectWriter<T, W extends Write> {
   private boolean hasConflict;
   private boolean isGone;
 
-  /** For {@code maxCacheLag}, a response outranks an observed copy whose version went back. */
+  /**
+   * Creates a writer. For {@code maxCacheLag} after a response, the writer prefers that response to
+   * an observed copy whose resourceVersion went back.
+   */
   protected ObjectWriter(String uid, T empty, Timeline time, Duration maxCacheLag) {
     this.uid = uid;
     this.time = time;
@@ -85,7 +91,7 @@ public abstract class ObjectWriter<T, W extends Write> {
   /** The writes that {@link #newest} lacks. The first that is not held back is sent. */
   protected abstract List<W> missingWrites();
 
-  /** The last say before a write is sent. */
+  /** Lets a subclass delay a write just before it is sent. */
   protected Step<W> admit(W write) {
     return Step.send(write);
   }
@@ -95,12 +101,12 @@ public abstract class ObjectWriter<T, W extends Write> {
     return Step.done(Reason.UP_TO_DATE);
   }
 
-  /** Judges the object that the API server returned for a write. */
+  /** Returns the step after a successful write, given the object in the response. */
   protected Step<W> accepted(W write, T response) {
     return Step.done(write.isRead() ? Reason.BUSY : Reason.STORED);
   }
 
-  /** Judges any other response. */
+  /** Returns the step after a write that failed, or whose response is not the object. */
   protected Step<W> failed(W write, Reason reason, Response response) {
     return backOff(write, reason, response, response.retryAfter());
   }
@@ -110,7 +116,7 @@ public abstract class ObjectWriter<T, W extends Write> {
     return false;
   }
 
-  /** Takes a copy from a watch or a list, which may lag behind a response. */
+  /** Records a copy from a watch or a list, which may lag behind a response. */
   protected final void observe(String uid, String version, T object) {
     boolean isRestored = isOlder(version, observed.version) && cacheLagLeft().isZero();
     boolean isSameVersion = version.equals(observed.version);
@@ -131,13 +137,19 @@ public abstract class ObjectWriter<T, W extends Write> {
     newest = isBetter ? response : observed;
   }
 
-  /** Call this when the desired conditions change, so that the next write counts as news. */
+  /**
+   * Resets the backoff for writes that keep being undone. Call this when the desired conditions
+   * change.
+   */
   protected final void transitioned() {
     written.clear();
     rewrite.reset();
   }
 
-  /** The write to send now, or how long to wait. A write must be {@linkplain #completed ended}. */
+  /**
+   * Returns the write to send now, or how long to wait. Report the outcome of each write to {@link
+   * #completed}.
+   */
   public final Step<W> next() {
     if (isGone) {
       return Step.done(Reason.GONE);
@@ -174,7 +186,10 @@ public abstract class ObjectWriter<T, W extends Write> {
         : Optional.of(Step.after(time.until(due), isMessages ? Reason.PACED : Reason.BUSY));
   }
 
-  /** A policy may accept the write once its content or the object is different. */
+  /**
+   * Returns when a failed write may be retried. A rejected write is retried early if its content or
+   * the object has changed, because a policy may then accept it.
+   */
   private Instant retryTime(Failure failure, W write) {
     Rejection last = failure.rejection;
     return last == null
@@ -183,7 +198,7 @@ public abstract class ObjectWriter<T, W extends Write> {
         : last.time.plus(SECOND);
   }
 
-  /** Takes the outcome of a write, which may come after its timeout and after later writes. */
+  /** Records the outcome of a write, which may arrive after its timeout and after later writes. */
   public final Step<W> completed(W write, Response response) {
     boolean isLatest = write == inFlight;
     release(write);
@@ -207,7 +222,7 @@ public abstract class ObjectWriter<T, W extends Write> {
     return step.reason() == Reason.STORED ? stored(write, step) : step;
   }
 
-  /** Ends a write, also one that was not sent. */
+  /** Marks a write as no longer in flight, even if it was not sent. */
   public final void release(W write) {
     if (write == inFlight) {
       inFlight = null;
@@ -234,7 +249,9 @@ public abstract class ObjectWriter<T, W extends Write> {
         : step;
   }
 
-  /** Schedules the retry of a failed write, after this time or later. */
+  /**
+   * Schedules the retry of a failed write with exponential backoff, after {@code atLeast} or more.
+   */
   protected final Step<W> backOff(W write, Reason reason, Response response, Duration atLeast) {
     if (reason == Reason.GONE) {
       return Step.done(reason);
@@ -259,12 +276,15 @@ public abstract class ObjectWriter<T, W extends Write> {
     return hasConflict;
   }
 
-  /** How much longer the last response is recent enough to outrank an older copy. */
+  /** How much longer the last response takes precedence over an older observed copy. */
   protected final Duration cacheLagLeft() {
     return time.until(respondedAt.plus(maxCacheLag));
   }
 
-  /** Whether a new writer would decide as this one does. The next failure counts the last one. */
+  /**
+   * Whether a new writer would behave like this one. A failure counts for a while after its retry
+   * is due, because the backoff of the next failure builds on it.
+   */
   protected final boolean isAtRest() {
     return !isBusy()
         && cacheLagLeft().isZero()

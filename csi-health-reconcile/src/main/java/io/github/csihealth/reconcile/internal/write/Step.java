@@ -25,7 +25,10 @@ public record Step<W>(
     return new Step<>(reason, write, lookAgain, Optional.of(problem));
   }
 
-  /** Waits for the sooner of both. A reason not to write says more than being up to date. */
+  /**
+   * Combines two waits into one with the shorter delay. Any other reason takes precedence over
+   * {@code UP_TO_DATE}.
+   */
   Step<W> or(Step<W> other) {
     return new Step<>(
         reason == Reason.UP_TO_DATE ? other.reason : reason,

@@ -6,7 +6,10 @@ import io.github.csihealth.reconcile.internal.queue.Priority;
 
 /** A request that brings an object closer to its desired health. */
 public interface Write {
-  /** What it writes, such as one volume of a pod. A rejection holds back only the same part. */
+  /**
+   * The part of the object that this write changes, such as one volume of a pod. A rejection delays
+   * only writes of the same part.
+   */
   String part();
 
   /** The conditions that the part gets, to recognize a write that was rejected before. */
@@ -14,10 +17,15 @@ public interface Write {
 
   HealthChange change();
 
-  /** {@link Priority#OPTIONAL} for a write whose failure must not hold back any other. */
+  /**
+   * The priority in the queue; {@link Priority#OPTIONAL} if a failure of this write must not delay
+   * any other.
+   */
   Priority priority();
 
-  /** Whether it changes nothing, and is sent because the response is the object. */
+  /**
+   * Whether this request changes nothing, and is sent only to read the object from the response.
+   */
   boolean isRead();
 
   /** The merge patch to send. Without a body, it is a GET. */

@@ -19,7 +19,7 @@ public final class WriteTask<W extends Write> implements RequestQueue.Task {
   private Priority priority = Priority.ROUTINE;
   private Reason state = Reason.UP_TO_DATE;
 
-  /** The response handler must call {@link #schedule} or {@link #cancel}. */
+  /** Creates a task. {@code onResponse} must call {@link #schedule} or {@link #cancel}. */
   public WriteTask(ObjectWriter<?, W> writer, RequestQueue queue, Consumer<Reason> onResponse) {
     this.writer = writer;
     this.queue = queue;
@@ -37,7 +37,7 @@ public final class WriteTask<W extends Write> implements RequestQueue.Task {
     queue.cancel(this);
   }
 
-  /** Why the object was last written or not, apart from waiting for its turn. */
+  /** The reason of the writer's last step, other than {@code WRITE} and {@code BUSY}. */
   public Reason state() {
     return state;
   }
