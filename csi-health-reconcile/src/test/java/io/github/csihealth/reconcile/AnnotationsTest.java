@@ -57,14 +57,14 @@ class AnnotationsTest {
   }
 
   @Test
-  void whereTheStatusTakesItThereIsNoAnnotation() {
+  void noAnnotationIsWrittenIfTheStatusStoresTheHealth() {
     assertThat(reconcile(degraded("Slow"), 0)).isEqualTo(Plan.done(Reason.STORED));
     assertThat(claim().healthByPlace()).containsOnlyKeys(HealthPlace.STATUS);
     assertThat(pvc.writes).isEqualTo(1);
   }
 
   @Test
-  void whileTheGateIsClosedTheAnnotationHoldsTheSame() {
+  void theAnnotationStoresTheHealthWhileTheFeatureGateIsDisabled() {
     pvc.api.gateEnabled = false;
     Plan last = reconcile(degraded("Slow"), 0);
     assertThat(last).isEqualTo(Plans.lookAgain(Duration.ofMinutes(5), Reason.UP_TO_DATE));
@@ -84,7 +84,7 @@ class AnnotationsTest {
   }
 
   @Test
-  void itGoesUpWhenTheGateOpensAndDownWhenItClosesWithItsTime() {
+  void healthKeepsItsTimeWhenTheFeatureGateMovesItBetweenStatusAndAnnotation() {
     pvc.api.gateEnabled = false;
     reconcile(degraded("Slow"), 0);
     pvc.api.gateEnabled = true;
@@ -108,7 +108,7 @@ class AnnotationsTest {
   }
 
   @Test
-  void whileTheGateStaysClosedOneWriteInFiveMinutesFindsOut() {
+  void aDisabledFeatureGateIsProbedEveryFiveMinutes() {
     pvc.api.gateEnabled = false;
     for (int second = 0; second < 3600; second += 20) {
       reconcile(degraded("Slow"), second);
@@ -117,7 +117,7 @@ class AnnotationsTest {
   }
 
   @Test
-  void aCopyOfAClaimDoesNotKeepTheHealthOfTheFirst() {
+  void aCopiedPvcDoesNotKeepTheHealthOfTheOriginal() {
     pvc.api.gateEnabled = false;
     reconcile(degraded("Slow"), 0);
     pvc.setUid("u2");
@@ -128,7 +128,7 @@ class AnnotationsTest {
   }
 
   @Test
-  void messagesAreLeftOutIfTheClaimHasNoSpaceForThem() {
+  void messagesAreOmittedIfTheyExceedTheSizeLimitOfAnnotations() {
     pvc.api.gateEnabled = false;
     pvc.setAnnotation("example.com/notes", "x".repeat((256 << 10) - 300));
     reconcile(degraded("Slow:" + "m".repeat(200)), 0);
@@ -139,7 +139,7 @@ class AnnotationsTest {
   }
 
   @Test
-  void withoutTheRightToPatchClaimsTheProblemSaysSo() {
+  void aForbiddenAnnotationPatchNamesTheMissingPermission() {
     pvc.api.gateEnabled = false;
     pvc.send(pvc.plan(writer, degraded("Slow"), T0));
     Plan toAnnotation = pvc.plan(writer, degraded("Slow"), T0);
@@ -150,7 +150,7 @@ class AnnotationsTest {
   }
 
   @Test
-  void anAnnotationThatIsDroppedIsNotSentAgainAndAgain() {
+  void aDroppedAnnotationIsReportedAndRetriedWithBackoff() {
     pvc.api.gateEnabled = false;
     assertThat(pvc.send(pvc.plan(writer, degraded("Slow"), T0)))
         .isEqualTo(Plans.lookAgain(Duration.ZERO, Reason.GATE_CLOSED));

@@ -71,7 +71,7 @@ class ClaimHealthWriterTest {
   }
 
   @Test
-  void whatIsStoredIsNotWrittenAgain() {
+  void storedHealthIsNotWrittenAgain() {
     assertThat(pvc.send(plan(degraded("Slow"), 0))).isEqualTo(Plan.done(Reason.STORED));
     assertThat(plan(degraded("Slow"), 1)).isEqualTo(Plan.done(Reason.UP_TO_DATE));
     assertThat(plan(UNKNOWN, 1)).isEqualTo(Plan.done(Reason.UNKNOWN_STATUS));
@@ -80,7 +80,7 @@ class ClaimHealthWriterTest {
   }
 
   @Test
-  void aWriteTellsWhatKindOfChangeItIs() {
+  void aWriteReportsItsKindOfChange() {
     assertThat(change(degraded("Slow:1"), 0)).isEqualTo(HealthChange.CONDITIONS);
     assertThat(change(degraded("Slow:2"), 1)).isEqualTo(HealthChange.MESSAGES);
     assertThat(change(HEALTHY, 2)).isEqualTo(HealthChange.RECOVERED);
@@ -93,7 +93,7 @@ class ClaimHealthWriterTest {
   }
 
   @Test
-  void onlyABoundClaimOfTheDriverGetsItsReport() {
+  void onlyABoundPvcOfTheDriverGetsItsReport() {
     Map<String, VolumeHealthReport> reports = Map.of(SinglePvc.NAME, degraded("Slow"));
     String claim = pvc.claim();
     String volume = pvc.volume();
@@ -108,7 +108,7 @@ class ClaimHealthWriterTest {
   }
 
   @Test
-  void whoHasReadTheObjectsCanPassThem() {
+  void planAcceptsParsedObjects() {
     Claim claim = Claim.parse(pvc.claim());
     PersistentVolume volume = PersistentVolume.parse(pvc.volume());
     Plan plan = writer.plan(claim, volume, Map.of(SinglePvc.NAME, degraded("Slow")), T0);
@@ -116,7 +116,7 @@ class ClaimHealthWriterTest {
   }
 
   @Test
-  void textThatIsNoJsonIsRefused() {
+  void invalidJsonIsRejected() {
     assertThatThrownBy(() -> writer.plan("oops", pvc.volume(), Map.of(), T0))
         .isInstanceOf(IllegalArgumentException.class);
   }
@@ -132,7 +132,7 @@ class ClaimHealthWriterTest {
   }
 
   @Test
-  void healthThatGoesBackAndForthIsWrittenEachTime() {
+  void flappingHealthIsWrittenEachTime() {
     for (int second = 0; second < 60; second += 2) {
       pvc.send(plan(degraded("Slow"), second));
       assertThat(pvc.health().lastTransitionTime()).isEqualTo(T0.plusSeconds(second));
@@ -143,7 +143,7 @@ class ClaimHealthWriterTest {
   }
 
   @Test
-  void aClockThatIsSetBackHoldsUpNothing() {
+  void aClockThatIsSetBackDelaysNoWrite() {
     pvc.send(plan(degraded("Slow:1"), 0));
     pvc.send(plan(degraded("Slow:2"), 10));
     assertThat(plan(degraded("Slow:3"), 20).write()).isEmpty();
@@ -153,7 +153,7 @@ class ClaimHealthWriterTest {
   // What the API server answers
 
   @Test
-  void afterAConflictTheClaimIsReadAndPlannedAgain() {
+  void aConflictIsRetriedAfterASecond() {
     Plan next = answer(plan(degraded("Slow"), 0), 409, "{}");
     assertThat(next).isEqualTo(wait(1, Reason.BUSY));
     assertThat(plan(degraded("Slow"), 0)).isEqualTo(wait(1, Reason.BUSY));
@@ -161,7 +161,7 @@ class ClaimHealthWriterTest {
   }
 
   @Test
-  void aClaimThatIsGoneIsLeftAlone() {
+  void aWriteToADeletedPvcIsNotRetried() {
     Plan write = plan(degraded("Slow"), 0);
     String gone = "{\"details\": {\"name\": \"data\", \"kind\": \"persistentvolumeclaims\"}}";
     assertThat(answer(write, 404, gone)).isEqualTo(Plan.done(Reason.GONE));
@@ -177,7 +177,7 @@ class ClaimHealthWriterTest {
         "{\"details\": {\"name\": \"shop\", \"kind\": \"namespaces\"}}",
         "{\"details\": {\"name\": \"other\", \"kind\": \"persistentvolumeclaims\"}}"
       })
-  void whatIsMissingElsewhereDoesNotMeanThatTheClaimIsGone(String body) {
+  void a404AboutSomethingElseDoesNotMeanThatThePvcIsGone(String body) {
     Plan next = answer(plan(degraded("Slow"), 0), 404, body);
     assertThat(next.reason()).isEqualTo(Reason.UNAVAILABLE);
     assertThat(next.problem().orElseThrow()).contains("check the address");
@@ -186,7 +186,7 @@ class ClaimHealthWriterTest {
 
   @ParameterizedTest
   @ValueSource(ints = {400, 413, 415, 422})
-  void refusedContentIsNotSentAgainForAnHour(int status) {
+  void rejectedContentIsNotSentAgainForAnHour(int status) {
     Plan next = answer(plan(degraded("Slow:1"), 0), status, "{\"message\": \"bad reason\"}");
     assertThat(next.lookAgain()).isEqualTo(seconds(3600));
     assertThat(next.problem().orElseThrow())
@@ -197,13 +197,13 @@ class ClaimHealthWriterTest {
   }
 
   @Test
-  void otherContentIsSentAtOnceAfterARefusal() {
+  void newContentIsSentAtOnceAfterARejection() {
     answer(plan(degraded("Slow:1"), 0), 422, "{}");
     assertThat(plan(degraded("Slow:2"), 10).write()).isPresent();
   }
 
   @Test
-  void aRefusedRecoveryIsWrittenAgainAfterAnHour() {
+  void aRejectedRecoveryIsRetriedAfterAnHour() {
     pvc.send(plan(degraded("Slow"), 0));
     answer(plan(HEALTHY, 10), 422, "{}");
     assertThat(plan(HEALTHY, 3609).write()).isEmpty();
@@ -218,7 +218,7 @@ class ClaimHealthWriterTest {
     "403, no,        ; allow patch on persistentvolumeclaims/status, FORBIDDEN",
     "200, other,     ; the response is not the PVC,                  UNAVAILABLE"
   })
-  void afterOtherFailuresTheWriteIsTriedLaterAndLater(
+  void serverAndAuthErrorsAreRetriedWithExponentialBackoff(
       int status, String message, String hint, Reason reason) {
     long now = 0;
     for (long delay : new long[] {1, 2, 4, 8, 16, 32, 64, 128, 256, 256}) {
@@ -235,7 +235,7 @@ class ClaimHealthWriterTest {
 
   @ParameterizedTest
   @CsvSource({"30, 30", "0, 1", "-5, 1", "86400, 3600", "soon, 1"})
-  void theServerCanAskForMoreTime(String retryAfter, long delay) {
+  void retryAfterDelaysTheRetryByUpToAnHour(String retryAfter, long delay) {
     var headers = Map.of("date", List.of("60"), "retry-after", List.of(retryAfter));
     Plan next = answer(plan(degraded("Slow"), 0), 429, headers, "{}");
     assertThat(next.lookAgain()).isEqualTo(seconds(delay));
@@ -244,7 +244,7 @@ class ClaimHealthWriterTest {
   }
 
   @Test
-  void withoutAnAnswerTheNewestReportIsWrittenLater() {
+  void theRetryAfterAConnectionErrorWritesTheNewestReport() {
     Plan next = plan(degraded("Slow"), 0).write().orElseThrow().failed(new IOException("reset"));
     assertThat(next.lookAgain()).isEqualTo(seconds(1));
     assertThat(next.problem()).hasValueSatisfying(problem -> assertThat(problem).contains("reset"));
@@ -253,20 +253,20 @@ class ClaimHealthWriterTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "<html>", "5", "[]", "{\"metadata\": {\"uid\": \"u1\"}} oops"})
-  void anAnswerThatIsNoClaimIsAFailure(String body) {
+  void aResponseThatIsNotAPvcIsAFailure(String body) {
     Plan next = answer(plan(degraded("Slow"), 0), 200, body);
     assertThat(next.lookAgain()).isEqualTo(seconds(1));
     assertThat(next.problem()).isPresent();
   }
 
   @Test
-  void aFailureIsOneEvenIfItsAnswerIsTheClaim() {
+  void anErrorStatusIsAFailureEvenIfTheBodyIsThePvc() {
     assertThat(answer(plan(degraded("Slow"), 0), 500, pvc.claim()).lookAgain())
         .isEqualTo(seconds(1));
   }
 
   @Test
-  void aLongAnswerIsCutInTheProblem() {
+  void aLongResponseIsTruncatedInTheProblem() {
     Plan next = answer(plan(degraded("Slow"), 0), 500, "x".repeat(9999));
     assertThat(next.problem().orElseThrow()).hasSizeLessThan(600).endsWith("x...");
   }
@@ -274,7 +274,7 @@ class ClaimHealthWriterTest {
   // Which state counts
 
   @Test
-  void theLastAnswerCountsUntilTheCallerKnowsIt() {
+  void theLastResponseOverridesTheCacheUntilTheCacheCatchesUp() {
     String old = pvc.claim();
     plan(HEALTHY, 0);
     pvc.send(plan(degraded("Slow"), 50));
@@ -290,7 +290,7 @@ class ClaimHealthWriterTest {
   }
 
   @Test
-  void aClusterRestoredFromABackupIsBelievedAfterAMinute() {
+  void aPvcWhoseVersionWentBackIsReadAndRewrittenAfterAMinute() {
     pvc.send(plan(degraded("Slow:1"), 0));
     pvc.send(plan(degraded("Slow:2"), 0));
     pvc.removeHealth();
@@ -303,7 +303,7 @@ class ClaimHealthWriterTest {
   }
 
   @Test
-  void aClaimThatWasMadeAnewIsBelievedAtOnce() {
+  void aRecreatedPvcIsWrittenAtOnce() {
     pvc.send(plan(degraded("Slow"), 0));
     pvc.setUid("u2");
     pvc.removeHealth();
@@ -324,7 +324,7 @@ class ClaimHealthWriterTest {
   }
 
   @Test
-  void afterAServerErrorOtherContentWaitsToo() {
+  void aServerErrorDelaysNewContentToo() {
     answer(plan(degraded("Slow"), 0), 500, "{}");
     answer(plan(degraded("Slow"), 1), 500, "{}");
     assertThat(plan(degraded("Down"), 2)).isEqualTo(wait(1, Reason.UNAVAILABLE));
@@ -367,7 +367,7 @@ class ClaimHealthWriterTest {
   }
 
   @Test
-  void healthThatKeepsBeingRemovedWaitsForTheOtherWriter() {
+  void healthThatKeepsBeingRemovedIsRewrittenWithBackoff() {
     for (int i = 0; i < 3; i++) {
       pvc.send(plan(degraded("Slow"), 0));
       pvc.removeHealth();
@@ -384,7 +384,7 @@ class ClaimHealthWriterTest {
   }
 
   @Test
-  void aPvcWhoseWriteFailedIsForgottenOnceNobodyPlansIt() {
+  void aPvcWhoseWriteFailedIsForgottenOnceItIsNoLongerPlanned() {
     pvc.send(plan(degraded("Slow"), 0));
     answer(plan(HEALTHY, 1), 500, "{}");
     new SinglePvc("u2").plan(writer, HEALTHY, T0.plusSeconds(3600));

@@ -34,8 +34,8 @@ class ClaimHistoryTest {
     REFUSED,
     UNAVAILABLE,
     NEVER_SENT,
-    GATE_CLOSES,
-    GATE_OPENS,
+    GATE_DISABLED,
+    GATE_ENABLED,
     OLD_COPY,
     RESTORED_FROM_A_BACKUP,
     MADE_ANEW
@@ -60,7 +60,7 @@ class ClaimHistoryTest {
   private Instant now = T0;
 
   @Property
-  void aClaimEndsWithTheLastReport(@ForAll("histories") List<Step> history) {
+  void aPvcConvergesOnTheLastReport(@ForAll("histories") List<Step> history) {
     VolumeHealthReport report = HEALTHY;
     for (Step step : history) {
       now = now.plusSeconds(step.seconds);
@@ -86,8 +86,8 @@ class ClaimHistoryTest {
   private void play(Step step) {
     String copy = pvc.claim();
     switch (step.event) {
-      case GATE_CLOSES -> pvc.api.gateEnabled = false;
-      case GATE_OPENS -> pvc.api.gateEnabled = true;
+      case GATE_DISABLED -> pvc.api.gateEnabled = false;
+      case GATE_ENABLED -> pvc.api.gateEnabled = true;
       case OLD_COPY -> copy = oldCopy;
       case RESTORED_FROM_A_BACKUP -> {
         pvc.setVersion(5);

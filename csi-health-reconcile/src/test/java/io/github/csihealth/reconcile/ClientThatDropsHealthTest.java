@@ -56,7 +56,7 @@ class ClientThatDropsHealthTest {
   }
 
   @Test
-  void ourOwnWriteShowsItAndItsAnswerCounts() {
+  void theResponseToAWriteRevealsAClientThatDropsHealth() {
     pvc.send(plan(claim(), degraded("Slow"), 0));
     Plan next = plan(claim(), degraded("Slow"), 1);
     assertThat(next.reason()).isEqualTo(Reason.CLIENT_DROPS_HEALTH);
@@ -71,7 +71,7 @@ class ClientThatDropsHealthTest {
   }
 
   @Test
-  void whatSomebodyWroteBeforeIsAskedForAndCleared() {
+  void healthThatOnlyManagedFieldsShowIsReadAndCleared() {
     pvc.setHealth(SLOW);
     Plan question = plan(claimWithOwners(), HEALTHY, 60);
     ClaimWrite patch = question.write().orElseThrow();
@@ -90,7 +90,7 @@ class ClientThatDropsHealthTest {
   }
 
   @Test
-  void aVersionOfAClaimIsAskedForOnce() {
+  void eachVersionOfAPvcIsReadOnce() {
     pvc.setHealth(SLOW);
     Plans.answer(plan(claimWithOwners(), degraded("Slow"), 0), 200, pvc.claim());
     for (int minute = 0; minute < 600; minute += 30) {
@@ -102,7 +102,7 @@ class ClientThatDropsHealthTest {
   }
 
   @Test
-  void aQuestionThatFailsIsAskedLater() {
+  void aFailedReadIsRetriedWithBackoff() {
     pvc.setHealth(SLOW);
     Plans.answer(plan(claimWithOwners(), HEALTHY, 0), 503, "");
     assertThat(plan(claimWithOwners(), HEALTHY, 0))
@@ -112,7 +112,7 @@ class ClientThatDropsHealthTest {
 
   /** A closed feature gate leaves the name of the field among those that somebody wrote. */
   @Test
-  void healthThatTheApiServerDroppedIsNoFaultOfTheClient() {
+  void healthThatTheApiServerDroppedIsNotBlamedOnTheClient() {
     assertThat(Plans.answer(plan(claimWithOwners(), HEALTHY, 0), 200, claimWithOwners()))
         .isEqualTo(Plans.lookAgain(Duration.ZERO, Reason.BUSY));
     assertThat(plan(claimWithOwners(), HEALTHY, 0)).isEqualTo(Plan.done(Reason.UP_TO_DATE));
@@ -120,7 +120,7 @@ class ClientThatDropsHealthTest {
 
   /** The informers of some clients stop at a claim that they cannot read. */
   @Test
-  void aRecoveryIsWrittenForACallerWhoGetsNoNews() {
+  void aRecoveryIsWrittenEvenIfTheInformerHasStalled() {
     String old = claim();
     pvc.send(plan(old, degraded("Slow"), 0));
     Plan question = plan(old, HEALTHY, 7200);

@@ -81,7 +81,7 @@ class ExplicitHealthTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aServerThatDoesNotStoreThemIsLoggedOnceAndRetriedHourly(boolean drops) {
+  void aServerThatDoesNotStoreHealthyIsLoggedOnceAndRetriedHourly(boolean drops) {
     for (int hour = 0; hour < 2; hour++) {
       SinglePvc inTurn = hour == 0 ? pvc : other;
       Plan trial = inTurn.plan(writer, HEALTHY, at(60 * hour));
@@ -102,7 +102,7 @@ class ExplicitHealthTest {
 
   @ParameterizedTest
   @ValueSource(ints = {403, 422, 429, 500})
-  void aFailureDelaysNoOtherWrite(int code) {
+  void aFailedWriteOfHealthyDelaysNoOtherWrite(int code) {
     Plans.answer(pvc.plan(writer, HEALTHY, at(0)), code, "{}");
     assertThat(settle(HEALTHY, 0)).isEmpty();
     assertThat(other.plan(writer, HEALTHY, at(0)).write()).isPresent();
@@ -126,7 +126,7 @@ class ExplicitHealthTest {
   }
 
   @Test
-  void storageFollowsTheSameRules() {
+  void storageHealthStoresHealthyAndUnknownOnlyForVersion138() {
     var healthy =
         HealthReconciler.reconcile(
             StorageHealthStatus.ABSENT, StorageHealthReport.HEALTHY, at(0), V1_38);
@@ -142,7 +142,7 @@ class ExplicitHealthTest {
   }
 
   @Test
-  void failuresThatWaitForTheFirstWriteStillGoFirst() {
+  void healthyDoesNotOvertakeAFaultThatWaitsForTheFirstWrite() {
     Plan first = other.plan(writer, SLOW, at(0));
     assertThat(new SinglePvc("u3").plan(writer, SLOW, at(0)).reason()).isEqualTo(Plan.Reason.BUSY);
     other.send(first);
@@ -188,7 +188,7 @@ class ExplicitHealthTest {
   }
 
   @Test
-  void aRecoveryAsksForAnotherPlanToStoreHealthy() {
+  void aRecoveryRequestsAnotherPlanToStoreHealthy() {
     assertThat(pvc.send(pvc.plan(writer, SLOW, at(0)))).isEqualTo(Plan.done(Plan.Reason.STORED));
     assertThat(pvc.send(pvc.plan(writer, HEALTHY, at(0))).lookAgain()).hasValue(Duration.ZERO);
     assertThat(pvc.send(pvc.plan(writer, HEALTHY, at(0)))).isEqualTo(Plan.done(Plan.Reason.STORED));
@@ -205,21 +205,21 @@ class ExplicitHealthTest {
   }
 
   @Test
-  void aNewMessageOfUnknownIsNotWorthAWrite() {
+  void aNewMessageOfUnknownIsNotWritten() {
     settle(FUTURE, 0);
     var again = VolumeHealthReport.of(FUTURE.unknownConditions().get(0).with("New", "again"));
     assertThat(settle(again, 10)).isEmpty();
   }
 
   @Test
-  void aForbiddenHealthyIsNoProblemOfAllPvcs() {
+  void aForbiddenWriteOfHealthyCountsAsUpToDateAndIsRetriedHourly() {
     Plan next = Plans.answer(pvc.plan(writer, HEALTHY, at(0)), 403, "{}");
     assertThat(next.reason()).isEqualTo(Plan.Reason.UP_TO_DATE);
     assertThat(next.lookAgain()).hasValue(Duration.ofHours(1));
   }
 
   @Test
-  void aServerErrorIsNoReasonToGiveUpOnHealthy() {
+  void aWriteOfHealthyIsRetriedSoonAfterAServerError() {
     Plan next = Plans.answer(pvc.plan(writer, HEALTHY, at(0)), 500, "{}");
     assertThat(next.reason()).isEqualTo(Plan.Reason.UNAVAILABLE);
     assertThat(settle(HEALTHY, 1)).containsExactly(true);

@@ -40,7 +40,7 @@ class FeatureGateTest {
 
   @Test
   @Tag("exhaustive")
-  void whileItIsClosedOneWriteInFiveMinutesStandsForAllClaims() throws Exception {
+  void aDisabledFeatureGateIsProbedEveryFiveMinutesForAllPvcsTogether() throws Exception {
     List<SinglePvc> pvcs = IntStream.range(0, 100).mapToObj(i -> new SinglePvc("u" + i)).toList();
     pvcs.forEach(pvc -> pvc.api.gateEnabled = false);
     ExecutorService threads = Executors.newFixedThreadPool(16);
@@ -76,7 +76,7 @@ class FeatureGateTest {
   }
 
   @Test
-  void theFirstWriteGoesAloneAndTheOthersWaitForItsAnswer() {
+  void otherPvcsWaitForTheResponseToTheFirstWrite() {
     Plan first = plan(one, 0);
     assertThat(plan(other, 0)).isEqualTo(Plans.lookAgain(Duration.ofSeconds(1), Reason.BUSY));
     one.send(first);
@@ -85,7 +85,7 @@ class FeatureGateTest {
   }
 
   @Test
-  void aClosedGateIsTold() {
+  void aDisabledFeatureGateIsReportedAndPausesWrites() {
     one.api.gateEnabled = false;
     Plan next = one.send(plan(one, 0));
     assertThat(next.lookAgain()).hasValue(Duration.ofMinutes(5));
@@ -103,7 +103,7 @@ class FeatureGateTest {
   }
 
   @Test
-  void aClaimThatHoldsHealthTakesUpdatesWhichProveNothing() {
+  void anUpdateOfStoredHealthDoesNotProveThatTheFeatureGateIsEnabled() {
     other.setHealth(new VolumeHealthStatus(degraded("Old").conditions(), T0));
     other.api.gateEnabled = false;
     one.api.gateEnabled = false;
@@ -116,7 +116,7 @@ class FeatureGateTest {
   }
 
   @Test
-  void afterAFailedTrialAnotherClaimIsTried() {
+  void afterAFailedTrialAnotherPvcIsTried() {
     Plans.answer(plan(one, 0), 500, "{}");
     Plan second = plan(other, 0);
     assertThat(second.write().orElseThrow().failed(new Exception()).lookAgain()).isPresent();
@@ -124,7 +124,7 @@ class FeatureGateTest {
   }
 
   @Test
-  void aFailedUpdateOfAnotherClaimDoesNotEndTheTrial() {
+  void aFailedUpdateOfAnotherPvcDoesNotEndTheTrial() {
     other.setHealth(new VolumeHealthStatus(degraded("Old").conditions(), T0));
     assertThat(plan(one, 0).write()).isPresent();
     Plans.answer(plan(other, 0), 500, "{}");
@@ -133,14 +133,14 @@ class FeatureGateTest {
   }
 
   @Test
-  void aTrialWithoutAnAnswerIsGivenUp() {
+  void aTrialWithoutAResponseEndsAfterFiveSeconds() {
     assertThat(plan(one, 0).write()).isPresent();
     assertThat(plan(other, 4).write()).isEmpty();
     assertThat(plan(other, 5).write()).isPresent();
   }
 
   @Test
-  void aFailureOfAnotherWriteDoesNotOpenAClosedGate() {
+  void aLateFailureOfAnEarlierTrialDoesNotResumeWrites() {
     Plan early = plan(one, 0);
     other.api.gateEnabled = false;
     other.send(plan(other, 30)); // The trial before it was given up.
@@ -150,7 +150,7 @@ class FeatureGateTest {
   }
 
   @Test
-  void anOpenGateCanCloseAgain() {
+  void afterAStoredWriteOnlyPvcsWithADroppedWriteArePaused() {
     one.send(plan(one, 0));
     drop(other, 1);
     drop(new SinglePvc("u4"), 1);

@@ -47,14 +47,14 @@ class HealthReconcilerTest {
   }
 
   @Test
-  void theSameReportWritesNothing() {
+  void anUnchangedReportKeepsTheStoredStatus() {
     VolumeHealthStatus stored = stored(degraded("A:m", "B"), T0);
     assertThat(reconcile(stored, degraded("B", "A:m"), T1)).isSameAs(stored);
     assertThat(reconcile(ABSENT, HEALTHY, T1)).isSameAs(ABSENT);
   }
 
   @Test
-  void theReportReplacesTheList() {
+  void aReportReplacesTheStoredConditions() {
     assertThat(reconcile(stored(degraded("A", "B"), T0), degraded("B", "C"), T1))
         .isEqualTo(stored(degraded("B", "C"), T1));
   }
@@ -93,7 +93,7 @@ class HealthReconcilerTest {
   }
 
   @Test
-  void aChangeHasAKind() {
+  void changesOfVolumeHealthAreClassified() {
     VolumeHealthStatus stored = stored(degraded("A:1", "B"), T0);
     assertThat(HealthChange.between(stored, stored(degraded("A:1", "B"), T1)))
         .isEqualTo(HealthChange.NONE);
@@ -109,7 +109,7 @@ class HealthReconcilerTest {
 
   /** The rule once more, on sets of reasons, and played over a history. */
   @Property
-  void aHistoryOfReportsEndsAsTheRuleSays(
+  void inAnyHistoryTheTransitionTimeIsThatOfTheLastChangeOfReasons(
       @ForAll @Size(max = 20) List<@Size(max = 3) Set<@IntRange(max = 3) Integer>> history) {
     VolumeHealthStatus stored = ABSENT;
     Set<Integer> reasons = Set.of();
@@ -165,7 +165,7 @@ class HealthReconcilerTest {
   }
 
   @Property
-  void aHistoryOfStorageReportsEndsAsTheRuleSays(
+  void inAnyHistoryAStorageConditionKeepsTheTimeAtWhichItAppeared(
       @ForAll @Size(max = 20) List<@Size(max = 3) Set<@IntRange(max = 3) Integer>> history) {
     StorageHealthStatus stored = StorageHealthStatus.ABSENT;
     Map<Integer, Instant> since = new HashMap<>();
@@ -239,7 +239,7 @@ class HealthReconcilerTest {
   }
 
   @Test
-  void aChangeOfStorageHasAKindToo() {
+  void changesOfStorageHealthAreClassified() {
     var slow = new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "1");
     var stored = new StorageHealthStatus(List.of(slow.since(T0)));
     assertThat(HealthChange.between(stored, new StorageHealthStatus(List.of(slow.since(T1)))))

@@ -38,7 +38,7 @@ class SendTest {
   }
 
   @Test
-  void whatIsSentIsStored() {
+  void sendStoresThePatchThroughTheSender() {
     assertThat(plan(degraded("Slow"), 0).send(this::store)).isEqualTo(Plan.done(Reason.STORED));
     assertThat(pvc.health().conditions()).isEqualTo(degraded("Slow").conditions());
   }
@@ -69,7 +69,7 @@ class SendTest {
   }
 
   @Test
-  void aRefusalIsAnAnswer() {
+  void anErrorResponseIsReportedWithItsStatusCode() {
     var headers = Collections.<String, List<String>>singletonMap(null, List.of("HTTP/1.1 429"));
     int busy = 429;
     Plan next = plan(degraded("Slow"), 0).send(patch -> new ApiAnswer(busy, headers, "{}"));
@@ -78,7 +78,7 @@ class SendTest {
   }
 
   @Test
-  void whatTheSenderThrowsIsAFailure() {
+  void anExceptionFromTheSenderIsAFailure() {
     Plan next =
         plan(degraded("Slow"), 0)
             .send(
@@ -92,7 +92,7 @@ class SendTest {
   }
 
   @Test
-  void aSenderThatHangsIsGivenUp() {
+  void aSenderThatHangsTimesOut() {
     Plan next = plan(degraded("Slow"), 0).send(SendTest::hang, Duration.ZERO);
     assertThat(next.reason()).isEqualTo(Reason.UNAVAILABLE);
     assertThat(next.problem().orElseThrow()).contains("took more than 0 s");
@@ -105,7 +105,7 @@ class SendTest {
   }
 
   @Test
-  void whoIsInterruptedStopsWaitingAndInterruptsTheSender() throws InterruptedException {
+  void anInterruptedCallerStopsWaitingAndInterruptsTheSender() throws InterruptedException {
     var interrupted = new CountDownLatch(1);
     Thread caller = Thread.currentThread();
     Plan next =

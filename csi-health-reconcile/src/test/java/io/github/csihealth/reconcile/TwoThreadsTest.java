@@ -29,7 +29,7 @@ class TwoThreadsTest {
   }
 
   @Test
-  void nothingIsWrittenUntilTheAnswerIsKnown() {
+  void nothingIsWrittenWhileAWriteIsInFlight() {
     Plan first = plan(degraded("Slow"), 0);
     assertThat(plan(HEALTHY, 0)).isEqualTo(BUSY); // It would get lost if this said "up to date".
     pvc.send(first);
@@ -38,14 +38,14 @@ class TwoThreadsTest {
   }
 
   @Test
-  void anAnswerThatIsNeverToldHoldsTheClaimUpForHalfAMinute() {
+  void aWriteThatIsNeverCompletedBlocksThePvcForThirtySeconds() {
     pvc.patch(plan(degraded("Slow"), 0).write().orElseThrow());
     assertThat(plan(HEALTHY, 29)).isEqualTo(BUSY);
     assertThat(plan(HEALTHY, 30).write()).isPresent();
   }
 
   @Test
-  void ofTwoAnswersTheNewestVersionCountsWhicheverIsToldLast() {
+  void theResponseWithTheNewestVersionCountsEvenIfItArrivesFirst() {
     ClaimWrite early = plan(degraded("Early"), 0).write().orElseThrow();
     ClaimWrite late = plan(degraded("Late"), 30).write().orElseThrow();
     String old = pvc.claim();

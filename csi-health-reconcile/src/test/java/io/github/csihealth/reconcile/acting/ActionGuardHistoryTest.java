@@ -47,7 +47,7 @@ class ActionGuardHistoryTest {
   }
 
   @Property
-  void onlyDeadDisksAreReplacedAndEachOfThemIs(
+  void allDeadDisksAndNoOthersAreReplaced(
       @ForAll @Size(min = 1, max = 12) List<Episode> episodes,
       @ForAll @IntRange(min = 2, max = 15) int volumes,
       @ForAll Random random) {

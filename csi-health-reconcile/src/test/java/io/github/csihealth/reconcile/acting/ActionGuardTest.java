@@ -70,7 +70,7 @@ class ActionGuardTest {
   }
 
   @Test
-  void twoFailuresAreAnOutageThatMustSettle() {
+  void twoFailuresAreAnOutageUntilTheSettleTimeAfterARecovery() {
     addHealthy(50);
     Claim claim = watch(failed("a0", 0), 0);
     watch(failed("a1", 1), 1);
@@ -106,7 +106,7 @@ class ActionGuardTest {
   }
 
   @Test
-  void deletingTheOtherPvcsOfAnOutageMustSettleToo() {
+  void deletingTheOtherPvcsOfAnOutageStartsTheSettleTime() {
     Claim claim = watch(failed("a0", 0), 0);
     guard.forget(watch(failed("a1", 0), 0), at(60));
     expect(claim, 69, Reason.SETTLING);
@@ -126,7 +126,7 @@ class ActionGuardTest {
 
   @ParameterizedTest
   @CsvSource({"60, 0", "60, 60", "65, 0"})
-  void soMayOneThatANewGuardGetsAsAWatchEvent(int minute, int since) {
+  void aFailureThatANewGuardGetsAsAWatchEventMayBeTheEndOfAnOutage(int minute, int since) {
     watch(healthy("a1"), 60);
     Claim claim = watch(failed("a0", since), minute);
     expect(claim, minute + 9, Reason.SETTLING);
@@ -226,7 +226,7 @@ class ActionGuardTest {
   }
 
   @Test
-  void aRelistThatDeliversOnlyTheRecoveredPvcsMustSettleToo() {
+  void aRelistThatDeliversOnlyTheRecoveredPvcsStartsTheSettleTime() {
     Claim claim = watch(failed("a0", 0), 0);
     watch(failed("a1", 0), 0);
     guard.observeListed(healthy("a1"), at(60));
@@ -235,7 +235,7 @@ class ActionGuardTest {
   }
 
   @Test
-  void whatWasNotObservedIsNeverSafe() {
+  void anUnobservedPvcIsNeverSafe() {
     assertThat(guard.hasObserved(failed("a0", 0))).isFalse();
     expect(failed("a0", 0), 60, Reason.TOO_EARLY);
     watch(onNodes("a0", 0, node("unhealthy", 0, 1)), 1);
@@ -263,7 +263,7 @@ class ActionGuardTest {
   }
 
   @Test
-  void norThatOfVsphereWhenItsConditionsDiffer() {
+  void aNewFailureDoesNotInheritTheAgeOfDifferentVsphereHealth() {
     watch(vsphere("a0", 0, "inaccessible", 10), 10);
     expect(watch(Pvcs.failedAndDegraded("a0", 90), 90), 90, Reason.TOO_EARLY);
   }
@@ -322,7 +322,7 @@ class ActionGuardTest {
   }
 
   @Test
-  void aNodeThatSawItHealthyCountsAfterItHasStoppedChecking() {
+  void aNodesHealthyReportLimitsTheAgeAfterTheNodeHasStoppedChecking() {
     Claim disputed = onNodes("a0", 0, node("unhealthy", 0, 24), node("healthy", 0, 20));
     expect(watch(disputed, 26), 26, Reason.TOO_EARLY);
     Claim agreed = onNodes("b0", 0, node("unhealthy", 0, 24), node("unhealthy", 0, 20));

@@ -44,14 +44,14 @@ class ConditionAgesTest {
   }
 
   @Test
-  void anotherReasonIsNoBreak() {
+  void aNewReasonKeepsTheAge() {
     observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
     Claim claim = observe(claim(minute(3), "Inaccessible/PathDown"), 3);
     assertThat(ages.since(claim, INACCESSIBLE)).contains(T0);
   }
 
   @Test
-  void aRecoveryIsABreak() {
+  void aRecoveryResetsTheAge() {
     observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
     Claim healthy = observe(claim(minute(1)), 1);
     assertThat(ages.since(healthy, INACCESSIBLE)).isEmpty();
@@ -60,14 +60,14 @@ class ConditionAgesTest {
   }
 
   @Test
-  void aRecoveryThatNobodySawIsABreakToo() {
+  void anUnobservedRecoveryResetsTheAge() {
     observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
     Claim claim = observe(claim(minute(7), "Inaccessible/DiskFailure"), 8);
     assertThat(ages.since(claim, INACCESSIBLE)).contains(T0.plusSeconds(420));
   }
 
   @Test
-  void afterARestartTheStoredTimeIsTheBestThatIsKnown() {
+  void afterARestartTheAgeCountsFromTheStoredTime() {
     Claim claim = claim(minute(3), "Inaccessible/DiskFailure", "Degraded/Slow");
     observe(claim, 60);
     assertThat(ages.since(claim, INACCESSIBLE)).contains(T0.plusSeconds(180));
@@ -93,7 +93,7 @@ class ConditionAgesTest {
 
   /** Some writers do not move the time when another condition comes. */
   @Test
-  void aTimeThatStayedTellsNothingAboutANewCondition() {
+  void aNewConditionWithAnUnchangedTimeCountsFromWhenItWasObserved() {
     observe(claim(minute(0), "Degraded/Slow"), 0);
     Claim claim = observe(claim(minute(0), "Degraded/Slow", "Inaccessible/DiskFailure"), 30);
     assertThat(ages.since(claim, INACCESSIBLE)).contains(T0.plusSeconds(1800));
@@ -102,7 +102,7 @@ class ConditionAgesTest {
 
   /** It recovered in between, or another condition came or went: the stored time cannot tell. */
   @Test
-  void afterANewListTheStoredTimeDecides() {
+  void aRelistThatShowsATransitionRestartsTheAgeFromTheStoredTime() {
     observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
     Claim claim = list(claim(minute(7), "Inaccessible/PathDown", "Degraded/Slow"), 7);
     assertThat(ages.since(claim, INACCESSIBLE)).contains(T0.plusSeconds(420));
@@ -110,7 +110,7 @@ class ConditionAgesTest {
   }
 
   @Test
-  void aNewListThatShowsNoTransitionKeepsTheAge() {
+  void aRelistThatShowsNoTransitionKeepsTheAge() {
     observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
     observe(claim(minute(3), "Inaccessible/DiskFailure", "Degraded/Slow"), 3);
     Claim claim = list(claim(minute(3), "Inaccessible/DiskFailure", "Degraded/Slow"), 9);
@@ -121,7 +121,7 @@ class ConditionAgesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"null", "\"1970-01-01T00:00:00Z\""})
-  void aNewListWithoutATimeProvesNothingAboutTheTimeBefore(String time) {
+  void aRelistWithoutAUsableTimeResetsTheAge(String time) {
     observe(claim(time, "Inaccessible/DiskFailure"), 0);
     Claim claim = observe(claim(time, "Inaccessible/DiskFailure"), 5);
     assertThat(ages.since(claim, INACCESSIBLE)).contains(T0);
@@ -138,7 +138,7 @@ class ConditionAgesTest {
   }
 
   @Test
-  void anotherMessageIsNoBreak() {
+  void aNewMessageKeepsTheAge() {
     observe(claim(minute(0), "Inaccessible/DiskFailure/1 try"), 0);
     Claim claim = list(claim(minute(0), "Inaccessible/DiskFailure/2 tries"), 30);
     assertThat(ages.since(claim, INACCESSIBLE)).contains(T0);
@@ -178,13 +178,13 @@ class ConditionAgesTest {
 
   /** They would all share one age. */
   @Test
-  void aClaimWithoutUidHasNoAge() {
+  void aPvcWithoutAUidHasNoAge() {
     Claim claim = observe(claimOf("", minute(0), "Inaccessible/DiskFailure"), 0);
     assertThat(ages.since(claim, INACCESSIBLE)).isEmpty();
   }
 
   @Test
-  void aClaimMadeAnewInheritsNothing() {
+  void aRecreatedPvcInheritsNoAge() {
     Claim old = observe(claimOf("u1", minute(0), "Inaccessible/DiskFailure"), 0);
     Claim anew = claimOf("u2", minute(5), "Inaccessible/DiskFailure");
     assertThat(ages.since(anew, INACCESSIBLE)).isEmpty();
@@ -197,7 +197,7 @@ class ConditionAgesTest {
 
   /** The caller may have read the claim after the last version that the watch has shown. */
   @Test
-  void aClaimWithoutTheConditionHasNoAge() {
+  void aPvcWithoutTheConditionHasNoAge() {
     observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
     assertThat(ages.since(claim(minute(1), "DataLoss/DiskFailure"), INACCESSIBLE)).isEmpty();
     assertThat(ages.since(claim(minute(1), "DataLoss/DiskFailure"), DATA_LOSS)).isEmpty();

@@ -36,7 +36,7 @@ class FreshnessTest {
   private final ControllerRig rig = new ControllerRig("data", "other");
 
   @BeforeEach
-  void vouch() {
+  void start() {
     assertThat(rig.freshness("data")).isEqualTo(NO_HEARTBEAT);
     rig.options.heartbeat("storage", Duration.ofMinutes(5));
     rig.restart();
@@ -54,13 +54,13 @@ class FreshnessTest {
   }
 
   @Test
-  void aDeadControllerVouchesForAMinute() {
+  void healthIsStaleAMinuteAfterTheControllerDies() {
     rig.now = rig.now.plusSeconds(60);
     assertThat(rig.freshness("data")).isEqualTo(STALE);
   }
 
   @Test
-  void aHungPollEndsIt() {
+  void aHungPollMakesHealthStale() {
     rig.run(600);
     assertThat(rig.freshness("data")).isEqualTo(FRESH);
     rig.run(80);
@@ -68,13 +68,13 @@ class FreshnessTest {
   }
 
   @Test
-  void aFailedPollIsNotVouchedFor() {
+  void aVolumeThatAPollDidNotConfirmIsStale() {
     rig.controller.confirm("other"::equals, rig.now);
     assertOnlyDataIsStale();
   }
 
   @Test
-  void aFailedCallIsNotVouchedForWhileThePollGoesOn() {
+  void aFailedCallMakesItsPvcStaleBeforeThePollEnds() {
     rig.controller.reportFailure("data", rig.now);
     assertOnlyDataIsStale();
     rig.controller.confirm(volume -> true, rig.now);
@@ -83,26 +83,26 @@ class FreshnessTest {
   }
 
   @Test
-  void anUnknownReportIsNotVouchedFor() {
+  void anUnknownReportMakesItsPvcStale() {
     rig.report("data", UNKNOWN);
     assertOnlyDataIsStale();
   }
 
   @Test
-  void aRejectedRecoveryIsNotVouchedFor() {
+  void aRejectedRecoveryMakesItsPvcStale() {
     rig.fail(PATCHES, SimulatedApi.status(422));
     rig.report("data", HEALTHY);
     assertOnlyDataIsStale();
   }
 
   @Test
-  void aDeselectedPvcIsNotVouchedFor() {
+  void aDeselectedPvcIsStale() {
     rig.controller.forgetClaim(rig.api.claim("data").uid());
     assertOnlyDataIsStale();
   }
 
   @Test
-  void aChangeThatTheControllerHasNotSeenIsNotVouchedFor() {
+  void aChangeThatTheControllerHasNotSeenMakesThePvcStale() {
     rig.isWatching = false;
     rig.api.stripHealth("data");
     rig.run(60);
@@ -110,7 +110,7 @@ class FreshnessTest {
   }
 
   @Test
-  void aTenantCannotForgeIt() {
+  void aTenantCannotForgeAHeartbeat() {
     rig.now = rig.now.plusSeconds(600);
     ObjectNode forged = rig.api.lease.deepCopy();
     forged.withObject("/metadata").put("namespace", "shop");
@@ -133,7 +133,7 @@ class FreshnessTest {
 
   @Test
   @Tag("exhaustive")
-  void itsCostIsBounded() {
+  void theSizeAndRateOfHeartbeatsAreBoundedForThousandsOfPvcs() {
     rig.reportMany(3000, HEALTHY);
     rig.run(10);
     rig.sent.clear();
@@ -157,7 +157,7 @@ class FreshnessTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"?", "A", "=", "====", "AA==AA", "AAAA===", "AA A", "AAA\u20ac", "AA-_"})
-  void damageIsNeverFreshOrAbsent(String filter) {
+  void aDamagedHeartbeatMakesHealthStale(String filter) {
     rig.api
         .lease
         .withObject("/metadata/annotations")
@@ -166,7 +166,7 @@ class FreshnessTest {
   }
 
   @Test
-  void anErrorResponseIsNoListOfLeases() {
+  void anErrorResponseIsRejectedAsAListOfLeases() {
     assertThatThrownBy(() -> Heartbeat.parseList("{\"kind\": \"Status\", \"metadata\": {}}"))
         .hasMessageContaining("not a Status");
   }
@@ -179,7 +179,7 @@ class FreshnessTest {
   }
 
   @Test
-  void anOutdatedUnknownIsNotVouchedFor() {
+  void aPvcWithAnOutdatedUnknownIsStale() {
     rig.fail(PATCHES, SimulatedApi.status(422));
     rig.report("data", HEALTHY);
     rig.api.patch(
@@ -190,7 +190,7 @@ class FreshnessTest {
   }
 
   @Test
-  void onlyTheHeartbeatOfItsDriverVouchesAndOnlyForItsOwnPv() {
+  void aPvcIsFreshOnlyWithTheHeartbeatOfItsDriverAndItsOwnPv() {
     ObjectNode foreign = rig.api.lease.deepCopy();
     foreign.withObject("/metadata/annotations").put("csihealth.github.io/driver", "another");
     assertThat(check(Set.of("storage"), foreign)).isEqualTo(NO_HEARTBEAT);

@@ -21,13 +21,13 @@ class ProvenHealthTest {
   private final ProvenHealth health = new ProvenHealth();
 
   @Test
-  void aListAndAnswersToGetAreCertain() {
+  void aCompleteListAndGetResponsesAreProven() {
     assertThat(health.completed(Map.of("v1", degraded("A")), Map.of("v2", HEALTHY), NOBODY))
         .isEqualTo(Map.of("v1", degraded("A"), "v2", HEALTHY));
   }
 
   @Test
-  void theSameMapComesBackIfNothingChanged() {
+  void theSameMapIsReturnedIfNothingChanged() {
     var first = health.completed(Map.of("v1", degraded("A")), Map.of("v2", HEALTHY), NOBODY);
     assertThat(health.completed(Map.of("v1", degraded("A")), Map.of("v2", HEALTHY), NOBODY))
         .isSameAs(first);
@@ -76,7 +76,7 @@ class ProvenHealthTest {
   }
 
   @Test
-  void listsThatFailForEverChangeNothingMore() {
+  void repeatingAFailedListChangesNothing() {
     health.completed(Map.of("v1", degraded("A:1")), NOTHING, NOBODY);
     var first = health.failed(Map.of("v1", degraded("A:2", "B")), NOBODY);
     assertThat(first.get("v1").problems()).isEmpty();
@@ -105,7 +105,7 @@ class ProvenHealthTest {
   }
 
   @Test
-  void whatOnlyFailedListsSaidAboutAVolumeThatIsGoneIsForgotten() {
+  void aReportFromOnlyFailedListsIsForgottenOnceItsVolumeIsGone() {
     var slow = degraded("A");
     health.completed(Map.of("completed", slow), NOTHING, NOBODY);
     health.failed(Map.of("bound", slow, "stored", slow, "gone", slow), NOBODY);

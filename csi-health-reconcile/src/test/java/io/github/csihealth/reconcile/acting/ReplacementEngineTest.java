@@ -149,7 +149,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   @ParameterizedTest
   @MethodSource("requests")
   @Tag("exhaustive")
-  void twoReplicasTakeTurnsWhereverTheirRequestsMeet(int number) {
+  void onlyOneOfTwoReplicasIsReplacedHoweverTheirRequestsInterleave(int number) {
     for (List<String> claims : List.of(List.of(DATA, "data-db-1"), List.of("data-db-1", DATA))) {
       for (int steps = 1; steps <= 3; steps++) {
         var test = new ReplacementEngineTest();
@@ -172,14 +172,14 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void theLaterOfTwoGivesWay() {
+  void theLaterOfTwoConcurrentReplacementsIsAbandoned() {
     beginBoth();
     expect("data-db-1", Kind.ABANDONED, Reason.OTHER_REPLACEMENT, volume);
     expect(Kind.DELETING_CLAIM);
   }
 
   @Test
-  void theEarlierOfTwoDoesNotWaitForThat() {
+  void theEarlierOfTwoConcurrentReplacementsProceedsWithoutWaitingForTheLater() {
     beginBoth();
     expect(Kind.DELETING_CLAIM);
     expect("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, "is being replaced");
@@ -252,7 +252,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void aDeletionByAHumanIsNotFinished() {
+  void deletionByAnotherClientStartsNoReplacement() {
     shop.terminate(CLAIMS, DATA);
     expect(DATA, Kind.WAITING, Reason.NO_CLAIM, "being deleted");
     assertThat(api.writes).isEmpty();
@@ -260,7 +260,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void norIsOneThatComesJustBeforeOurs(boolean isAfterTheLastRead) {
+  void deletionByAnotherClientAbandonsTheReplacement(boolean isAfterTheLastRead) {
     expect(Kind.RETAINING_VOLUME);
     if (isAfterTheLastRead) {
       assertThat(reconcile(DATA, before("DELETE", () -> shop.terminate(CLAIMS, DATA))).kind())
@@ -276,7 +276,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
 
   @ParameterizedTest
   @CsvSource({"0, WAITING", "1, ABANDONED", "2, BLOCKED"})
-  void norIsThatOfAnotherPvcOfThePod(int steps, Kind kind) {
+  void deletionOfAnotherPvcOfThePodPreventsTheEviction(int steps, Kind kind) {
     run(DATA, api, steps);
     shop.terminate(CLAIMS, "log-db-0");
     expect(DATA, kind, Reason.NOT_REVERSIBLE, "log-db-0");
@@ -286,7 +286,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
 
   @ParameterizedTest
   @CsvSource({"0, WAITING", "1, ABANDONED", "2, BLOCKED"})
-  void aRejectedEvictionStopsIt(int steps, Kind kind) {
+  void aRejectedEvictionStopsTheReplacement(int steps, Kind kind) {
     run(DATA, api, steps);
     api.evictionStatus = 409;
     expect(Kind.FAILED);
@@ -298,7 +298,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
 
   @ParameterizedTest
   @CsvSource({"NOT_FAILED, ABANDONED", "OUTAGE, ABANDONED", "STALE, WAITING", "SETTLING, WAITING"})
-  void theDecisionIsAskedAgainBeforeTheDeletionButNotAfterIt(Reason reason, Kind kind) {
+  void theDecisionIsCheckedAgainBeforeTheDeletionButNotAfterIt(Reason reason, Kind kind) {
     decision = decision(reason);
     expect(DATA, Kind.WAITING, reason, "Because");
     decision = SAFE;
@@ -398,7 +398,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void aPageOfAProxyIsNoEmptyList() {
+  void aProxysHtmlPageIsNotReadAsAnEmptyList() {
     expect(Kind.RETAINING_VOLUME);
     RequestSender proxy =
         request ->
@@ -425,7 +425,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void aPvThatWasReboundToAnotherPvcIsNotThisOnesRecord() {
+  void theRecordOnAPvThatWasReboundToAnotherPvcIsIgnored() {
     expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     shop.isWatching = false;
     decision = decision(Reason.NO_CLAIM);
@@ -437,7 +437,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void aDecisionAboutThisVersionIsActedOn() {
+  void aDecisionAboutTheCurrentVersionOfThePvcIsActedOn() {
     shop.health(DATA, INACCESSIBLE);
     String version = shop.get(CLAIMS, DATA).at("/metadata/resourceVersion").asText();
     decision = new Decision(Reason.SAFE, "", Optional.empty(), "uid", version);
@@ -446,7 +446,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void aDeletionThatMayHaveBeenSentOutranksAnEarlierRecord() {
+  void aDeletionThatMayHaveBeenSentTakesPrecedenceOverAnEarlierRecord() {
     beginBoth();
     shop.set(
         VOLUMES,
@@ -472,7 +472,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void aDeletionThatWasNeverSentDoesNotMakeAHumansOurs() {
+  void deletionByAnotherClientAfterAWithdrawnAttemptEvictsNoPod() {
     expect(Kind.RETAINING_VOLUME);
     api.volumeWebhook =
         json -> json.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete");
@@ -484,7 +484,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void noFaultIsInventedForAHealthyVolume() {
+  void theMessageNamesNoFaultForAHealthyVolume() {
     assertThat(expect(DATA, Kind.RETAINING_VOLUME).message())
         .isEqualTo("Volume %s is replaced, and kept with its data".formatted(volume));
   }
@@ -510,7 +510,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void aFaultThatOnlyNodesReportIsNamedToo() {
+  void theMessageNamesAFaultThatOnlyNodesReport() {
     shop.set(
         CLAIMS,
         DATA,
@@ -528,7 +528,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void aRejectedRetryDoesNotDisownADeletionThatMayStillArrive() {
+  void aDeletionThatTimedOutIsFinishedEvenIfItsRetryWasRejected() {
     expect(Kind.RETAINING_VOLUME);
     for (ApiAnswer response : List.of(ShopApi.status(504), ShopApi.status(429))) {
       reconcile(DATA, request -> request.method().equals("DELETE") ? response : api.send(request));
@@ -561,7 +561,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void anEarlierRecordGivesWayToADeletionThatMayHaveBeenSent() {
+  void anEarlierReplacementIsAbandonedForADeletionThatMayHaveBeenSent() {
     beginBoth();
     shop.set(
         VOLUMES,
@@ -598,7 +598,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void aPodThatIsAlreadyGoneIsNoRejectedEviction() {
+  void aPodThatIsAlreadyGoneDoesNotCountAsARejectedEviction() {
     api.evictionStatus = 404;
     expect(Kind.FAILED);
   }

@@ -124,7 +124,7 @@ class ReplacementEvidenceTest extends ReplacementFixture {
   }
 
   @Test
-  void norDoesOneInFormat4IfNoVolumeWorks() {
+  void aHeartbeatInFormat4ShowsNoPollIfNoVolumeWorks() {
     storeHeartbeatsWithout(POLL_START);
     shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
     shop.remove(CLAIMS, "data-db-1");
@@ -146,7 +146,7 @@ class ReplacementEvidenceTest extends ReplacementFixture {
   }
 
   @Test
-  void aMonitorThatCameBackMustRenewToo() {
+  void theHeartbeatMustBeRenewedAfterTheHealthWasStale() {
     fail();
     expect(Reason.SAFE);
     shop.reports.put(DATA, null);
@@ -205,7 +205,8 @@ class ReplacementEvidenceTest extends ReplacementFixture {
 
   @ParameterizedTest
   @CsvSource({"INACCESSIBLE, SAFE", "DEGRADED, STALE", "UNKNOWN, STALE"})
-  void besideAFailedCheckOnlyWhatWasFoundAgainIsFresh(VolumeHealthStatusType found, Reason reason) {
+  void withAFailedCheckOnlyAFailureThatWasFoundAgainIsFresh(
+      VolumeHealthStatusType found, Reason reason) {
     shop.health(DATA, INACCESSIBLE, DEGRADED);
     shop.reports.put(
         DATA, VolumeHealthReport.combine(List.of(Shop.report(found), VolumeHealthReport.UNKNOWN)));
@@ -342,7 +343,7 @@ class ReplacementEvidenceTest extends ReplacementFixture {
   }
 
   @Test
-  void aPvThatIsBoundToAnotherPvcIsNotThisOnes() {
+  void aPvThatIsBoundToAnotherPvcBlocksTheReplacement() {
     fail();
     shop.set(VOLUMES, shop.volumeOf(DATA), "/spec/claimRef", "{'uid': 'other'}");
     policy = POLICY.allowingMissingHeartbeat();
@@ -377,7 +378,7 @@ class ReplacementEvidenceTest extends ReplacementFixture {
   }
 
   @Test
-  void aCheckThatReadNoHeartbeatIsNotTheFirstOfTwo() {
+  void aCheckThatReadNoHeartbeatDoesNotStartTheWaitForARenewal() {
     fail();
     shop.poll();
     var unused = shop.view.checkReplacement("shop", DATA, policy, ClusterSnapshot.EMPTY, shop.now);
@@ -403,7 +404,7 @@ class ReplacementEvidenceTest extends ReplacementFixture {
   }
 
   @Test
-  void duringAListAHealthyPvcStillNeedsNothing() {
+  void duringAListAHealthyPvcIsStillReportedAsNotFailed() {
     shop.view.listStarted(CLAIMS);
     assertDecision(shop.check(DATA, policy), Reason.NOT_FAILED);
     shop.terminate(CLAIMS, DATA);

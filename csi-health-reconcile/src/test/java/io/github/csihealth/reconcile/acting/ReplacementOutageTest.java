@@ -74,7 +74,7 @@ class ReplacementOutageTest extends ReplacementFixture {
   }
 
   @Test
-  void aPvcOfTheSameNameInAnotherNamespaceIsNotThePods() {
+  void aPvcOfTheSameNameInAnotherNamespaceIsASeparateFailure() {
     shop.tenants(5);
     shop.set(
         PODS,
@@ -166,7 +166,7 @@ class ReplacementOutageTest extends ReplacementFixture {
   }
 
   @Test
-  void aFailureThatCannotBeStoredCounts() {
+  void aFailureThatCannotBeStoredCountsTowardAnOutage() {
     shop.tenants(5);
     shop.reports.put("t0", Shop.report(INACCESSIBLE));
     fail();
@@ -179,7 +179,8 @@ class ReplacementOutageTest extends ReplacementFixture {
     "csihealth.github.io/poll-start, OUTAGE",
     "csihealth.github.io/unchecked, OUTAGE"
   })
-  void anUnselectedVolumeCountsOnlyIfTheHeartbeatCannotTell(String damaged, Reason reason) {
+  void anUnselectedVolumeCountsTowardAnOutageOnlyIfTheHeartbeatIsDamaged(
+      String damaged, Reason reason) {
     shop.tenants(5);
     shop.unselected.add("t0");
     if (!damaged.isEmpty()) {
@@ -191,7 +192,7 @@ class ReplacementOutageTest extends ReplacementFixture {
 
   @ParameterizedTest
   @CsvSource({"31, SAFE", "40, OUTAGE"})
-  void staleVolumesThatTheHeartbeatCannotListCount(int stale, Reason reason) {
+  void staleVolumesBeyondTheHeartbeatsLimitCountTowardAnOutage(int stale, Reason reason) {
     shop.tenants(100);
     IntStream.range(0, stale).forEach(i -> shop.reports.put("t" + i, null));
     shop.pass(120);
@@ -223,7 +224,7 @@ class ReplacementOutageTest extends ReplacementFixture {
 
   @ParameterizedTest
   @CsvSource({"INACCESSIBLE, OUTAGE", "DATA_LOSS, OUTAGE", "DEGRADED, SAFE"})
-  void onlyAWorkingVolumeIsAWitness(VolumeHealthStatusType status, Reason reason) {
+  void onlyAWorkingVolumeShowsThatTheBackendWorks(VolumeHealthStatusType status, Reason reason) {
     shop.tenants(5);
     shop.claim("bank", "elsewhere", "other-driver");
     shop.claim("bank", "deleted");
@@ -238,7 +239,7 @@ class ReplacementOutageTest extends ReplacementFixture {
   }
 
   @Test
-  void aVolumeThatItsNodesReportAsFailedIsNoWitness() {
+  void aVolumeThatItsNodesReportAsFailedDoesNotShowThatTheBackendWorks() {
     policy =
         ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE, DEGRADED))
             .allowingOnlyCopy();
@@ -255,7 +256,7 @@ class ReplacementOutageTest extends ReplacementFixture {
   }
 
   @Test
-  void aTimeWithoutAWorkingVolumeMustSettle() {
+  void aPeriodWithoutAWorkingVolumeStartsTheSettleTime() {
     shop.pollInterval = Duration.ofMinutes(1);
     fail();
     expect(Reason.SETTLING, "found no working volume");
@@ -267,7 +268,7 @@ class ReplacementOutageTest extends ReplacementFixture {
   }
 
   @Test
-  void deletingTheOtherPvcOfAnOutageMustSettle() {
+  void deletingTheOtherPvcOfAnOutageStartsTheSettleTime() {
     shop.tenants(5);
     shop.health("t0", INACCESSIBLE);
     fail();
@@ -279,7 +280,8 @@ class ReplacementOutageTest extends ReplacementFixture {
 
   @ParameterizedTest
   @CsvSource({"claim, true, SAFE", "claim, false, SAFE", "awaiting-ready, true, SETTLING"})
-  void aDeletionByAReplacementNeedNotSettle(String record, boolean isTerminating, Reason reason) {
+  void aDeletionByAReplacementDoesNotStartTheSettleTime(
+      String record, boolean isTerminating, Reason reason) {
     shop.tenants(5);
     shop.health("t0", INACCESSIBLE);
     fail();
@@ -308,7 +310,7 @@ class ReplacementOutageTest extends ReplacementFixture {
   }
 
   @Test
-  void aVolumeWithACopiedFailureIsNoWitness() {
+  void aVolumeWithACopiedFailureDoesNotShowThatTheBackendWorks() {
     shop.tenants(5);
     List.of("log-db-0", "t1", "t2", "t3", "t4").forEach(shop.unselected::add);
     shop.set(
@@ -324,7 +326,7 @@ class ReplacementOutageTest extends ReplacementFixture {
   }
 
   @Test
-  void anUnboundPvcIsNoWitness() {
+  void anUnboundPvcDoesNotShowThatTheBackendWorks() {
     shop.tenants(1);
     shop.unselected.addAll(List.of("log-db-0", "t0"));
     shop.put(CLAIMS, Shop.json("{'metadata': {'namespace': 'bank', 'name': 'pending'}}"));
@@ -333,7 +335,7 @@ class ReplacementOutageTest extends ReplacementFixture {
   }
 
   @Test
-  void aVolumeOfAnotherDriverIsNoWitnessEvenIfHeartbeatsAreWaived() {
+  void anotherDriversVolumeDoesNotShowThatTheBackendWorksEvenIfHeartbeatsAreWaived() {
     policy = policy.allowingMissingHeartbeat();
     shop.tenants(1);
     shop.claim("bank", "elsewhere", "other-driver");
@@ -360,7 +362,7 @@ class ReplacementOutageTest extends ReplacementFixture {
   }
 
   @Test
-  void aVolumeThatWasCheckedAgainMustSettleEvenIfItIsStaleNow() {
+  void aVolumeThatWasCheckedAgainStartsTheSettleTimeEvenIfItIsStaleNow() {
     shop.tenants(5);
     shop.reports.put("t0", null);
     fail();
@@ -418,7 +420,7 @@ class ReplacementOutageTest extends ReplacementFixture {
   }
 
   @Test
-  void aPvcThatAListShowsAsRecreatedWasDeleted() {
+  void aPvcThatAListShowsAsRecreatedCountsAsDeleted() {
     shop.tenants(5);
     shop.health("t0", INACCESSIBLE);
     fail();
@@ -441,7 +443,7 @@ class ReplacementOutageTest extends ReplacementFixture {
   }
 
   @Test
-  void aTerminatingPvcIsNoWitness() {
+  void aTerminatingPvcDoesNotShowThatTheBackendWorks() {
     shop.tenants(2);
     shop.terminate(CLAIMS, "t0");
     shop.unselected.addAll(List.of("t1", "log-db-0"));
@@ -470,7 +472,7 @@ class ReplacementOutageTest extends ReplacementFixture {
   }
 
   @Test
-  void aTimeWithoutAWorkingVolumeInAnotherNamespaceMustSettle() {
+  void aPeriodWithoutAWorkingVolumeInAnotherNamespaceStartsTheSettleTime() {
     shop.pollInterval = Duration.ofMinutes(1);
     watchOnlyTheShop();
     fail();
@@ -488,7 +490,7 @@ class ReplacementOutageTest extends ReplacementFixture {
   }
 
   @Test
-  void withoutOtherVolumesATimeWithoutAWorkingOneHidesNoOutage() {
+  void theOnlyVolumeOfADriverNeedsNoSettleTime() {
     shop.pollInterval = Duration.ofMinutes(1);
     shop.remove(CLAIMS, "log-db-0");
     shop.poll();

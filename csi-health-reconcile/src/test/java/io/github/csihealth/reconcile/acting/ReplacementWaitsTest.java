@@ -132,7 +132,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void aPvcThatNobodyCreatesStalls() {
+  void aReplacementStallsIfNoNewPvcIsCreated() {
     engine = ReplacementEngine.on(shop.view);
     deleteClaimAndPod();
     expectStall(api, Kind.IN_PROGRESS, "recreatingClaims");
@@ -236,7 +236,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
 
   @ParameterizedTest
   @CsvSource({"failed, WAITING", "healthy, RETAINING_VOLUME", "not local, RETAINING_VOLUME"})
-  void aFailedLocalVolumeThatCannotGoKeepsTheOthersOfItsPod(String log, Kind kind) {
+  void aFailedLocalVolumeThatCannotBeReplacedBlocksTheOthersOfItsPod(String log, Kind kind) {
     failOnOneNode(DATA, LOG);
     shop.set(
         CLAIMS,
@@ -289,7 +289,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void noThirdReplacementBeginsUntilAPersonActs() {
+  void twoReplacementsWithoutAReadyPodBlockAThirdUntilAUserActs() {
     for (int i = 0; i < 2; i++) {
       replace();
       shop.pod("db-0", STATEFUL_SET, DATA);
@@ -305,7 +305,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void theFruitlessReplacementsOfOnePvcDoNotCountForAnother() {
+  void theUnsuccessfulReplacementsOfOnePvcDoNotCountForAnother() {
     for (int i = 0; i < 2; i++) {
       replace();
       shop.pod("db-0", STATEFUL_SET, DATA, LOG);
@@ -351,7 +351,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void theFailedVolumesOfAPodGoWithOneEviction() {
+  void theFailedVolumesOfAPodAreReplacedWithOneEviction() {
     failOnOneNode(DATA, LOG);
     expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     expect(DATA, Kind.IN_PROGRESS, Reason.SAFE, "replacement of PVC " + LOG);
@@ -380,7 +380,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"healthy", "not local", "ephemeral", "shared"})
-  void anEvictionDoesNotWaitForAVolumeThatIsNotToGoWithIt(String what) {
+  void anEvictionDoesNotWaitForAVolumeThatIsNotReplacedWithIt(String what) {
     failOnOneNode(DATA, LOG);
     switch (what) {
       case "healthy" -> shop.health(LOG);
@@ -402,7 +402,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void aDeletionByAPersonIsNotFinishedBecauseItsReplacementHadBegun() {
+  void deletionOfAnotherPvcByAUserBlocksTheEvictionEvenIfItsReplacementHadBegun() {
     expect(LOG, Kind.RETAINING_VOLUME);
     expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     shop.terminate(CLAIMS, LOG);
@@ -487,7 +487,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void goingBackWhileThePvcIsTerminatingLeavesNoLabel() {
+  void aRollbackWhileThePvcIsTerminatingLeavesNoLabel() {
     expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     reserveOldVolume();
     expect(DATA, Kind.IN_PROGRESS, Reason.SAFE, "reserved again");
@@ -497,7 +497,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void goingBackWhileNoPodIsReadyLeavesNoLabel() {
+  void aRollbackWhileNoPodIsReadyLeavesNoLabel() {
     replace();
     reserveOldVolume();
     shop.pod("db-0", STATEFUL_SET, DATA);

@@ -185,7 +185,7 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     "ReplicaSet, Running, true, DisruptionTarget, WORKLOAD_STOPPED",
     "ReplicaSet, Failed, false, DisruptionTarget, WORKLOAD_STOPPED"
   })
-  void aDisruptedPodIsNoStoppedWorkload(
+  void aDisruptedPodDoesNotCountAsAStoppedWorkload(
       String kind, String phase, boolean isTerminating, String condition, Reason reason) {
     failDatabase(kind, 2);
     policy = policy.allowingOnlyCopy();
@@ -242,7 +242,7 @@ class ReplacementWorkloadTest extends ReplacementFixture {
   }
 
   @Test
-  void aDegradedReplicaCountsUnlessYouActOnThat() {
+  void aDegradedReplicaCountsAsWorkingUnlessThePolicyActsOnDegraded() {
     shop.database(STATEFUL_SET, 2, "data");
     shop.set(
         PODS,
@@ -309,7 +309,7 @@ class ReplacementWorkloadTest extends ReplacementFixture {
   }
 
   @Test
-  void theOperatorSaysWhichReplicasHaveTheData() {
+  void withCopiesDecidesWhichReplicasHaveTheData() {
     failDatabase("Database", 3);
     shop.terminate(CLAIMS, "data-db-2");
     policy = OF_DATABASE.withCopies(pod -> pod.name().equals("db-1"));
@@ -324,7 +324,7 @@ class ReplacementWorkloadTest extends ReplacementFixture {
   }
 
   @Test
-  void itIsAskedOnceAndWithoutTheLockOfTheView() {
+  void theCopiesPredicateIsCalledOnceAndWithoutTheLockOfTheView() {
     failDatabase("Database", 2);
     var heldLock = new ArrayList<Boolean>();
     policy = OF_DATABASE.withCopies(pod -> heldLock.add(Thread.holdsLock(shop.view)));
@@ -488,7 +488,7 @@ class ReplacementWorkloadTest extends ReplacementFixture {
   }
 
   @Test
-  void aCompletedPodIsNoReplicaThatIsDown() {
+  void aCompletedPodDoesNotCountAsAnUnavailableReplica() {
     failDatabase("Database", 3);
     shop.podStatus("db-2", "Succeeded");
     expect(Reason.SAFE);

@@ -43,7 +43,7 @@ class WorkloadHealthViewTest {
   private final ClusterView view = shop.view;
 
   @BeforeEach
-  void vouch() {
+  void start() {
     shop.poll();
     view.refresh(shop.now);
     assertThat(changed()).containsExactly("db-0", "db-1");
@@ -184,7 +184,7 @@ class WorkloadHealthViewTest {
   }
 
   @Test
-  void aPvcThatIsNotBoundHasOnlyThatFinding() {
+  void anUnboundPvcHasOnlyTheFindingClaimNotBound() {
     shop.put(CLAIMS, Shop.json("{'metadata': {'namespace': 'shop', 'name': '%s'}}", DATA));
     assertThat(ofPods("app=db").pods().get("db-0").findings())
         .extracting(finding -> finding.condition().reason())
@@ -253,7 +253,7 @@ class WorkloadHealthViewTest {
   }
 
   @Test
-  void aPodThatWasFirstSeenEvictedCountsToo() {
+  void thePvcOfAPodThatWasFirstSeenEvictedCountsForItsWorkload() {
     shop.isWatching = false;
     shop.pod("old", STATEFUL_SET, DATA);
     shop.set(PODS, "old", "/metadata", "{'labels': {'app': 'old'}}");
@@ -264,7 +264,7 @@ class WorkloadHealthViewTest {
   }
 
   @Test
-  void itNoLongerCountsOnceAPodOfTheSameNameUsesAnotherPvc() {
+  void aFormerPodsPvcNoLongerCountsOnceAPodOfTheSameNameUsesAnother() {
     shop.health(DATA, INACCESSIBLE);
     shop.claim("shop", "data-new");
     shop.pod("db-0", STATEFUL_SET, "data-new");
@@ -286,7 +286,7 @@ class WorkloadHealthViewTest {
   }
 
   @Test
-  void aGenericEphemeralVolumeGoesWithItsPod() {
+  void aGenericEphemeralVolumeNoLongerCountsOnceItsPodIsDeleted() {
     shop.set(PODS, "db-0", "/spec", "{'volumes': [{'name': 'tmp', 'ephemeral': {}}]}");
     shop.claim("shop", "db-0-tmp");
     label("db-0-tmp", "db");

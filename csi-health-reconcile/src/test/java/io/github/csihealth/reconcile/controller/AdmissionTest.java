@@ -35,7 +35,8 @@ class AdmissionTest {
     "legacy.0, 1, false",
     "legacy.0, 1, true"
   })
-  void otherPvcsAreWrittenAtOnce(String selected, int pvcsPerNamespace, boolean annotates) {
+  void pvcsThatAWebhookDoesNotSelectAreWrittenAtOnce(
+      String selected, int pvcsPerNamespace, boolean annotates) {
     rig.options.annotations(annotates);
     rig.restart();
     for (String scope : selected.split(" ")) {
@@ -59,7 +60,7 @@ class AdmissionTest {
   }
 
   @Test
-  void trialsTakeTurnsAndKnownTroubleIsNoEvidenceAgain() {
+  void namespacesTakeTurnsAtTrialsAndRepeatedDropsDoNotPauseTheClusterAgain() {
     for (int namespace = 0; namespace < 3; namespace++) {
       rig.api.stripped.add("ns" + namespace);
       for (int i = 0; i < 50; i++) {
@@ -96,7 +97,7 @@ class AdmissionTest {
   }
 
   @Test
-  void pvcsOfOneNamespaceTakeTurnsToo() {
+  void pvcsOfOneNamespaceTakeTurnsAtTrials() {
     rig.api.stripped.addAll(List.of("one", "two"));
     fail("one", LOST);
     fail("two", LOST);
@@ -162,7 +163,7 @@ class AdmissionTest {
           403 | pvc "a" is forbidden: node "b" is not allowed to update fields | update fields
           415 | unsupported | contentType()
           """)
-  void adviceFollowsTheReason(int status, String message, String advice) {
+  void theAdviceForAFailedWriteMatchesItsCause(int status, String message, String advice) {
     String body = JsonNodeFactory.instance.objectNode().put("message", message).toString();
     rig.fail(PATCHES, new ApiAnswer(status, Map.of(), body));
     fail("data", SLOW);

@@ -40,7 +40,7 @@ class CleanupTest {
   }
 
   @Test
-  void theOnlyRecordStaysUntilItIsOutdated() {
+  void anAnnotationThatIsTheOnlyRecordStaysUntilItIsOutdated() {
     leaveAnnotation();
     store(OFFLINE);
     assertThat(rig.stored("data").conditions()).isEqualTo(OFFLINE.conditions());
@@ -66,7 +66,7 @@ class CleanupTest {
   }
 
   @Test
-  void healthGoesOnlyOnceThePvcItselfIsLost() {
+  void healthIsRemovedOnlyOnceThePvcItselfIsLost() {
     store(OFFLINE);
     rig.controller.forgetVolume("data");
     rig.run(10);
@@ -88,7 +88,7 @@ class CleanupTest {
   }
 
   @Test
-  void anOrdinaryDeletionIsSilent() {
+  void anOrdinaryDeletionLogsNoWarning() {
     store(OFFLINE);
     rig.controller.forgetClaim(rig.api.claim("data").uid());
     rig.run(1);
@@ -110,7 +110,7 @@ class CleanupTest {
   }
 
   @Test
-  void anOutdatedAnnotationGoesIfTheStatusCannotReplaceIt() {
+  void anOutdatedAnnotationIsRemovedIfTheStatusCannotReplaceIt() {
     leaveAnnotation();
     store(LOST);
     assertThat(rig.api.claim("data").annotations()).isEmpty();

@@ -88,7 +88,7 @@ class ControllerEventsTest {
   }
 
   @Test
-  void aFaultThatEndsBeforeItsTurnIsStillAnnounced() {
+  void aFaultThatEndsBeforeItsEventIsSentStillGetsThatEvent() {
     rig.report("data", LOST);
     announce(HEALTHY);
     assertThat(rig.events("data")).containsExactly("Abnormal 1", "Recovered 1");
@@ -108,7 +108,7 @@ class ControllerEventsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aRestartRepeatsNothing(boolean mayList) {
+  void aRestartRepeatsNoEventOrPatch(boolean mayList) {
     rig.api.mayListEvents = mayList;
     announce(SLOW);
     rig.restart();
@@ -291,7 +291,7 @@ class ControllerEventsTest {
   }
 
   @Test
-  void theLatestEventCountsOnWhicheverPageItIs() {
+  void theLatestEventIsFoundOnAnyPageOfTheList() {
     rig.api.gateEnabled = false;
     rig.reportMany(6, SLOW);
     rig.run(1);

@@ -47,7 +47,7 @@ class ControllerLimitsTest {
   }
 
   @Test
-  void theWorstGoesFirst() {
+  void patchesAreSentInOrderOfSeverity() {
     rig.options.explicitHealth(true);
     storeFirstHealth();
     report("message", SLOW);
@@ -75,7 +75,7 @@ class ControllerLimitsTest {
   }
 
   @Test
-  void healthyWaitsLongerThanThat() {
+  void aWriteOfHealthyLetsMoreThanTenOthersOvertake() {
     rig.options.explicitHealth(true);
     storeFirstHealth();
     report("healthy", HEALTHY);
@@ -85,7 +85,7 @@ class ControllerLimitsTest {
   }
 
   @Test
-  void aPvcKeepsItsPlaceWhenItChanges() {
+  void aPvcKeepsItsPositionInTheQueueWhenItChanges() {
     storeFirstHealth();
     List.of("a", "b").forEach(name -> report(name, SLOW));
     rig.api.patch("a", "{'metadata': {'labels': {'team': 'till'}}}");

@@ -262,7 +262,7 @@ class ControllerLogTest {
   }
 
   @Test
-  void aSetupThatHasWorkedIsNotCalledWrong() {
+  void aSetupThatHasWorkedGetsNoWarning() {
     store(HEALTHY);
     rig.controller.forgetVolume("data");
     for (int minute = 0; minute < 4; minute++) {

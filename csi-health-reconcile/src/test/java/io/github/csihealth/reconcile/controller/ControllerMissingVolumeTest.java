@@ -26,7 +26,7 @@ class ControllerMissingVolumeTest {
   }
 
   @Test
-  void byDefaultThereIsOnlyARetriedEventAndAMetric() {
+  void byDefaultAMissingVolumeGetsOnlyARetriedEventAndAMetric() {
     rig.fail(ControllerRig.EVENTS, new ApiAnswer(503, Map.of(), ""));
     reportMissing();
     rig.heal();
@@ -46,7 +46,7 @@ class ControllerMissingVolumeTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void theConditionIsOptInAndClearsNoOther(boolean enabled) {
+  void theVolumeNotFoundConditionIsOptInAndClearsNoOther(boolean enabled) {
     rig.options.missingVolumeCondition(enabled);
     rig.restart();
     report(ControllerRig.LOST);

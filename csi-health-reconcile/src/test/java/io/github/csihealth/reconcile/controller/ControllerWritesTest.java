@@ -106,7 +106,7 @@ class ControllerWritesTest {
   }
 
   @Test
-  void observeAllForgetsWhatIsMissing() {
+  void observeAllForgetsTheObjectsThatItOmits() {
     rig.create("kept");
     store(SLOW);
     rig.controller.observeAll(List.of(rig.api.claim("kept")), List.of(rig.api.volume("kept")));
@@ -115,14 +115,14 @@ class ControllerWritesTest {
   }
 
   @Test
-  void nothingStarves() {
+  void aDegradedPvcIsNotStarvedByWorseFaults() {
     rig.reportMany(200, LOST);
     store(SLOW);
     assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
   }
 
   @Test
-  void aCopyThatNamesTheVolumeGetsNothing() {
+  void anotherPvcThatNamesTheSamePvGetsNoHealth() {
     for (String phase : List.of("Pending", "Bound")) {
       rig.api.create(phase);
       rig.api.patch(
@@ -240,7 +240,7 @@ class ControllerWritesTest {
   }
 
   @Test
-  void anErrorResponseIsNoListOfVolumes() {
+  void anErrorResponseIsRejectedAsAListOfPvs() {
     var volumes = PersistentVolume.parseList("{\"kind\": \"Status\", \"code\": 503}");
     assertThatThrownBy(() -> rig.controller.observeAll(List.of(), volumes))
         .hasMessageContaining("but a Status");
@@ -321,7 +321,7 @@ class ControllerWritesTest {
   }
 
   @Test
-  void aTimeStaysByTheWallClockAfterThatIsSetBack() {
+  void eventTimestampsFollowAClockThatIsSetBack() {
     rig.run(60);
     rig.now = T0.minusSeconds(3600);
     rig.run(0);
@@ -331,7 +331,7 @@ class ControllerWritesTest {
   }
 
   @Test
-  void theAnnotationsOfOthersAreNotKeptInMemory() {
+  void unrelatedAnnotationsAreNotKeptInMemory() {
     rig.api.patch("data", "{'metadata': {'annotations': {'last-applied': 'large'}}}");
     rig.deliver();
     assertThat(Reachable.strings(rig.controller)).doesNotContain("large");
@@ -379,7 +379,7 @@ class ControllerWritesTest {
   }
 
   @Test
-  void aStoredUnknownCountsAsUnhealthyAndIsPendingOnlyOnceTheDriverKnowsMore() {
+  void aStoredUnknownCountsAsUnhealthyAndIsPendingOnlyAfterADefiniteReport() {
     rig.options.explicitHealth(true);
     rig.restart();
     store(UNKNOWN);

@@ -69,7 +69,7 @@ class HeartbeatLeaseTest {
   }
 
   @Test
-  void itVouchesSoonAfterTheFirstPollAndAfterAChangeOfAPvc() {
+  void aPvcIsFreshSoonAfterTheFirstPollAndAfterAChange() {
     rig.controller.confirm(volume -> true, rig.now);
     rig.run(1);
     assertThat(rig.freshness("data")).isEqualTo(Freshness.FRESH);
@@ -79,7 +79,7 @@ class HeartbeatLeaseTest {
   }
 
   @Test
-  void whatChangesNothingForReadersCausesNoExtraWrite() {
+  void anUnchangedPollOrAnUnboundPvcCausesNoExtraLeaseUpdate() {
     poll("data", "other");
     rig.sent.clear();
     rig.api.create("unbound");
@@ -105,7 +105,7 @@ class HeartbeatLeaseTest {
   }
 
   @Test
-  void aWithdrawalEndsItAtOnceButCannotOverwriteASuccessor() {
+  void aWithdrawalMakesPvcsStaleAtOnceButCannotOverwriteASuccessor() {
     poll("data", "other");
     ControllerRequest withdrawal = rig.controller.withdrawHeartbeat().orElseThrow();
     assertThat(rig.api.handle(withdrawal).status()).isEqualTo(200);
@@ -162,7 +162,7 @@ class HeartbeatLeaseTest {
   }
 
   @Test
-  void aPvcThatCameDuringAPollIsNotUnchecked() {
+  void aPvcThatWasCreatedDuringAPollIsNotUnchecked() {
     rig.run(20);
     rig.create("new");
     rig.controller.confirm(Set.of("data", "other")::contains, T0, rig.now);
@@ -172,7 +172,7 @@ class HeartbeatLeaseTest {
 
   @ParameterizedTest
   @CsvSource({"180, false", "181, true"})
-  void aTimeWithoutAWorkingVolumeCountsIfItLastsOverTwoIntervalsAndAMinute(
+  void aPeriodWithoutAWorkingVolumeIsRecordedIfItExceedsTwoIntervalsAndAMinute(
       int seconds, boolean counts) {
     poll("data");
     poll();
@@ -193,7 +193,7 @@ class HeartbeatLeaseTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void afterARestoreOfTheClusterItDoesNotVouchForVersionsToCome(boolean isPvcInTheBackup) {
+  void afterARestoreOfTheClusterTheHeartbeatCoversNoFutureVersions(boolean isPvcInTheBackup) {
     ObjectNode backup = rig.api.claims.get("other");
     rig.api.patch("other", "{'metadata': {'labels': {'team': 'till'}}}");
     poll("data", "other");
@@ -208,14 +208,14 @@ class HeartbeatLeaseTest {
   }
 
   @Test
-  void otherLeasesAreOmittedAndOtherTextIsRejected() {
+  void parseListOmitsOtherLeasesAndRejectsOtherJson() {
     String list = "{\"kind\": \"LeaseList\", \"items\": [{\"metadata\": {}}, %s]}";
     assertThat(Heartbeat.parseList(list.formatted(rig.api.lease))).hasSize(1);
     assertThatThrownBy(() -> Heartbeat.parseList("{}")).hasMessageEndingWith("list of Leases");
   }
 
   @Test
-  void aFailedCallIsWithdrawnWithinASecondOfTheLastWrite() {
+  void aFailedCallMakesItsPvcStaleWithinASecondOfTheLastWrite() {
     rig.controller.confirm(volume -> true, rig.now);
     rig.run(1);
     rig.controller.reportFailure("data", rig.now);

@@ -130,7 +130,7 @@ class NodeControllerTest {
   }
 
   @Test
-  void anEventSaysWhenItsStateCameBackButNotWhenItWasRenewed() {
+  void anEventIsAnnotatedWhenItsStateReturnsButNotWhenItIsRenewed() {
     String since = "/metadata/annotations/csihealth.github.io~1since";
     rig.report("web", "data", Map.of("mount", degraded("Full:no space")));
     rig.run(1600);
@@ -307,7 +307,7 @@ class NodeControllerTest {
   }
 
   @Test
-  void aCompletedPodLosesItsAnnotationWithoutAnEventAndTakesNoReport() {
+  void aCompletedPodLosesItsAnnotationWithoutAnEventAndIgnoresReports() {
     storeIn(HealthPlace.ANNOTATION);
     report(SLOW);
     assertThat(rig.controller.podsWithMounts()).hasSize(1);

@@ -157,7 +157,7 @@ class ObjectLifetimeTest {
 
   @ParameterizedTest
   @CsvSource({"disk.example.com, false", "tape.example.com, true"})
-  void onlyABoundPvOfTheDriverMakesAForgottenPvcWorthAWarning(String driver, boolean isBound) {
+  void aForgottenPvcWithoutABoundPvOfTheDriverGetsNoWarning(String driver, boolean isBound) {
     rig.report("data", OFFLINE);
     rig.run(10);
     observeVolume(driver, "data", isBound);
@@ -167,7 +167,7 @@ class ObjectLifetimeTest {
   }
 
   @Test
-  void aReportWithoutAPvcGoesOnceAPollOmitsItOrItsVolumeIsMissing() {
+  void aReportWithoutAPvcIsDroppedOnceAPollOmitsItOrItsVolumeIsMissing() {
     rig.controller.report(Map.of("omitted", SLOW, "missing", SLOW), rig.now);
     rig.controller.reportMissing(List.of("missing"), rig.now);
     assertThat(Reachable.strings(rig.controller)).contains("omitted").doesNotContain("missing");

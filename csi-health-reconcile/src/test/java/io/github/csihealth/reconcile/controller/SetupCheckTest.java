@@ -43,7 +43,7 @@ class SetupCheckTest {
   }
 
   @Test
-  void aWrongDriverName() {
+  void aWrongDriverNameIsLoggedOnce() {
     rig.controller = ClaimHealthController.builder("dsik.example.com").log(rig::log).build();
     observeBoth();
     assertThat(warningsWith(Map.of()))
@@ -53,13 +53,13 @@ class SetupCheckTest {
   }
 
   @Test
-  void pvsThatAreNeverObserved() {
+  void pvsThatAreNeverObservedAreLoggedOnce() {
     rig.controller.observe(rig.api.claim("data"));
     assertThat(warningsWith(Map.of())).singleElement().asString().contains("no PersistentVolume");
   }
 
   @Test
-  void pvcsThatAreNeverObserved() {
+  void pvcsThatAreNeverObservedAreLoggedOnce() {
     rig.controller.observe(rig.api.volume("data"));
     assertThat(warningsWith(Map.of("data", SLOW)))
         .singleElement()
@@ -68,7 +68,7 @@ class SetupCheckTest {
   }
 
   @Test
-  void reportsUnderTheWrongKey() {
+  void reportsUnderTheWrongKeyAreLoggedOnce() {
     observeBoth();
     assertThat(warningsWith(Map.of("shop/data", SLOW)))
         .singleElement()
@@ -77,7 +77,7 @@ class SetupCheckTest {
   }
 
   @Test
-  void anEmptyClusterAHealthyOneAndALateInformerAreNoMistake() {
+  void anEmptyClusterAHealthyOneAndALateInformerCauseNoWarning() {
     assertThat(warningsWith(Map.of())).isEmpty();
     rig.controller.observe(rig.api.claim("data"));
     rig.run(30);
@@ -88,7 +88,7 @@ class SetupCheckTest {
   }
 
   @Test
-  void aWrongNodeNameAndAMissingCsiNode() {
+  void aWrongNodeNameAndAMissingCsiNodeAreEachLoggedOnce() {
     var node = new NodeRig();
     node.controller =
         NodeHealthController.builder("node-2")
@@ -107,7 +107,7 @@ class SetupCheckTest {
   }
 
   @Test
-  void aPendingPvcOrVolumesWithoutCsiAreNoMistake() {
+  void aPendingPvcOrAPvWithoutCsiCausesNoWarningUntilThereIsAReport() {
     rig.controller.observe(Claim.parse("{\"metadata\": {\"uid\": \"pending\"}}"));
     assertThat(warningsWith(Map.of())).isEmpty();
     rig.controller.observe(PersistentVolume.parse("{\"metadata\": {\"name\": \"nfs\"}}"));
@@ -119,7 +119,7 @@ class SetupCheckTest {
   }
 
   @Test
-  void aReleasedVolumeWithAReportIsNoMistake() {
+  void aReleasedPvWithAReportCausesNoWarning() {
     rig.controller.observe(
         new PersistentVolume(
             "pv", SimulatedApi.DRIVER, "old", "", false, Set.of(), VolumeMode.BLOCK));

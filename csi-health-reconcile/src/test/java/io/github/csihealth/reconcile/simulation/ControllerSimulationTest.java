@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ControllerSimulationTest {
 
   @Test
-  void pvcsConvergeOnTheDriversTruthAndLeaveNothingBehind() {
+  void pvcsConvergeOnTheDriversReportsAndLeaveNothingBehind() {
     simulate(ClaimSimulation::new);
   }
 

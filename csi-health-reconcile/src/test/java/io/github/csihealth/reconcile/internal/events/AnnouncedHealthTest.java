@@ -51,7 +51,7 @@ class AnnouncedHealthTest {
   }
 
   @Test
-  void theMessageOfADriverIsNoSecondCondition() {
+  void aDriversMessageIsNotReadAsASecondCondition() {
     var quoting = SLOW.with("Disk", "ok, Degraded/Phantom: x");
     for (var health : List.of(health(quoting), health(quoting, SLOW))) {
       assertThat(emitted(HealthEvent.of(health), "", "").conditions())
@@ -67,7 +67,7 @@ class AnnouncedHealthTest {
   }
 
   @Test
-  void whatIsNotUnderstoodIsUnknown() {
+  void anEventWithoutARecognizedConditionIsReadAsUnknown() {
     assertThat(emitted(HealthEvent.unknown(health(SLOW)), "", "").conditions())
         .map(VolumeHealthCondition::statusText)
         .containsExactly("Degraded", "Unknown");
@@ -123,7 +123,7 @@ class AnnouncedHealthTest {
     "'', '', , 1, true",
     "'', '', 1, , true"
   })
-  void versionsDecideThenTimesAndInDoubtTheWarningStands(
+  void theLatestEventIsChosenByVersionThenByTimeAndATieKeepsTheWarning(
       String ofWarning, String ofRecovery, Long warnedAt, Long recoveredAt, boolean isCurrent) {
     var subject = new AnnouncedHealth.Subject("Pod", "shop", "web", "1", "data", "agent");
     var warning = new AnnouncedHealth(subject, List.of(SLOW), second(warnedAt), ofWarning);
@@ -139,7 +139,7 @@ class AnnouncedHealthTest {
 
   @ParameterizedTest
   @CsvSource({"Node, disk", "PersistentVolumeClaim, ''"})
-  void onlyAPodOrANodeHasParts(String kind, String volume) {
+  void theFieldPathIsReadOnlyForAPodOrANode(String kind, String volume) {
     String json =
         """
         {"involvedObject": {"kind": "%s", "fieldPath": "drivers{disk}"}, "reason": "StorageHealthRecovered"}
