@@ -11,6 +11,10 @@
  * <em>status</em> is what the API server stores, with the time of the last transition. Both are
  * lists of <em>conditions</em>, each of which describes one problem.
  *
+ * <p>A null argument that is not marked {@code @Nullable} causes a {@link NullPointerException}
+ * with the parameter's name. Results that must be used have Error Prone's
+ * {@code @CheckReturnValue}.
+ *
  * <h2>Where to start</h2>
  *
  * <ul>

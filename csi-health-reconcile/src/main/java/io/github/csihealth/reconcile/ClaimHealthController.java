@@ -51,6 +51,26 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class is thread-safe, starts no thread and reads no clock. The same calls always produce
  * the same requests.
+ *
+ * <h2>Order and retries</h2>
+ *
+ * <p>The worst health is written first. A waiting priority gets a turn after 10 requests of others,
+ * and {@code Healthy} after 100. Retries back off from 1 to 256 seconds, plus up to 20% jitter.
+ * Those of rejected writes have the priority of routine updates, so that they do not crowd out
+ * others.
+ *
+ * <h2>Events</h2>
+ *
+ * <p>Events have their own queue, and count once the API server accepts them. Of several waiting
+ * transitions, the worst and the latest are sent. A Warning is renewed every 25 minutes, or after 5
+ * if its message changed, and recreated if it is gone. If earlier Events cannot be listed at
+ * startup, stored health counts as announced, and its Warning is renewed after 10 minutes.
+ *
+ * <h2>PVCs that come and go</h2>
+ *
+ * <p>A report waits at most 10 minutes for its PVC to be bound. A PVC that is deleted, leaves your
+ * selector or loses its PV also loses its last report. If it returns healthy and without stored
+ * health, its last Warning gets no recovery Event, and expires.
  */
 public final class ClaimHealthController extends HealthController {
   private final TrackedClaims claims;

@@ -51,6 +51,10 @@ import java.util.Optional;
  * the rules of {@link HealthReconciler}. It rate-limits message changes, backs off after failures,
  * and needs only a few writes to detect that the {@code CSIVolumeHealth} feature gate is disabled.
  *
+ * <p>The response to a write overrides an older cached PVC. If the cache has not caught up after a
+ * minute, a no-op patch reads the real state, because the informer may be stalled or the cluster
+ * restored from a backup.
+ *
  * <p>This class is thread-safe. While a patch for a PVC is in flight, other plans for that PVC have
  * the reason {@link Reason#BUSY}.
  */
@@ -88,7 +92,8 @@ public final class ClaimHealthWriter {
   /**
    * Returns a new writer that falls back to the {@link HealthAnnotation} while the API server does
    * not store health in the status. It moves the health to the status once that is possible. This
-   * needs the {@code patch} permission on {@code persistentvolumeclaims} too.
+   * needs the {@code patch} permission on {@code persistentvolumeclaims} too. Messages are omitted
+   * if the annotations would exceed their limit of 256 KiB.
    *
    * <p>The new writer shares no state with this one, so call this once, at startup.
    */

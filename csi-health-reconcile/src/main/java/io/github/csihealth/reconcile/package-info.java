@@ -5,6 +5,10 @@
  * <p><b>Most users should start with {@code csi-health-runtime}</b>, whose {@code HealthMonitor},
  * {@code HealthWatcher} and {@code VolumeReplacer} run these rules on a Kubernetes client.
  *
+ * <p>A null argument that is not marked {@code @Nullable} causes a {@link NullPointerException}
+ * with the parameter's name. Results that must be used have Error Prone's
+ * {@code @CheckReturnValue}.
+ *
  * <h2>Writing health</h2>
  *
  * <p>To write health to PersistentVolumeClaims (PVCs), take the first of these that fits. Each

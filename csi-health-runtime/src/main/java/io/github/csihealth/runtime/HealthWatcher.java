@@ -324,7 +324,8 @@ public final class HealthWatcher implements AutoCloseable {
    * Returns the storage health of the pods that match a label selector, from the watcher's cache. A
    * pod is healthy only if a {@linkplain Builder#trustHeartbeatsIn trusted heartbeat} shows that
    * the health of each of its PVCs is fresh, or you {@linkplain Builder#trustWithoutHeartbeat trust
-   * the driver without one}. Otherwise the pod has an unknown finding that gives the cause.
+   * the driver without one}. Otherwise the pod has an unknown finding that gives the cause. A PVC
+   * may be stale for 30 seconds first, because any change to it makes it so for a moment.
    *
    * <p>The fault of a PVC still counts while its pod is evicted or missing, provided that the
    * watcher has seen that pod, or that the PVC's own labels match, as those of a StatefulSet's PVCs
@@ -540,8 +541,10 @@ public final class HealthWatcher implements AutoCloseable {
      * namespaces.
      *
      * <p>PersistentVolumes and CSINodes are cluster-scoped. If RBAC does not allow watching them,
-     * the watcher logs a warning and continues. Without PersistentVolumes, no volume is replaced.
-     * Without CSINodes, the watcher misses the faults that nodes report for storage backends.
+     * the watcher logs a warning and continues. Without PersistentVolumes, no volume is replaced,
+     * and a PVC's driver is taken from its annotation {@code
+     * volume.kubernetes.io/storage-provisioner}, which a statically provisioned PVC lacks. Without
+     * CSINodes, the watcher misses the faults that nodes report for storage backends.
      *
      * @throws IllegalArgumentException if there is no namespace, or a name is invalid
      */
