@@ -70,7 +70,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code queue/io_timeout} of a SCSI or PCIe NVMe disk, which cloud images often raise. A
- *       SCSI disk's {@code max_retries} must not be -1.
+ *       SCSI disk's {@code max_retries}, if it has one, must not be -1.
  *   <li>{@code recovery_tmo} of an iSCSI session.
  *   <li>Either {@code fast_io_fail_tmo} or {@code dev_loss_tmo} of a Fibre Channel or SRP port.
  * </ul>
