@@ -239,12 +239,16 @@ class RemediatorRealTest {
   private String run(String guide, String heading, String volume, Path folder) throws Exception {
     int start = guide.indexOf("```sh\n", guide.indexOf(heading)) + "```sh\n".length();
     String script =
-        guide.substring(start, guide.indexOf("```", start)).replaceFirst("(?m)^old=.*", "");
+        guide
+            .substring(start, guide.indexOf("```", start))
+            .replaceFirst("(?m)^(old|unused)=.*", "");
     var command = new ProcessBuilder("bash", "-euc", script).redirectErrorStream(true);
     Map<String, String> environment = command.environment();
     environment.putAll(
         Map.of(
             "old",
+            volume,
+            "unused",
             volume,
             "ns",
             "shop",
