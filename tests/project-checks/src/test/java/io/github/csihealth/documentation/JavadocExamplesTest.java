@@ -7,15 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.io.Resources;
 import io.github.csihealth.ProjectFiles;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,19 +83,13 @@ class JavadocExamplesTest {
   }
 
   private static List<Path> pages() throws IOException {
-    var pages = new ArrayList<>(ProjectFiles.under(ROOT));
-    pages.removeIf(file -> !file.toString().endsWith(".md") || file.equals(MODEL_GUIDE));
-    pages.add(OVERVIEW);
-    try (DirectoryStream<Path> modules = Files.newDirectoryStream(ROOT, "csi-health-*")) {
-      for (Path module : modules) {
-        if (Files.exists(module.resolve("src/main/java"))) {
-          try (Stream<Path> files = Files.walk(module.resolve("src/main/java"))) {
-            files.filter(Files::isRegularFile).forEach(pages::add);
-          }
-        }
-      }
-    }
-    return pages;
+    PathMatcher withExamples =
+        ROOT.getFileSystem()
+            .getPathMatcher(
+                "glob:{**.md,docs/javadoc-overview.html,csi-health-*/src/main/java/**}");
+    return ProjectFiles.under(ROOT).stream()
+        .filter(file -> withExamples.matches(ROOT.relativize(file)) && !file.equals(MODEL_GUIDE))
+        .toList();
   }
 
   /** The name of the file without its extension, or that of its package. */
