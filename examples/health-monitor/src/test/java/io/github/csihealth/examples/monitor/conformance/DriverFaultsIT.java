@@ -5,19 +5,16 @@ import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static io.github.csihealth.testkit.driver.FakeDriver.health;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.examples.monitor.MetricsPage;
 import io.github.csihealth.examples.monitor.Ports;
 import io.github.csihealth.testkit.driver.DriverFault;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.Status;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -128,17 +125,12 @@ class DriverFaultsIT {
 
   /** The health calls that failed, from the monitor's metrics. A stopped driver counts none. */
   private double failedCalls() {
-    try (var page =
-        URI.create("http://127.0.0.1:" + metricsPort + "/metrics").toURL().openStream()) {
-      return new String(page.readAllBytes(), UTF_8)
-          .lines()
-          .filter(line -> line.startsWith("csi_volume_health_probe_total{"))
-          .filter(line -> line.contains("result=\"error\""))
-          .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-          .sum();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return MetricsPage.read(metricsPort)
+        .lines()
+        .filter(line -> line.startsWith("csi_volume_health_probe_total{"))
+        .filter(line -> line.contains("result=\"error\""))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .sum();
   }
 
   /**

@@ -12,13 +12,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
+import io.github.csihealth.examples.monitor.MetricsPage;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.RunningProgram;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.support.TestSecrets;
 import io.grpc.Status;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -89,11 +89,7 @@ class SecrecyTest {
               "--v=10");
       eventually("claims and Events tell", () -> server.list("events").size() >= 2);
       eventually("more polls", () -> driver.calls(LIST_VOLUME_HEALTH) > 5);
-      String metrics;
-      try (var in =
-          URI.create("http://127.0.0.1:" + running.port + "/metrics").toURL().openStream()) {
-        metrics = new String(in.readAllBytes(), UTF_8);
-      }
+      String metrics = MetricsPage.read(running.port);
       Program program = running.stop();
       String log = program.err();
 
