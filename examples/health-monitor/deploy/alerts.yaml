@@ -27,7 +27,7 @@ groups:
           severity: critical
         annotations:
           summary: PVC {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} has lost data
-          description: Stop the workload, and restore the volume from a backup. kubectl describe pvc -n {{ $labels.namespace }} {{ $labels.persistentvolumeclaim }} shows the driver's message and the affected pods.
+          description: Set the PV to Retain, stop the workload, and take a snapshot. Then restore a backup, which loses newer data. kubectl describe pvc -n {{ $labels.namespace }} {{ $labels.persistentvolumeclaim }} shows the driver's message and the affected pods.
           runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/README.md#alert-volumehealthdataloss
       - alert: VolumeHealthInaccessible
         expr: >-

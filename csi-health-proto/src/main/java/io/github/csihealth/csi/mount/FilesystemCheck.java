@@ -206,7 +206,7 @@ record FilesystemCheck(Path path, Mount mount, History history, PathCheck.Option
       }
       return hasErrors
           ? MountFault.ERRORS.report(
-              "errors were recorded since the last fsck; unmount and run e2fsck")
+              "errors were recorded since the last fsck; back up, unmount and run e2fsck")
           : HEALTHY;
     } catch (IOException e) {
       return MountFault.CHECK_FAILED.report(

@@ -189,6 +189,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
     deleteClaimAndPod();
     createClaim("{'resources': {'requests': {'storage': '1Gi'}}}");
     expect(DATA, Kind.BLOCKED, Reason.STALLED, "has 1Gi instead of 500Gi");
+    expect(DATA, Kind.BLOCKED, Reason.STALLED, "unless you first set its own PV to Retain");
 
     shop.set(CLAIMS, DATA, "/spec/resources/requests", "{'storage': '500Gi'}");
     expect(Kind.REPLACED);

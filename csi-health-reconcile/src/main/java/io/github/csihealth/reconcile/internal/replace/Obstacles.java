@@ -47,7 +47,7 @@ record Obstacles(
         .findFirst()
         .map(COPIES_BY_FINALIZER::get)
         .map(
-            "An unfinished %s of the PVC would keep it Terminating. Wait until that is ready, or delete it"
+            "An unfinished %1$s of the PVC would keep it Terminating. Wait until the %1$s is ready, or delete the %1$s, not this PVC"
                 ::formatted);
   }
 
@@ -76,7 +76,7 @@ record Obstacles(
         return ClaimFields.difference(claim, template.get())
             .map(
                 difference ->
-                    "StatefulSet %s would create the PVC with %s. Delete the StatefulSet with --cascade=orphan, and create it with a matching volumeClaimTemplate"
+                    "StatefulSet %s would create the PVC with %s. Delete the StatefulSet with --cascade=orphan, which keeps its pods and PVCs, and create it with the same replicas and a matching volumeClaimTemplate"
                         .formatted(owner.name(), difference));
       }
     }

@@ -26,7 +26,7 @@ record OtherClaims(ClusterRequests api, ClaimPods pods) {
         return Optional.of(
             Decisions.of(
                 Reason.NOT_REVERSIBLE,
-                "Evicting the pod would finish the deletion of its PVC %s. Set that PV to Retain if you need it, and delete the pod"
+                "Evicting the pod would finish the deletion of its PVC %s. Set the PV of that PVC to Retain, or its data is destroyed. Then delete the pod"
                     .formatted(name)));
       }
     }

@@ -11,6 +11,7 @@ import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests.Failure;
+import io.github.csihealth.reconcile.internal.safety.DataLossWarnings;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.WorkloadPod;
 import java.time.Duration;
@@ -77,7 +78,8 @@ record Release(StepContext context, JsonNode claim, OldVolume volume) {
     int evictionsLeft = volume.evictionsLeft().orElse(pods.size() + SPARE_EVICTIONS);
     if (evictionsLeft <= 0) {
       return stalled(
-          "Each evicted pod is followed by one that has a node already, as with a nodeName in its template, and that holds the PVC. Stop the workload until the PVC is gone",
+          "Each evicted pod is followed by one that has a node already, as with a nodeName in its template, and that holds the PVC. Stop the workload until the PVC is gone. "
+              + DataLossWarnings.SCALING_DOWN,
           volume);
     }
     WorkloadPod pod = pods.get(0);
@@ -105,7 +107,7 @@ record Release(StepContext context, JsonNode claim, OldVolume volume) {
     for (WorkloadPod pod : pods.holders()) {
       if (pod.isOverdue(context.now())) {
         String message =
-            "Pod %s does not terminate, and is never force-deleted. If node %s is lost, make sure that it is off, and delete its Node or taint it with node.kubernetes.io/out-of-service"
+            "Pod %s does not terminate, and is never force-deleted. If node %s is lost, make sure that it is off, and delete its Node or taint it with node.kubernetes.io/out-of-service. That deletes its pods and their ephemeral volumes"
                 .formatted(pod.name(), pod.pod().nodeName());
         return blocked(Decisions.of(Reason.REPLICA_UNAVAILABLE, message), volume);
       }

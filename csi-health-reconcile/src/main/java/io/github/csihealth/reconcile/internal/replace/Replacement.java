@@ -83,7 +83,8 @@ public record Replacement(StepContext context) {
     if (claim.isMissingNode()) {
       message += ", and create the PVC again";
     } else if (volume.belongsTo(claim) && isTerminating(claim)) {
-      message += ", rescue what the PVC's pod can still read, and then delete that pod";
+      message +=
+          ", rescue what the PVC's pod can still read, and only then delete that pod, which can destroy the volume";
     }
     return new Deadline(context, volume).limit(Steps.about(claim, stalled(message, volume)));
   }

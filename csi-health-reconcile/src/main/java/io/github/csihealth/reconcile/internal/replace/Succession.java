@@ -53,7 +53,10 @@ record Succession(StepContext context, OldVolume volume) {
     }
     Optional<String> difference = ClaimFields.difference(volume.recordedClaim(), claim);
     if (difference.isPresent()) {
-      return rejected(claim, "has " + difference.get() + ". Expand it, or create it again");
+      return rejected(
+          claim,
+          "has %s. If it is too small, expand it. Deleting it destroys the data written to it, unless you first set its own PV to Retain"
+              .formatted(difference.get()));
     }
     String message = "The PVC gets a new volume. The old data is on volume " + volume.name();
     return context.take(
@@ -63,7 +66,7 @@ record Succession(StepContext context, OldVolume volume) {
 
   private ReplacementStep rejected(JsonNode claim, String problem) {
     String message =
-        "The new PVC %s. To accept it as it is, remove the annotation %s from PV %s"
+        "The new PVC %s. To accept the PVC as it is, remove the annotation %s from PV %s"
             .formatted(problem, OldVolume.CLAIM, volume.name());
     return Steps.about(claim, stalled(message, volume));
   }

@@ -53,7 +53,8 @@ public record Workload(
     if (users.stream().anyMatch(other -> !other.owner().equals(owner))) {
       return blocked(
           Reason.UNKNOWN_WORKLOAD,
-          "Pods of different owners use the PVC. Delete those that are not part of its workload");
+          "Pods of different owners use the PVC. Delete the pods that are not part of its workload. "
+              + DataLossWarnings.DELETING_A_POD);
     }
     List<StatefulSet> sets = statefulSets.stream().map(StatefulSet::read).toList();
     for (StatefulSet set : sets) {
@@ -65,14 +66,14 @@ public record Workload(
       if (set.mayHaveCreated(claim.name)) {
         return blocked(
             Reason.UNKNOWN_WORKLOAD,
-            "The PVC belongs to StatefulSet %s, but pod %s, which uses it, does not. Delete that pod when it is done"
-                .formatted(set.name(), user.name()));
+            "The PVC belongs to StatefulSet %s, but pod %s, which uses it, does not. Delete that pod when it is done. %s"
+                .formatted(set.name(), user.name(), DataLossWarnings.DELETING_A_POD));
       }
     }
     if (user.isOrphanOfStatefulSet()) {
       return blocked(
           Reason.UNKNOWN_WORKLOAD,
-          "Pod %s has lost its StatefulSet, so its replicas are not known. Create the StatefulSet again"
+          "Pod %s has lost its StatefulSet, so its replicas are not known. Create the StatefulSet again, with the same replicas"
               .formatted(user.name()));
     }
     if (owner.isStatefulSet()
@@ -84,8 +85,8 @@ public record Workload(
     if (owner.isOneOff() && (replicaOwners.isPresent() || mayBeRescuing(users, claim))) {
       return blocked(
           Reason.UNKNOWN_WORKLOAD,
-          "Pod %s uses the PVC, but may be rescuing its data. Delete it when it is done, and start the workload"
-              .formatted(user.name()));
+          "Pod %s uses the PVC, but may be rescuing its data. Delete the pod when it is done, and start the workload. %s"
+              .formatted(user.name(), DataLossWarnings.DELETING_A_POD));
     }
     if (replicaOwners.filter(kinds -> kinds.test(owner.kind())).isPresent()) {
       return running(
@@ -149,8 +150,8 @@ public record Workload(
     }
     return blocked(
         Reason.REPLICA_UNAVAILABLE,
-        "StatefulSet %s lacks the pod of a replica. With OrderedReady, it creates none after the unready pod %s. If that is the cause, scale it down to proceed"
-            .formatted(set.name(), user.name()));
+        "StatefulSet %s lacks the pod of a replica. With OrderedReady, it creates none after the unready pod %s. If that is the cause, scale it down to proceed. %s"
+            .formatted(set.name(), user.name(), DataLossWarnings.SCALING_DOWN));
   }
 
   private static Workload running(WorkloadPod user, List<WorkloadPod> siblings, String claim) {

@@ -10,11 +10,18 @@ import java.util.stream.Stream;
 /** What to do about the reasons that this project defines. Drivers document their own. */
 public final class NextSteps {
 
+  private static final String POD_DATA =
+      " Deleting a pod destroys its emptyDir and ephemeral volumes.";
+
+  private static final String WORKLOAD_DATA =
+      POD_DATA + " Scaling down a StatefulSet with whenScaled: Delete destroys its PVCs.";
+
   /**
    * The pods of a node share the staging mount, which the kubelet keeps while one of them is left.
    */
   private static final String IF_STILL_DEAD =
-      " If the new pod gets the same dead mount, stop all pods of the volume on that node until it is unstaged, or move them to another node.";
+      " If the new pod gets the same dead mount, stop all pods of the volume on that node until it is unstaged, or move them to another node."
+          + WORKLOAD_DATA;
 
   private static final Map<String, String> BY_REASON =
       ImmutableMap.<String, String>builder()
@@ -23,13 +30,14 @@ public final class NextSteps {
                   .collect(ImmutableMap.toImmutableMap(MountFault::reason, NextSteps::of)))
           .put(
               AgentReason.RESTART_REQUIRED.reason(),
-              "Delete the pod, or restart its containers, so that they get the new mount.")
+              "Copy out anything that the pod wrote to the node's disk instead of the volume. Then delete the pod, or restart its containers, so that they get the new mount."
+                  + POD_DATA)
           .put(
               AgentReason.HOST_MOUNT_MISSING.reason(),
-              "Recreate the pod before a container restarts onto the empty directory.")
+              "Recreate the pod before a container restarts onto the empty directory." + POD_DATA)
           .put(
               AgentReason.UNMOUNT_STUCK.reason(),
-              "Read the logs of the kubelet and the driver's node plugin, and restore the backend or unmount the volume by force.")
+              "Read the logs of the kubelet and the driver's node plugin, and restore the backend or unmount the volume by force, which loses unwritten data.")
           .put(
               AgentReason.MOUNT_FAILED.reason(),
               "Read the pod's Events with kubectl describe, and repair the backend or the driver. The kubelet keeps retrying.")
@@ -60,7 +68,8 @@ public final class NextSteps {
   private static String of(MountFault fault) {
     return switch (fault) {
       case MISSING ->
-          "Save what the pod has written meanwhile, then recreate it so that the driver mounts the volume again.";
+          "Save what the pod has written meanwhile, then recreate the pod so that the driver mounts the volume again."
+              + POD_DATA;
       case STALE, ACCESS_LOST ->
           "Check the export and the node's access on the server, then recreate the pod."
               + IF_STILL_DEAD;
@@ -70,8 +79,9 @@ public final class NextSteps {
       case SOURCE_DELETED ->
           "Restore the deleted directory or share, then recreate the pod." + IF_STILL_DEAD;
       case SHUT_DOWN, UNREADABLE, ERRORS, READ_ONLY ->
-          "Read the node's kernel log. Stop the pod and repair the disk or file system before it is mounted again.";
-      case FULL -> "Delete data, or expand the PVC.";
+          "Read the node's kernel log. Stop the pod, and take a snapshot, because a repair can discard files. Then repair the disk or file system before it is mounted again."
+              + WORKLOAD_DATA;
+      case FULL -> "Expand the PVC, or delete data that you no longer need.";
       case WRITE_FAILED -> "Check the thin pool, inodes, quotas and write protection.";
       case DEVICE_MISSING, DEVICE_UNREADABLE ->
           "Check that the disk is attached and online, then recreate the pod." + IF_STILL_DEAD;

@@ -63,7 +63,7 @@ final class StatusTable {
       String header = "KEPT-VOLUME CAPACITY PHASE NAMESPACE PVC REPLACED";
       printTable(header, report.keptVolumes(), StatusTable::keptVolumeRow, out);
       out.println(
-          "next step for kept volumes: They cost money. Once one is Released and its data is no longer needed, set its persistentVolumeReclaimPolicy to Delete.");
+          "next step for kept volumes: They cost money. Once one is Released and its data is no longer needed, set its persistentVolumeReclaimPolicy to Delete, which destroys it.");
     }
     printNextSteps(conditions, out);
     for (Gap gap : report.gaps()) {
