@@ -1,5 +1,6 @@
 package io.github.csihealth.model;
 
+import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -56,31 +57,43 @@ public record Claim(
   /** The API server drops the status of a new object, but Velero can write it back. */
   private static final String RESTORE_LABEL = "velero.io/restore-name";
 
-  public Claim {
-    requireNonNull(namespace, "namespace");
-    requireNonNull(name, "name");
-    requireNonNull(uid, "uid");
-    requireNonNull(resourceVersion, "resourceVersion");
-    requireNonNull(volumeName, "volumeName");
-    requireNonNull(health, "health");
-    requireNonNull(problems, "problems");
-    requireNonNull(healthByPlace, "healthByPlace");
-    requireNonNull(nodeHealth, "nodeHealth");
-    requireNonNull(annotations, "annotations");
-    requireNonNull(ownerPodUid, "ownerPodUid");
-    problems = ImmutableList.copyOf(problems);
-    healthByPlace = Maps.immutableEnumMap(healthByPlace);
-    nodeHealth = ImmutableMap.copyOf(nodeHealth);
-    annotations = ImmutableMap.copyOf(annotations);
+  /** Creates a PVC. A null string becomes empty. */
+  public Claim(
+      @Nullable String namespace,
+      @Nullable String name,
+      @Nullable String uid,
+      @Nullable String resourceVersion,
+      @Nullable String volumeName,
+      boolean isBound,
+      VolumeHealthStatus health,
+      List<String> problems,
+      Map<HealthPlace, VolumeHealthStatus> healthByPlace,
+      Map<String, VolumeHealthStatus> nodeHealth,
+      Map<String, String> annotations,
+      @Nullable Instant healthNotBefore,
+      @Nullable String ownerPodUid) {
+    this.namespace = nullToEmpty(namespace);
+    this.name = nullToEmpty(name);
+    this.uid = nullToEmpty(uid);
+    this.resourceVersion = nullToEmpty(resourceVersion);
+    this.volumeName = nullToEmpty(volumeName);
+    this.isBound = isBound;
+    this.health = requireNonNull(health, "health");
+    this.problems = ImmutableList.copyOf(requireNonNull(problems, "problems"));
+    this.healthByPlace = Maps.immutableEnumMap(requireNonNull(healthByPlace, "healthByPlace"));
+    this.nodeHealth = ImmutableMap.copyOf(requireNonNull(nodeHealth, "nodeHealth"));
+    this.annotations = ImmutableMap.copyOf(requireNonNull(annotations, "annotations"));
+    this.healthNotBefore = healthNotBefore;
+    this.ownerPodUid = nullToEmpty(ownerPodUid);
   }
 
   /** Creates a PVC whose health was not copied from another object, and that no pod owns. */
   public Claim(
-      String namespace,
-      String name,
-      String uid,
-      String resourceVersion,
-      String volumeName,
+      @Nullable String namespace,
+      @Nullable String name,
+      @Nullable String uid,
+      @Nullable String resourceVersion,
+      @Nullable String volumeName,
       boolean isBound,
       VolumeHealthStatus health,
       List<String> problems,
@@ -105,11 +118,11 @@ public record Claim(
 
   /** Creates a PVC without annotations, whose health, if it has any, is in its status. */
   public Claim(
-      String namespace,
-      String name,
-      String uid,
-      String resourceVersion,
-      String volumeName,
+      @Nullable String namespace,
+      @Nullable String name,
+      @Nullable String uid,
+      @Nullable String resourceVersion,
+      @Nullable String volumeName,
       boolean isBound,
       VolumeHealthStatus health,
       List<String> problems) {
@@ -226,8 +239,7 @@ public record Claim(
    * Returns the health that is stored in one place, or {@link VolumeHealthStatus#ABSENT} if that
    * place has none.
    */
-  public VolumeHealthStatus healthIn(HealthPlace place) {
-    requireNonNull(place, "place");
+  public VolumeHealthStatus healthIn(@Nullable HealthPlace place) {
     return healthByPlace.getOrDefault(place, VolumeHealthStatus.ABSENT);
   }
 

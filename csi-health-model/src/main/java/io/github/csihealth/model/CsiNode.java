@@ -1,5 +1,6 @@
 package io.github.csihealth.model;
 
+import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableList;
@@ -11,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The CSI drivers of a node and the health of their storage backends, as its CSINode object stores
@@ -33,14 +35,16 @@ public record CsiNode(
   /** What the name of a node or a driver is read as if it cannot be parsed. */
   private static final String UNREADABLE_NAME = "";
 
-  public CsiNode {
-    requireNonNull(name, "name");
-    requireNonNull(drivers, "drivers");
-    requireNonNull(storageHealth, "storageHealth");
-    requireNonNull(problems, "problems");
-    drivers = ImmutableSet.copyOf(drivers);
-    storageHealth = ImmutableMap.copyOf(storageHealth);
-    problems = ImmutableList.copyOf(problems);
+  /** Creates a CSINode. A null string becomes empty. */
+  public CsiNode(
+      @Nullable String name,
+      Set<String> drivers,
+      Map<String, StorageHealthStatus> storageHealth,
+      List<String> problems) {
+    this.name = nullToEmpty(name);
+    this.drivers = ImmutableSet.copyOf(requireNonNull(drivers, "drivers"));
+    this.storageHealth = ImmutableMap.copyOf(requireNonNull(storageHealth, "storageHealth"));
+    this.problems = ImmutableList.copyOf(requireNonNull(problems, "problems"));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.github.csihealth.model;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -35,9 +36,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record HealthPatch(String path, String body) {
 
-  public HealthPatch {
-    requireNonNull(path, "path");
-    requireNonNull(body, "body");
+  /** Creates a patch. A null string becomes empty. */
+  public HealthPatch(@Nullable String path, @Nullable String body) {
+    this.path = nullToEmpty(path);
+    this.body = nullToEmpty(body);
   }
 
   /** Returns the value for the Content-Type header, {@code application/merge-patch+json}. */

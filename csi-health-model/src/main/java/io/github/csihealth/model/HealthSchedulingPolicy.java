@@ -1,6 +1,8 @@
 package io.github.csihealth.model;
 
+import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
@@ -41,10 +43,14 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
       Set<AccessMode> accessModes,
       @Nullable VolumeMode volumeMode) {
 
-    public Rule {
-      requireNonNull(status, "status");
-      requireNonNull(accessModes, "accessModes");
-      accessModes = ImmutableSet.copyOf(accessModes);
+    /** Creates a rule. A null status becomes {@code UNKNOWN}, which matches nothing. */
+    public Rule(
+        @Nullable StorageHealthStatusType status,
+        Set<AccessMode> accessModes,
+        @Nullable VolumeMode volumeMode) {
+      this.status = requireNonNullElse(status, StorageHealthStatusType.UNKNOWN);
+      this.accessModes = ImmutableSet.copyOf(requireNonNull(accessModes, "accessModes"));
+      this.volumeMode = volumeMode;
     }
 
     private static Rule read(JsonPart json) {
@@ -79,12 +85,11 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
     }
   }
 
-  public HealthSchedulingPolicy {
-    requireNonNull(driver, "driver");
-    requireNonNull(rules, "rules");
-    requireNonNull(problems, "problems");
-    rules = ImmutableList.copyOf(rules);
-    problems = ImmutableList.copyOf(problems);
+  /** Creates a policy. A null string becomes empty. */
+  public HealthSchedulingPolicy(@Nullable String driver, List<Rule> rules, List<String> problems) {
+    this.driver = nullToEmpty(driver);
+    this.rules = ImmutableList.copyOf(requireNonNull(rules, "rules"));
+    this.problems = ImmutableList.copyOf(requireNonNull(problems, "problems"));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.github.csihealth.model;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** A Kubernetes label selector, such as {@code app=web,tier notin (cache),!canary}. */
 public final class LabelSelector {
@@ -51,9 +53,8 @@ public final class LabelSelector {
   /**
    * Returns whether the labels, such as {@link Pod#labels}, satisfy every term of this selector.
    */
-  public boolean matches(Map<String, String> labels) {
-    requireNonNull(labels, "labels");
-    return terms.stream().allMatch(term -> term.test(labels));
+  public boolean matches(@Nullable Map<String, String> labels) {
+    return terms.stream().allMatch(term -> term.test(requireNonNullElse(labels, Map.of())));
   }
 
   private static Predicate<Map<String, String>> term(String text) {

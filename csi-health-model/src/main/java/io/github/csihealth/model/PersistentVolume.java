@@ -1,12 +1,15 @@
 package io.github.csihealth.model;
 
+import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fields of a PersistentVolume (PV) that link a CSI driver's volume to its
@@ -33,27 +36,35 @@ public record PersistentVolume(
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("PersistentVolume");
 
-  public PersistentVolume {
-    requireNonNull(name, "name");
-    requireNonNull(driver, "driver");
-    requireNonNull(volumeHandle, "volumeHandle");
-    requireNonNull(claimUid, "claimUid");
-    requireNonNull(accessModes, "accessModes");
-    requireNonNull(volumeMode, "volumeMode");
-    requireNonNull(problems, "problems");
-    accessModes = ImmutableSet.copyOf(accessModes);
-    problems = ImmutableList.copyOf(problems);
+  /** Creates a PV. A null string becomes empty, and a null mode {@code FILESYSTEM}. */
+  public PersistentVolume(
+      @Nullable String name,
+      @Nullable String driver,
+      @Nullable String volumeHandle,
+      @Nullable String claimUid,
+      boolean isBound,
+      Set<AccessMode> accessModes,
+      @Nullable VolumeMode volumeMode,
+      List<String> problems) {
+    this.name = nullToEmpty(name);
+    this.driver = nullToEmpty(driver);
+    this.volumeHandle = nullToEmpty(volumeHandle);
+    this.claimUid = nullToEmpty(claimUid);
+    this.isBound = isBound;
+    this.accessModes = ImmutableSet.copyOf(requireNonNull(accessModes, "accessModes"));
+    this.volumeMode = requireNonNullElse(volumeMode, VolumeMode.FILESYSTEM);
+    this.problems = ImmutableList.copyOf(requireNonNull(problems, "problems"));
   }
 
   /** Creates a PV with no {@link #problems}. */
   public PersistentVolume(
-      String name,
-      String driver,
-      String volumeHandle,
-      String claimUid,
+      @Nullable String name,
+      @Nullable String driver,
+      @Nullable String volumeHandle,
+      @Nullable String claimUid,
       boolean isBound,
       Set<AccessMode> accessModes,
-      VolumeMode volumeMode) {
+      @Nullable VolumeMode volumeMode) {
     this(name, driver, volumeHandle, claimUid, isBound, accessModes, volumeMode, List.of());
   }
 
@@ -111,9 +122,9 @@ public record PersistentVolume(
    * PVC's UID, and the PVC names the PV. A recreated PVC therefore does not match its predecessor's
    * PV.
    */
-  public boolean isBoundTo(Claim claim) {
-    requireNonNull(claim, "claim");
+  public boolean isBoundTo(@Nullable Claim claim) {
     return isBound
+        && claim != null
         && claim.isBound()
         && !claim.uid().isEmpty()
         && claimUid.equals(claim.uid())

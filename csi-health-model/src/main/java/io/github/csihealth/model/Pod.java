@@ -1,5 +1,6 @@
 package io.github.csihealth.model;
 
+import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,6 +9,7 @@ import com.google.common.collect.ImmutableMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The volumes of a pod, and their health as the pod's node reports it. Create one with {@link
@@ -46,10 +48,16 @@ public record Pod(
    */
   public record Volume(String name, String claimName, boolean isEphemeral, String inlineDriver) {
 
-    public Volume {
-      requireNonNull(name, "name");
-      requireNonNull(claimName, "claimName");
-      requireNonNull(inlineDriver, "inlineDriver");
+    /** Creates a volume. A null string becomes empty. */
+    public Volume(
+        @Nullable String name,
+        @Nullable String claimName,
+        boolean isEphemeral,
+        @Nullable String inlineDriver) {
+      this.name = nullToEmpty(name);
+      this.claimName = nullToEmpty(claimName);
+      this.isEphemeral = isEphemeral;
+      this.inlineDriver = nullToEmpty(inlineDriver);
     }
 
     private static Volume read(JsonPart json, String pod) {
@@ -65,31 +73,38 @@ public record Pod(
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("Pod");
 
-  public Pod {
-    requireNonNull(namespace, "namespace");
-    requireNonNull(name, "name");
-    requireNonNull(uid, "uid");
-    requireNonNull(volumeHealth, "volumeHealth");
-    requireNonNull(problems, "problems");
-    requireNonNull(nodeName, "nodeName");
-    requireNonNull(volumes, "volumes");
-    requireNonNull(annotatedHealth, "annotatedHealth");
-    requireNonNull(labels, "labels");
-    volumeHealth = ImmutableMap.copyOf(volumeHealth);
-    problems = ImmutableList.copyOf(problems);
-    volumes = ImmutableList.copyOf(volumes);
-    annotatedHealth = ImmutableMap.copyOf(annotatedHealth);
-    labels = ImmutableMap.copyOf(labels);
+  /** Creates a pod. A null string becomes empty. */
+  public Pod(
+      @Nullable String namespace,
+      @Nullable String name,
+      @Nullable String uid,
+      Map<String, VolumeHealthStatus> volumeHealth,
+      List<String> problems,
+      @Nullable String nodeName,
+      List<Volume> volumes,
+      Map<String, VolumeHealthStatus> annotatedHealth,
+      Map<String, String> labels,
+      boolean isRunning) {
+    this.namespace = nullToEmpty(namespace);
+    this.name = nullToEmpty(name);
+    this.uid = nullToEmpty(uid);
+    this.volumeHealth = ImmutableMap.copyOf(requireNonNull(volumeHealth, "volumeHealth"));
+    this.problems = ImmutableList.copyOf(requireNonNull(problems, "problems"));
+    this.nodeName = nullToEmpty(nodeName);
+    this.volumes = ImmutableList.copyOf(requireNonNull(volumes, "volumes"));
+    this.annotatedHealth = ImmutableMap.copyOf(requireNonNull(annotatedHealth, "annotatedHealth"));
+    this.labels = ImmutableMap.copyOf(requireNonNull(labels, "labels"));
+    this.isRunning = isRunning;
   }
 
   /** Creates a pod that is not running, and has no labels or annotated health. */
   public Pod(
-      String namespace,
-      String name,
-      String uid,
+      @Nullable String namespace,
+      @Nullable String name,
+      @Nullable String uid,
       Map<String, VolumeHealthStatus> volumeHealth,
       List<String> problems,
-      String nodeName,
+      @Nullable String nodeName,
       List<Volume> volumes) {
     this(
         namespace, name, uid, volumeHealth, problems, nodeName, volumes, Map.of(), Map.of(), false);
@@ -97,9 +112,9 @@ public record Pod(
 
   /** Creates a pod that is not running, and has no node, volumes, labels or annotated health. */
   public Pod(
-      String namespace,
-      String name,
-      String uid,
+      @Nullable String namespace,
+      @Nullable String name,
+      @Nullable String uid,
       Map<String, VolumeHealthStatus> volumeHealth,
       List<String> problems) {
     this(namespace, name, uid, volumeHealth, problems, "", List.of());

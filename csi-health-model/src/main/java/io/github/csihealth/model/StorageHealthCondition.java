@@ -57,15 +57,14 @@ public record StorageHealthCondition(
       @Nullable AccessMode accessMode,
       @Nullable VolumeMode volumeMode,
       @Nullable Instant lastTransitionTime,
-      String statusText) {
-    requireNonNull(statusText, "statusText");
+      @Nullable String statusText) {
     this.status = requireNonNull(status, "status");
     this.reason = requireNonNull(reason, "reason");
     this.message = Strings.nullToEmpty(message);
     this.accessMode = accessMode;
     this.volumeMode = volumeMode;
     this.statusText =
-        status == StorageHealthStatusType.UNKNOWN && !statusText.isEmpty()
+        status == StorageHealthStatusType.UNKNOWN && !Strings.isNullOrEmpty(statusText)
             ? statusText
             : status.value();
     this.lastTransitionTime =

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The health of a storage backend as a driver reports it now. Use {@link #HEALTHY}, {@link
@@ -77,9 +78,8 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
    * it is {@linkplain #isUnknown unknown}, even in part, the result is unknown too, and keeps the
    * earlier conditions.
    */
-  public StorageHealthReport after(StorageHealthReport earlier) {
-    requireNonNull(earlier, "earlier");
-    return isUnknown()
+  public StorageHealthReport after(@Nullable StorageHealthReport earlier) {
+    return isUnknown() && earlier != null
         ? combine(List.of(of(addedTo(earlier.conditions())), of(unknownConditions())))
         : this;
   }
@@ -87,8 +87,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
   /**
    * Returns whether any of the {@link #conditions} or {@link #unknownConditions} has this status.
    */
-  public boolean has(StorageHealthStatusType status) {
-    requireNonNull(status, "status");
+  public boolean has(@Nullable StorageHealthStatusType status) {
     return all().stream().anyMatch(condition -> condition.status() == status);
   }
 

@@ -81,8 +81,7 @@ public record StorageHealthStatus(
   }
 
   /** Returns whether any condition has this status. */
-  public boolean has(StorageHealthStatusType status) {
-    requireNonNull(status, "status");
+  public boolean has(@Nullable StorageHealthStatusType status) {
     return conditions.stream().anyMatch(condition -> condition.status() == status);
   }
 
@@ -90,9 +89,8 @@ public record StorageHealthStatus(
    * Returns the conditions with this status and reason. There can be one for each combination of
    * access mode and volume mode.
    */
-  public List<StorageHealthCondition> get(StorageHealthStatusType status, String reason) {
-    requireNonNull(status, "status");
-    requireNonNull(reason, "reason");
+  public List<StorageHealthCondition> get(
+      @Nullable StorageHealthStatusType status, @Nullable String reason) {
     return conditions.stream()
         .filter(condition -> condition.status() == status && condition.reason().equals(reason))
         .toList();
@@ -110,9 +108,8 @@ public record StorageHealthStatus(
   /**
    * Returns a copy without the conditions that have this status and reason, whatever their modes.
    */
-  public StorageHealthStatus without(StorageHealthStatusType status, String reason) {
-    requireNonNull(status, "status");
-    requireNonNull(reason, "reason");
+  public StorageHealthStatus without(
+      @Nullable StorageHealthStatusType status, @Nullable String reason) {
     var rest = new ArrayList<>(conditions);
     return rest.removeAll(get(status, reason)) ? new StorageHealthStatus(rest) : this;
   }

@@ -26,13 +26,15 @@ public record VolumeHealthCondition(
     implements HealthCondition<VolumeHealthCondition> {
 
   public VolumeHealthCondition(
-      VolumeHealthStatusType status, String reason, @Nullable String message, String statusText) {
-    requireNonNull(statusText, "statusText");
+      VolumeHealthStatusType status,
+      String reason,
+      @Nullable String message,
+      @Nullable String statusText) {
     this.status = requireNonNull(status, "status");
     this.reason = requireNonNull(reason, "reason");
     this.message = Strings.nullToEmpty(message);
     this.statusText =
-        status == VolumeHealthStatusType.UNKNOWN && !statusText.isEmpty()
+        status == VolumeHealthStatusType.UNKNOWN && !Strings.isNullOrEmpty(statusText)
             ? statusText
             : status.value();
   }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The health of a volume as a driver reports it now. Use {@link #HEALTHY}, {@link
@@ -102,9 +103,8 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
    * it is {@linkplain #isUnknown unknown}, even in part, the result is unknown too, and keeps the
    * earlier conditions.
    */
-  public VolumeHealthReport after(VolumeHealthReport earlier) {
-    requireNonNull(earlier, "earlier");
-    return isUnknown()
+  public VolumeHealthReport after(@Nullable VolumeHealthReport earlier) {
+    return isUnknown() && earlier != null
         ? combine(List.of(of(addedTo(earlier.conditions())), of(unknownConditions())))
         : this;
   }
@@ -112,8 +112,7 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
   /**
    * Returns whether any of the {@link #conditions} or {@link #unknownConditions} has this status.
    */
-  public boolean has(VolumeHealthStatusType status) {
-    requireNonNull(status, "status");
+  public boolean has(@Nullable VolumeHealthStatusType status) {
     return all().stream().anyMatch(condition -> condition.status() == status);
   }
 

@@ -105,8 +105,7 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
    *     lastTransitionTime} is kept unless the status changes
    */
   public StatusCondition toCondition(
-      String type, long generation, @Nullable StatusCondition previous) {
-    requireNonNull(type, "type");
+      @Nullable String type, long generation, @Nullable StatusCondition previous) {
     String status =
         switch (state()) {
           case UNHEALTHY -> "False";

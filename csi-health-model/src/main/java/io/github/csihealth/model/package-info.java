@@ -12,8 +12,9 @@
  * lists of <em>conditions</em>, each of which describes one problem.
  *
  * <p>A null argument that is not marked {@code @Nullable} causes a {@link NullPointerException}
- * with the parameter's name. Results that must be used have Error Prone's
- * {@code @CheckReturnValue}.
+ * with the parameter's name. Where a Kubernetes client has null for a field that is not set, you
+ * can pass it on: it counts as empty, and a lookup by null finds nothing. Results that must be used
+ * have Error Prone's {@code @CheckReturnValue}.
  *
  * <h2>Where to start</h2>
  *
@@ -61,8 +62,8 @@
  * either. Conditions, statuses and reports round-trip through a default {@code ObjectMapper} of
  * Jackson 2 or 3.
  *
- * <p>Later versions may add components to records, so do not use record patterns. An enum gains
- * constants only if its Javadoc says so; write a {@code default} in a {@code switch} over those.
+ * <p>A released record never gains a component. An enum gains constants only if its Javadoc says
+ * so; write a {@code default} in a {@code switch} over those.
  */
 @CheckReturnValue
 @NullMarked

@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
 import io.github.csihealth.model.Claim;
@@ -174,15 +175,13 @@ public final class ClaimHealthController extends HealthController {
    *
    * @param uid the PVC's {@code metadata.uid}
    */
-  public synchronized void forgetClaim(String uid) {
-    requireNonNull(uid, "uid");
-    claims.forgetClaim(uid);
+  public synchronized void forgetClaim(@Nullable String uid) {
+    claims.forgetClaim(nullToEmpty(uid));
   }
 
   /** Records that a PV was deleted. */
-  public synchronized void forgetVolume(String name) {
-    requireNonNull(name, "name");
-    claims.forgetVolume(name);
+  public synchronized void forgetVolume(@Nullable String name) {
+    claims.forgetVolume(nullToEmpty(name));
   }
 
   /**
@@ -223,12 +222,12 @@ public final class ClaimHealthController extends HealthController {
    *
    * @param now the time of the report, which becomes the {@code lastTransitionTime} of a transition
    */
-  public synchronized void report(String volumeHandle, VolumeHealthReport report, Instant now) {
-    requireNonNull(volumeHandle, "volumeHandle");
+  public synchronized void report(
+      @Nullable String volumeHandle, VolumeHealthReport report, Instant now) {
     requireNonNull(report, "report");
     requireNonNull(now, "now");
     time.advance(now);
-    claims.report(volumeHandle, report, now);
+    claims.report(nullToEmpty(volumeHandle), report, now);
   }
 
   /**
@@ -236,11 +235,10 @@ public final class ClaimHealthController extends HealthController {
    * health, but is {@linkplain Freshness#STALE stale} until a poll {@linkplain #confirm(Predicate,
    * Instant, Instant) confirms} it.
    */
-  public synchronized void reportFailure(String volumeHandle, Instant now) {
-    requireNonNull(volumeHandle, "volumeHandle");
+  public synchronized void reportFailure(@Nullable String volumeHandle, Instant now) {
     requireNonNull(now, "now");
     time.advance(now);
-    claims.reportFailure(volumeHandle);
+    claims.reportFailure(nullToEmpty(volumeHandle));
   }
 
   /**
@@ -474,9 +472,8 @@ public final class ClaimHealthController extends HealthController {
      * @param name any stable text that differs between those controllers, such as your label
      *     selector
      */
-    public Builder shard(String name) {
-      requireNonNull(name, "name");
-      shard = name;
+    public Builder shard(@Nullable String name) {
+      shard = String.valueOf(name); // Clusters hold the Lease of the shard "null".
       return this;
     }
 

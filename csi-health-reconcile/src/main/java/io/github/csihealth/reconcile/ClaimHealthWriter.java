@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Plans the patches that store reported health on PersistentVolumeClaims (PVCs), one PVC at a time.
@@ -164,10 +165,16 @@ public final class ClaimHealthWriter {
    * @param now the current time, which becomes the {@code lastTransitionTime} of a transition
    */
   public Plan plan(
-      Claim claim, PersistentVolume volume, Map<String, VolumeHealthReport> reports, Instant now) {
+      @Nullable Claim claim,
+      PersistentVolume volume,
+      Map<String, VolumeHealthReport> reports,
+      Instant now) {
     requireNonNull(volume, "volume");
     requireNonNull(reports, "reports");
     requireNonNull(now, "now");
+    if (claim == null) {
+      return Plan.done(Reason.NOT_BOUND);
+    }
     return plan(claim, false, volume, reports, now);
   }
 

@@ -1,7 +1,5 @@
 package io.github.csihealth.reconcile;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.common.base.Preconditions;
 import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -10,6 +8,7 @@ import io.github.csihealth.reconcile.internal.claims.ClaimWriter;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A patch for one PersistentVolumeClaim (PVC), which a {@link ClaimHealthWriter} wants sent to the
@@ -109,8 +108,7 @@ public final class ClaimWrite {
    * @param cause the error, which appears in the next plan's {@link Plan#problem}
    * @return the next plan for the PVC, which says when to retry
    */
-  public Plan failed(Throwable cause) {
-    requireNonNull(cause, "cause");
+  public Plan failed(@Nullable Throwable cause) {
     return completed(Response.none(cause));
   }
 

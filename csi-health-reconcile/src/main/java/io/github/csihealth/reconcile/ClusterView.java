@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -39,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory view of a cluster, fed by your watches, that computes the storage health of pods and
@@ -148,10 +150,9 @@ public final class ClusterView {
    * Records that a list or relist of one namespace begins. Call this before you pass its objects,
    * because changes before a list may have been missed.
    */
-  public synchronized void listStarted(Resource resource, String namespace) {
+  public synchronized void listStarted(Resource resource, @Nullable String namespace) {
     requireNonNull(resource, "resource");
-    requireNonNull(namespace, "namespace");
-    listing.add(new Listing(resource, namespace));
+    listing.add(new Listing(resource, nullToEmpty(namespace)));
   }
 
   /**
@@ -166,11 +167,10 @@ public final class ClusterView {
    * Records that a list of one namespace has ended. Call this after you have passed its last
    * object, and have called {@link #forget forget} for the objects that it no longer has.
    */
-  public synchronized void listEnded(Resource resource, String namespace, Instant now) {
+  public synchronized void listEnded(Resource resource, @Nullable String namespace, Instant now) {
     requireNonNull(resource, "resource");
-    requireNonNull(namespace, "namespace");
     requireNonNull(now, "now");
-    var list = new Listing(resource, namespace);
+    var list = new Listing(resource, nullToEmpty(namespace));
     listing.remove(list);
     if (!listed.add(list) && resource == Resource.CLAIMS) {
       failures.relisted(now);
@@ -276,11 +276,14 @@ public final class ClusterView {
    *
    * @param namespace the object's namespace; empty if it is cluster-scoped
    */
-  public synchronized void forget(Resource resource, String namespace, String name, Instant now) {
+  public synchronized void forget(
+      Resource resource, @Nullable String namespace, @Nullable String name, Instant now) {
     requireNonNull(resource, "resource");
-    requireNonNull(namespace, "namespace");
-    requireNonNull(name, "name");
     requireNonNull(now, "now");
+    remove(resource, nullToEmpty(namespace), nullToEmpty(name), now);
+  }
+
+  private void remove(Resource resource, String namespace, String name, Instant now) {
     String key = ObservedClaims.key(namespace, name);
     switch (resource) {
       case CLAIMS -> {
@@ -310,10 +313,8 @@ public final class ClusterView {
   }
 
   /** Returns the last observed version of a PVC, or empty if the view does not have it. */
-  public synchronized Optional<Claim> claim(String namespace, String name) {
-    requireNonNull(namespace, "namespace");
-    requireNonNull(name, "name");
-    return claims.get(ObservedClaims.key(namespace, name));
+  public synchronized Optional<Claim> claim(@Nullable String namespace, @Nullable String name) {
+    return claims.get(ObservedClaims.key(nullToEmpty(namespace), nullToEmpty(name)));
   }
 
   /**
@@ -344,11 +345,10 @@ public final class ClusterView {
    *     watched}
    */
   public synchronized WorkloadHealth ofClaims(
-      String namespace, LabelSelector selector, Instant now) {
-    requireNonNull(namespace, "namespace");
+      @Nullable String namespace, LabelSelector selector, Instant now) {
     requireNonNull(selector, "selector");
     requireNonNull(now, "now");
-    return select(namespace, selector, now).byClaimLabels();
+    return select(nullToEmpty(namespace), selector, now).byClaimLabels();
   }
 
   private WorkloadSelection select(String namespace, LabelSelector selector, Instant now) {
@@ -423,18 +423,16 @@ public final class ClusterView {
    *     watched}
    */
   public Decision checkReplacement(
-      String namespace,
-      String name,
+      @Nullable String namespace,
+      @Nullable String name,
       ReplacementPolicy policy,
       ClusterSnapshot snapshot,
       Instant now) {
-    requireNonNull(namespace, "namespace");
-    requireNonNull(name, "name");
     requireNonNull(policy, "policy");
     requireNonNull(snapshot, "snapshot");
     requireNonNull(now, "now");
     // The last check may call the user's code, which must not block the watches.
-    return prepareDecision(namespace, name, policy, snapshot, now).get();
+    return prepareDecision(nullToEmpty(namespace), nullToEmpty(name), policy, snapshot, now).get();
   }
 
   /**

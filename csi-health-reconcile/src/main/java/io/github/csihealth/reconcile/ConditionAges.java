@@ -8,6 +8,7 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.internal.safety.AgeStore;
 import java.time.Instant;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks since when each PersistentVolumeClaim (PVC) has had each health status, such as {@code
@@ -88,10 +89,9 @@ public final class ConditionAges {
    * transition that was not observed yet, the volume may have recovered in between, so the age
    * counts from that transition.
    */
-  public Optional<Instant> since(Claim claim, VolumeHealthStatusType status) {
+  public Optional<Instant> since(Claim claim, @Nullable VolumeHealthStatusType status) {
     requireNonNull(claim, "claim");
-    requireNonNull(status, "status");
-    return ages.since(claim, status);
+    return status == null ? Optional.empty() : ages.since(claim, status);
   }
 
   /** Forgets a PVC. Call this when it is deleted, to free its memory. */

@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile;
 
+import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableList;
@@ -9,6 +10,7 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicas and PodDisruptionBudgets of a workload, for a simple check of whether it tolerates
@@ -34,10 +36,11 @@ public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
    * @param claims the PVCs that it uses. Without any, it has no copy of the data
    */
   public record Replica(String name, boolean isReady, List<Claim> claims) {
-    public Replica {
-      requireNonNull(name, "name");
-      requireNonNull(claims, "claims");
-      claims = ImmutableList.copyOf(claims);
+    /** Creates a replica. A null string becomes empty. */
+    public Replica(@Nullable String name, boolean isReady, List<Claim> claims) {
+      this.name = nullToEmpty(name);
+      this.isReady = isReady;
+      this.claims = ImmutableList.copyOf(requireNonNull(claims, "claims"));
     }
 
     private boolean hasWorkingVolumes() {
@@ -70,8 +73,18 @@ public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
       int disruptionsAllowed,
       int readyPodsToEvict) {
 
-    public Budget {
-      requireNonNull(name, "name");
+    /** Creates a budget. A null string becomes empty. */
+    public Budget(
+        @Nullable String name,
+        int currentHealthy,
+        int desiredHealthy,
+        int disruptionsAllowed,
+        int readyPodsToEvict) {
+      this.name = nullToEmpty(name);
+      this.currentHealthy = currentHealthy;
+      this.desiredHealthy = desiredHealthy;
+      this.disruptionsAllowed = disruptionsAllowed;
+      this.readyPodsToEvict = readyPodsToEvict;
     }
 
     private boolean allowsEviction() {

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The base class of {@link ClaimHealthController} and {@link NodeHealthController}, through which
@@ -94,9 +95,8 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
    * Records that a request got no response, as after a timeout or a connection error. The API
    * server may or may not have applied it. The controller schedules the retry.
    */
-  public void failed(ControllerRequest request, Throwable cause, Instant now) {
+  public void failed(ControllerRequest request, @Nullable Throwable cause, Instant now) {
     requireNonNull(request, "request");
-    requireNonNull(cause, "cause");
     requireNonNull(now, "now");
     end(request, Response.none(cause), now);
   }

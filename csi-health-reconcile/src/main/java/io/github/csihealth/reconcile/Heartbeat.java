@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Lease that a {@link ClaimHealthController} renews to show for which PersistentVolumeClaims
@@ -70,10 +71,9 @@ public final class Heartbeat {
    * @param shard the controller's {@linkplain ClaimHealthController.Builder#shard(String) shard};
    *     usually empty
    */
-  public static String leaseName(String driver, String shard) {
+  public static String leaseName(String driver, @Nullable String shard) {
     requireNonNull(driver, "driver");
-    requireNonNull(shard, "shard");
-    return HeartbeatLease.name(driver, shard);
+    return HeartbeatLease.name(driver, String.valueOf(shard));
   }
 
   /** Returns the namespace of the Lease. */

@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -34,6 +35,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node agent without I/O. You pass it the pods of one node and reports about their volumes, and
@@ -123,9 +125,8 @@ public final class NodeHealthController extends HealthController {
   }
 
   /** Records that a pod was deleted. */
-  public synchronized void forgetPod(String uid) {
-    requireNonNull(uid, "uid");
-    TrackedPod gone = pods.remove(uid);
+  public synchronized void forgetPod(@Nullable String uid) {
+    TrackedPod gone = pods.remove(nullToEmpty(uid));
     if (gone != null) {
       uidByName.remove(gone.pod().namespace() + "/" + gone.pod().name());
       gone.forget();
@@ -181,9 +182,10 @@ public final class NodeHealthController extends HealthController {
    * @throws IllegalArgumentException if the pod has no such volume, or {@code checks} is empty
    */
   public synchronized void report(
-      String podUid, String volume, Map<String, VolumeHealthReport> checks, Instant now) {
-    requireNonNull(podUid, "podUid");
-    requireNonNull(volume, "volume");
+      @Nullable String podUid,
+      @Nullable String volume,
+      Map<String, VolumeHealthReport> checks,
+      Instant now) {
     requireNonNull(checks, "checks");
     requireNonNull(now, "now");
     checkArgument(
@@ -198,7 +200,7 @@ public final class NodeHealthController extends HealthController {
               + node
               + "\" was observed. Pass its pods to observePod, and check the node name");
     }
-    pod(podUid).ifPresent(pod -> pod.report(volume, checks, now));
+    pod(nullToEmpty(podUid)).ifPresent(pod -> pod.report(nullToEmpty(volume), checks, now));
   }
 
   /**
@@ -233,10 +235,11 @@ public final class NodeHealthController extends HealthController {
    * @param volume the volume's name in the pod
    * @return the health, which has no conditions if there is no such Warning
    */
-  public synchronized VolumeHealthStatus earlierWarning(String podUid, String volume) {
-    requireNonNull(podUid, "podUid");
-    requireNonNull(volume, "volume");
-    return pod(podUid).map(pod -> pod.earlierWarning(volume)).orElse(VolumeHealthStatus.ABSENT);
+  public synchronized VolumeHealthStatus earlierWarning(
+      @Nullable String podUid, @Nullable String volume) {
+    return pod(nullToEmpty(podUid))
+        .map(pod -> pod.earlierWarning(nullToEmpty(volume)))
+        .orElse(VolumeHealthStatus.ABSENT);
   }
 
   @Override
@@ -250,10 +253,8 @@ public final class NodeHealthController extends HealthController {
    *
    * @param volume the volume's name in the pod
    */
-  public synchronized void ignore(String podUid, String volume) {
-    requireNonNull(podUid, "podUid");
-    requireNonNull(volume, "volume");
-    pod(podUid).ifPresent(pod -> pod.ignore(volume));
+  public synchronized void ignore(@Nullable String podUid, @Nullable String volume) {
+    pod(nullToEmpty(podUid)).ifPresent(pod -> pod.ignore(nullToEmpty(volume)));
   }
 
   /**
@@ -294,10 +295,10 @@ public final class NodeHealthController extends HealthController {
    * @param volume the volume's name in the pod
    * @return the health; {@link VolumeHealthStatus#ABSENT} if there is none
    */
-  public synchronized VolumeHealthStatus health(String podUid, String volume) {
-    requireNonNull(podUid, "podUid");
-    requireNonNull(volume, "volume");
-    return pod(podUid).map(pod -> pod.health(volume)).orElse(VolumeHealthStatus.ABSENT);
+  public synchronized VolumeHealthStatus health(@Nullable String podUid, @Nullable String volume) {
+    return pod(nullToEmpty(podUid))
+        .map(pod -> pod.health(nullToEmpty(volume)))
+        .orElse(VolumeHealthStatus.ABSENT);
   }
 
   /**

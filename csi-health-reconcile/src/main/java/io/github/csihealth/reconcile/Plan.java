@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.annotations.VisibleForTesting;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
@@ -12,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The next step for one PersistentVolumeClaim (PVC), and the reason for it. {@link
@@ -37,17 +39,23 @@ import java.util.concurrent.TimeoutException;
  *     problem has it; those that wait for the retry repeat just the reason
  * @param reason why there is a patch to send, or why there is none
  */
+@SuppressWarnings("NullableOptional") // Released programs pass null.
 public record Plan(
     Optional<ClaimWrite> write,
     Optional<Duration> lookAgain,
     Optional<String> problem,
     Reason reason) {
 
-  public Plan {
-    requireNonNull(write, "write");
-    requireNonNull(lookAgain, "lookAgain");
-    requireNonNull(problem, "problem");
-    requireNonNull(reason, "reason");
+  /** Creates a plan. Null becomes empty. */
+  public Plan(
+      @Nullable Optional<ClaimWrite> write,
+      @Nullable Optional<Duration> lookAgain,
+      @Nullable Optional<String> problem,
+      Reason reason) {
+    this.write = requireNonNullElse(write, Optional.empty());
+    this.lookAgain = requireNonNullElse(lookAgain, Optional.empty());
+    this.problem = requireNonNullElse(problem, Optional.empty());
+    this.reason = requireNonNull(reason, "reason");
   }
 
   /**
@@ -164,7 +172,10 @@ public record Plan(
    */
   @Deprecated
   @SuppressWarnings("InlineMeSuggester") // The caller should choose the reason.
-  public Plan(Optional<ClaimWrite> write, Optional<Duration> lookAgain, Optional<String> problem) {
+  public Plan(
+      Optional<ClaimWrite> write,
+      @Nullable Optional<Duration> lookAgain,
+      @Nullable Optional<String> problem) {
     this(
         write,
         lookAgain,

@@ -1,10 +1,13 @@
 package io.github.csihealth.reconcile;
 
+import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one reconciliation did to replace the volume of a PersistentVolumeClaim (PVC), or why it did
@@ -20,6 +23,7 @@ import java.util.Optional;
  * @param since when a replacement that is waiting or blocked last made progress. It is empty if
  *     none has begun, and for a step that is progress
  */
+@SuppressWarnings("NullableOptional") // Released programs pass null.
 public record ReplacementStep(
     Kind kind,
     Decision.Reason reason,
@@ -29,24 +33,32 @@ public record ReplacementStep(
     String volumeName,
     Optional<Instant> since) {
 
-  public ReplacementStep {
-    requireNonNull(kind, "kind");
-    requireNonNull(reason, "reason");
-    requireNonNull(message, "message");
-    requireNonNull(checkAgain, "checkAgain");
-    requireNonNull(claimUid, "claimUid");
-    requireNonNull(volumeName, "volumeName");
-    requireNonNull(since, "since");
+  /** Creates a step. Null becomes empty. */
+  public ReplacementStep(
+      Kind kind,
+      Decision.Reason reason,
+      @Nullable String message,
+      @Nullable Optional<Duration> checkAgain,
+      @Nullable String claimUid,
+      @Nullable String volumeName,
+      Optional<Instant> since) {
+    this.kind = requireNonNull(kind, "kind");
+    this.reason = requireNonNull(reason, "reason");
+    this.message = nullToEmpty(message);
+    this.checkAgain = requireNonNullElse(checkAgain, Optional.empty());
+    this.claimUid = nullToEmpty(claimUid);
+    this.volumeName = nullToEmpty(volumeName);
+    this.since = requireNonNull(since, "since");
   }
 
   /** Creates a step with an empty {@link #since}. */
   public ReplacementStep(
       Kind kind,
       Decision.Reason reason,
-      String message,
-      Optional<Duration> checkAgain,
-      String claimUid,
-      String volumeName) {
+      @Nullable String message,
+      @Nullable Optional<Duration> checkAgain,
+      @Nullable String claimUid,
+      @Nullable String volumeName) {
     this(kind, reason, message, checkAgain, claimUid, volumeName, Optional.empty());
   }
 

@@ -2,6 +2,7 @@ package io.github.csihealth.runtime;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
+import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
@@ -39,6 +40,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Watches volume health for an operator. It reports the storage health of pods and
@@ -350,7 +352,7 @@ public final class HealthWatcher implements AutoCloseable {
    * @throws IllegalArgumentException if the selector is invalid, or the namespace is not watched
    * @throws IllegalStateException if the watcher was built {@link Builder#withoutPods}
    */
-  public WorkloadHealth ofClaims(String namespace, String labelSelector) {
+  public WorkloadHealth ofClaims(@Nullable String namespace, String labelSelector) {
     requirePods();
     checkWatches();
     return view.ofClaims(namespace, LabelSelector.parse(labelSelector), clock.instant());
@@ -364,7 +366,7 @@ public final class HealthWatcher implements AutoCloseable {
    * Returns the last observed version of a PVC from the watcher's cache, or empty if it is not
    * there.
    */
-  public Optional<Claim> claim(String namespace, String name) {
+  public Optional<Claim> claim(@Nullable String namespace, @Nullable String name) {
     return view.claim(namespace, name);
   }
 
@@ -381,7 +383,10 @@ public final class HealthWatcher implements AutoCloseable {
   @Deprecated
   @SuppressWarnings("InlineMeSuggester") // It would add a dependency on Error Prone's annotations.
   public Decision mayReplace(
-      String namespace, String claimName, Set<VolumeHealthStatusType> statuses, Duration minAge) {
+      @Nullable String namespace,
+      @Nullable String claimName,
+      Set<VolumeHealthStatusType> statuses,
+      Duration minAge) {
     return mayReplace(namespace, claimName, ReplacementPolicy.after(minAge, statuses));
   }
 
@@ -403,7 +408,12 @@ public final class HealthWatcher implements AutoCloseable {
    *
    * @throws IllegalArgumentException if the namespace is not watched
    */
-  public Decision mayReplace(String namespace, String claimName, ReplacementPolicy policy) {
+  public Decision mayReplace(
+      @Nullable String namespace, @Nullable String claimName, ReplacementPolicy policy) {
+    return decide(nullToEmpty(namespace), nullToEmpty(claimName), policy);
+  }
+
+  private Decision decide(String namespace, String claimName, ReplacementPolicy policy) {
     ClusterSnapshot snapshot = ClusterSnapshot.EMPTY;
     while (true) {
       Instant now = clock.instant();

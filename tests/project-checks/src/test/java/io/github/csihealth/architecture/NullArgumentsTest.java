@@ -77,6 +77,22 @@ class NullArgumentsTest {
     assertThat(String.join("\n", accepted)).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"io.github.csihealth.model", "io.github.csihealth.reconcile"})
+  void eachAllowedNullIsAccepted(String packageName) throws Exception {
+    for (Class<?> type : publicTypes(packageName)) {
+      for (Executable member : entryPoints(type)) {
+        for (Parameter parameter : member.getParameters()) {
+          if (parameter.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
+            assertThat(callWithNull(type, member, parameter) instanceof NullPointerException)
+                .as("%s rejects a null %s", member, parameter.getName())
+                .isFalse();
+          }
+        }
+      }
+    }
+  }
+
   private static List<Class<?>> publicTypes(String packageName) throws IOException {
     return ClassPath.from(NullArgumentsTest.class.getClassLoader()).getAllClasses().stream()
         .filter(type -> type.getPackageName().equals(packageName))

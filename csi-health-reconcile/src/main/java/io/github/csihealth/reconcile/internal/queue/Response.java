@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** What a response of the API server means, and what users can do about a failure. */
 public record Response(int status, Map<String, List<String>> headers, String body) {
@@ -43,7 +44,7 @@ public record Response(int status, Map<String, List<String>> headers, String bod
   }
 
   /** Returns a placeholder for a request that got no response. */
-  public static Response none(Object cause) {
+  public static Response none(@Nullable Object cause) {
     return new Response(NO_RESPONSE, Map.of(), String.valueOf(cause));
   }
 

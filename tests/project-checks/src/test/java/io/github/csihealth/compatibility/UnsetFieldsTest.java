@@ -1,0 +1,77 @@
+package io.github.csihealth.compatibility;
+
+import static io.github.csihealth.compatibility.ControllerFixture.CLAIM;
+import static io.github.csihealth.compatibility.ControllerFixture.STORED_AT;
+import static io.github.csihealth.compatibility.ControllerFixture.VOLUME;
+import static io.github.csihealth.compatibility.ControllerFixture.json;
+import static io.github.csihealth.model.VolumeHealthStatus.ABSENT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.LabelSelector;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.Pod;
+import io.github.csihealth.model.StorageHealthReport;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.reconcile.ClaimHealthWriter;
+import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
+import io.github.csihealth.reconcile.ClusterView;
+import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.reconcile.Plan;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Released programs pass on the null that a client has for an unset field, or a map for a key. */
+class UnsetFieldsTest {
+
+  @Test
+  void anUnsetFieldIsAsWhenItIsParsed() {
+    String object = "{\"kind\": \"%s\", \"metadata\": {\"name\": \"a\"}}";
+    assertThat(new Claim(null, "a", null, null, null, false, ABSENT, List.of()))
+        .isEqualTo(Claim.parse(object.formatted("PersistentVolumeClaim")));
+    assertThat(new PersistentVolume("a", null, null, null, false, Set.of(), null))
+        .isEqualTo(PersistentVolume.parse(object.formatted("PersistentVolume")));
+    assertThat(new Pod(null, "a", null, Map.of(), List.of(), null, List.of()))
+        .isEqualTo(new Pod("", "a", "", Map.of(), List.of(), "", List.of()));
+    assertThat(new Pod.Volume("a", null, false, null))
+        .isEqualTo(new Pod.Volume("a", "", false, ""));
+  }
+
+  @Test
+  void aVolumeIsNotBoundToAMissingPvc() {
+    PersistentVolume volume = PersistentVolume.parse(VOLUME.formatted("uid-1"));
+    assertThat(volume.isBoundTo(null)).isFalse();
+    assertThat(ClaimHealthWriter.forDriver("a").plan(null, volume, Map.of(), STORED_AT).reason())
+        .isEqualTo(Plan.Reason.NOT_BOUND);
+  }
+
+  @Test
+  void aFirstReportHasNoEarlierOne() {
+    assertThat(VolumeHealthReport.UNKNOWN.after(null)).isEqualTo(VolumeHealthReport.UNKNOWN);
+    assertThat(StorageHealthReport.UNKNOWN.after(null)).isEqualTo(StorageHealthReport.UNKNOWN);
+  }
+
+  @Test
+  void unsetLabelsAreNoLabels() {
+    assertThat(LabelSelector.parse("!app").matches(null)).isTrue();
+    assertThat(LabelSelector.parse("app").matches(null)).isFalse();
+  }
+
+  @Test
+  void aLookupByNullDoesNotFindAnObjectNamedNull() {
+    var view = new ClusterView(Set.of(), Duration.ZERO);
+    view.observe(
+        Resource.CLAIMS, json(CLAIM.formatted("uid-1", "1").replace("orders", "null")), STORED_AT);
+    view.forget(Resource.CLAIMS, "shop", null, STORED_AT);
+    assertThat(view.claim("shop", null)).isEmpty();
+    assertThat(view.claim("shop", "null")).isPresent();
+  }
+
+  @Test
+  void aNullShardKeepsItsLease() {
+    assertThat(Heartbeat.leaseName("a", null)).isEqualTo(Heartbeat.leaseName("a", "null"));
+  }
+}
