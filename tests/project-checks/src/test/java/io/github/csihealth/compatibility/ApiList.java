@@ -59,13 +59,17 @@ final class ApiList {
           .forEach(member -> changes.add(type + " has lost " + member));
       Sets.difference(after.abstractMethods.get(type), before.abstractMethods.get(type))
           .forEach(method -> changes.add(type + " has a new abstract method " + method));
-      if (isClosedEnum(type)) {
-        Sets.difference(after.members.get(type), before.members.get(type)).stream()
-            .filter(member -> member.matches("[A-Z][A-Z0-9_]*"))
-            .forEach(constant -> changes.add(type + " is closed, but has gained " + constant));
-      }
+      Sets.difference(after.members.get(type), before.members.get(type)).stream()
+          .filter(member -> isClosedTo(type, member))
+          .forEach(member -> changes.add(type + " is closed, but has gained " + member));
     }
     return changes;
+  }
+
+  /** A new component breaks record patterns, and a new constant breaks switch expressions. */
+  private static boolean isClosedTo(String type, String member) {
+    return member.startsWith("component ")
+        || (isClosedEnum(type) && member.matches("[A-Z][A-Z0-9_]*"));
   }
 
   private static boolean isClosedEnum(String type) {

@@ -50,7 +50,7 @@ class ApiListTest {
           LEFT             | LEFT;  static Side parse(String text)
           void close()     | void close();  void open()
           a.Empty          | a.Empty;interface a.New;  abstract void run()
-          uid) : Map<K, V> | uid, int size) : Map<K, V>;  new Disk(String name, String uid)
+          Map<K, V>        | Map<K, V>;  new Disk(String name)
           """)
   void compatibleChangesPass(String before, String after) {
     assertThat(changes(before, after)).isEmpty();
@@ -70,6 +70,7 @@ class ApiListTest {
           void close       | abstract void close | new abstract method void close()
           Map<K, V>        | Map<K, K>           | lost supertype Map<K, V>
           uid)             | uid, int size)      | lost constructor(String, String)
+          uid)             | uid, int size)      | is closed, but has gained component 3, int size
           name, String uid | uid, String name    | lost component 1, String name
           """)
   void breakingChangesAreNamed(String before, String after, String message) {
