@@ -6,8 +6,6 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
-import io.github.csihealth.runtime.internal.client.ApiCaller;
-import io.github.csihealth.runtime.internal.client.Timeouts;
 import io.kubernetes.client.util.ClientBuilder;
 import io.kubernetes.client.util.KubeConfig;
 import java.io.IOException;
@@ -15,7 +13,10 @@ import java.io.StringReader;
 import java.time.Duration;
 import java.util.ServiceLoader;
 
-/** The Kubernetes clients that users bring, with their default settings. */
+/**
+ * The Kubernetes clients that users bring, with their default settings. The consumer tests copy
+ * this class, so it uses only public API.
+ */
 public final class Clients {
 
   enum Kind {
@@ -74,14 +75,10 @@ public final class Clients {
 
   /** Without credentials, and with a short timeout for the start of a list or a watch. */
   public static KubernetesApi plain(String url, Duration streamTimeout) {
-    return OkHttp.api(new okhttp3.OkHttpClient(), url, Timeouts.REQUEST, streamTimeout);
+    return OkHttp.api(new okhttp3.OkHttpClient(), url, Duration.ofSeconds(10), streamTimeout);
   }
 
   public static KubernetesApi plain(String url) {
-    return plain(url, Timeouts.STREAM);
-  }
-
-  public static ApiCaller caller(String url) {
-    return ApiCallers.of(plain(url));
+    return plain(url, Duration.ofSeconds(30));
   }
 }

@@ -3,6 +3,7 @@ package io.github.csihealth.runtime;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -15,15 +16,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -33,7 +34,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What each client's adapter must do. */
+/**
+ * What each client's adapter must do. The consumer tests copy this class, so it uses only public
+ * API.
+ */
 @Timeout(120)
 class KubernetesApiTest {
 
@@ -139,34 +143,39 @@ class KubernetesApiTest {
   @ParameterizedTest
   @EnumSource
   void aRejectedStreamHasItsMessageAndRetryAfter(Clients.Kind kind) throws Exception {
-    var api =
-        ApiCallers.of(
-            serve(
-                kind,
-                exchange -> {
-                  exchange.getResponseHeaders().set("Retry-After", "7");
-                  exchange.sendResponseHeaders(429, 0);
-                  exchange.getResponseBody().write("{\"message\": \"too\\nmany\"}".getBytes(UTF_8));
-                  exchange.close();
-                }));
-    assertThatThrownBy(() -> api.stream("/", Duration.ofMinutes(1), Duration.ofMinutes(1)))
-        .hasMessage("429 too many")
-        .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.retryAfter()).hasSeconds(7));
+    KubernetesApi api =
+        serve(
+            kind,
+            exchange -> {
+              exchange.getResponseHeaders().set("Retry-After", "7");
+              exchange.sendResponseHeaders(429, 0);
+              exchange.getResponseBody().write("{\"message\": \"too\\nmany\"}".getBytes(UTF_8));
+              exchange.close();
+            });
+    var response = api.stream("/");
+    try (InputStream body = response.body()) {
+      var rejection =
+          new ApiAnswer(
+              response.status(), response.headers(), new String(body.readAllBytes(), UTF_8));
+      assertThat(ApiException.of(rejection)).hasMessage("429 too many");
+      assertThat(rejection.retryDelay()).hasSeconds(7);
+    }
   }
 
   @ParameterizedTest
   @EnumSource
   void aSilentStreamIsAborted(Clients.Kind kind) throws Exception {
-    var api =
-        ApiCallers.of(
-            serve(
-                kind,
-                exchange -> {
-                  exchange.sendResponseHeaders(200, 0);
-                  exchange.getResponseBody().flush();
-                }));
-    try (var body = api.stream("/", Duration.ofMillis(100), Duration.ofHours(1))) {
-      assertThatThrownBy(body::read).isInstanceOf(SocketTimeoutException.class);
+    KubernetesApi api =
+        serve(
+            kind,
+            exchange -> {
+              exchange.sendResponseHeaders(200, 0);
+              exchange.getResponseBody().flush();
+            });
+    var response = api.stream("/");
+    try (InputStream body = response.body()) {
+      CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS).execute(response.abort());
+      assertThatThrownBy(body::read).isInstanceOf(IOException.class);
     }
   }
 
@@ -174,21 +183,20 @@ class KubernetesApiTest {
   @EnumSource
   void aConnectionThatBreaksIsRetryableAndAWriteIsSentOnce(Clients.Kind kind) throws Exception {
     var writes = new AtomicInteger();
-    var api =
-        ApiCallers.of(
-            serve(
-                kind,
-                exchange -> {
-                  if (exchange.getRequestMethod().equals("GET")) {
-                    exchange.sendResponseHeaders(200, -1);
-                  } else {
-                    writes.incrementAndGet();
-                  }
-                  exchange.close();
-                }));
-    api.send("GET", "/", ""); // Clients resend on a connection that they have used before.
-    assertThatThrownBy(() -> api.send("PUT", "/", "{}"))
-        .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.isRetryable()).isTrue());
+    KubernetesApi api =
+        serve(
+            kind,
+            exchange -> {
+              if (exchange.getRequestMethod().equals("GET")) {
+                exchange.sendResponseHeaders(200, -1);
+              } else {
+                writes.incrementAndGet();
+              }
+              exchange.close();
+            });
+    api.send("GET", "/", "", ""); // Clients resend on a connection that they have used before.
+    assertThat(ApiException.of(catchThrowable(() -> api.send("PUT", "/", "a/b", "{}"))))
+        .matches(ApiException::isRetryable);
     assertThat(writes).hasValue(1);
   }
 
@@ -243,8 +251,8 @@ class KubernetesApiTest {
   @EnumSource
   void anErrorQuotesNoCredentials(Clients.Kind kind) throws Exception {
     token = "hunter2\\nx\\u0001";
-    var api = ApiCallers.of(serve(kind, HttpExchange::close));
-    assertThatThrownBy(() -> api.send("GET", "/", ""))
+    KubernetesApi api = serve(kind, HttpExchange::close);
+    assertThat(ApiException.of(catchThrowable(() -> api.send("GET", "/", "", ""))))
         .hasMessage("the credentials cannot be sent")
         .satisfies(e -> assertThat(Throwables.getStackTraceAsString(e)).doesNotContain("hunter2"));
   }

@@ -19,6 +19,7 @@ import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
 import io.github.csihealth.testkit.support.HttpSender;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,10 +27,12 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A replacement that commit a35eed71 began is continued from each stage. Clusters hold these
- * fixtures, which are the metadata of the old PV, so never change one: add another for a new
+ * A replacement that commit a35eed71 or e18fcb60 began is continued from each stage. Clusters hold
+ * these fixtures, which are the metadata of the old PV, so never change one: add another for a new
  * format.
  */
 class StoredReplacementTest extends ControllerFixture {
@@ -68,6 +71,18 @@ class StoredReplacementTest extends ControllerFixture {
       """
       {"labels": {"csihealth.github.io/replaced": "true"},
        "annotations": {"csihealth.github.io/replaced-since": "2026-01-02T03:04:05.123456789Z"}}
+      """;
+
+  /** What e18fcb60 adds at each stage. */
+  private static final String WAITING =
+      """
+      {"annotations": {"csihealth.github.io/waiting-since": "2026-01-02T03:04:15.123456789Z"}}
+      """;
+
+  /** What e18fcb60 adds from the first eviction on. */
+  private static final String EVICTED =
+      """
+      {"annotations": {"csihealth.github.io/evictions-left": "%d"}}
       """;
 
   private static final String NEW_CLAIM =
@@ -162,6 +177,50 @@ class StoredReplacementTest extends ControllerFixture {
     deleteClaimAndPod();
     server.create(NEW_CLAIM);
     assertFinishedBy();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {PENDING, DELETING})
+  void aReplacementWithARecordedWaitIsFinished(String stage) {
+    store(stage);
+    store(WAITING);
+    assertFinishedBy(DELETING_CLAIM, EVICTING_POD, CREATING_CLAIM, REPLACED, FINISHED);
+  }
+
+  @Test
+  void aWaitKeepsItsAgeAndItsDeadline() {
+    store(AWAITING_READY);
+    store(WAITING);
+    deleteClaimAndPod();
+    server.create(NEW_CLAIM);
+    Instant since = Instant.parse("2026-01-02T03:04:15.123456789Z");
+
+    now = since.plusSeconds(599);
+    assertThat(reconcile().kind()).isEqualTo(Kind.IN_PROGRESS);
+    now = since.plusSeconds(600);
+    assertThat(reconcile().kind()).isEqualTo(Kind.BLOCKED);
+    assertThat(reconcile().since()).hasValue(since);
+    assertFinishedBy(FINISHED);
+  }
+
+  @Test
+  void theLastEvictionIsUsed() {
+    storeEvictionsLeft(1);
+    assertFinishedBy(EVICTING_POD, CREATING_CLAIM, REPLACED, FINISHED);
+  }
+
+  @Test
+  void evictionsThatAreUsedUpDoNotStartAgain() {
+    storeEvictionsLeft(0);
+    assertThat(stepsAfterTheUpgrade()).containsOnly(Kind.BLOCKED);
+    assertThat(hasOldClaim()).isTrue();
+  }
+
+  private void storeEvictionsLeft(int evictions) {
+    store(DELETING);
+    store(WAITING);
+    store(EVICTED.formatted(evictions));
+    server.delete(CLAIMS, "shop", DATA);
   }
 
   private void store(String metadata) {

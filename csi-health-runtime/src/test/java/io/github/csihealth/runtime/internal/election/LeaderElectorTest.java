@@ -4,8 +4,8 @@ import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Ticker;
-import io.github.csihealth.runtime.Clients;
 import io.github.csihealth.runtime.LeaderElection;
+import io.github.csihealth.runtime.TestCallers;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
 import io.github.csihealth.runtime.internal.supervision.Log;
 import io.github.csihealth.runtime.testing.ManualTicker;
@@ -37,7 +37,7 @@ class LeaderElectorTest {
 
   private final InMemoryApiServer server = InMemoryApiServer.start();
   private final CountDownLatch lost = new CountDownLatch(1);
-  private final ApiCaller api = Clients.caller(server.url());
+  private final ApiCaller api = TestCallers.of(server.url());
   private final Log log = new Log(new RecordingLogger());
   private final ManualTicker ticker = new ManualTicker();
 

@@ -3,7 +3,7 @@ package io.github.csihealth.runtime.internal.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.csihealth.runtime.Clients;
+import io.github.csihealth.runtime.TestCallers;
 import io.github.csihealth.runtime.testing.ManualTicker;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
@@ -27,7 +27,7 @@ class SecretsTest {
 
   private final ManualTicker ticker = new ManualTicker();
 
-  private final Secrets secrets = new Secrets(Clients.caller(server.url()), ticker, problems::add);
+  private final Secrets secrets = new Secrets(TestCallers.of(server.url()), ticker, problems::add);
 
   private void later() {
     ticker.advance(Duration.ofSeconds(61));

@@ -1,0 +1,35 @@
+package io.github.csihealth.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class ApiCallerTest {
+  private static final String WATCH = ApiCaller.VOLUMES + "?watch=true";
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final ApiCaller api = TestCallers.of(server.url());
+
+  @Test
+  void aRejectedStreamThrowsWithItsRetryAfter() {
+    server.failNext(1, request -> true, Fault.status(429, "Busy").withRetryAfter(7));
+    assertThatThrownBy(() -> api.stream(WATCH, Duration.ofMinutes(1), Duration.ofMinutes(1)))
+        .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.retryAfter()).hasSeconds(7));
+  }
+
+  @Test
+  void aSilentStreamTimesOut() throws Exception {
+    try (var body = api.stream(WATCH, Duration.ofMillis(100), Duration.ofHours(1))) {
+      assertThatThrownBy(body::read).isInstanceOf(SocketTimeoutException.class);
+    }
+  }
+}
