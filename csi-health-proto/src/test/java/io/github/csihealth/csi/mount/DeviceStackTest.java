@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,11 @@ class DeviceStackTest {
   void start(@TempDir Path folder) throws IOException {
     node = new RecordedNode(folder);
     mounts = node.checks(Duration.ofSeconds(50));
+  }
+
+  @AfterEach
+  void stop() {
+    node.close();
   }
 
   @ParameterizedTest(name = "{0} {1}")

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -34,6 +35,11 @@ class QueuingDevicesTest {
   void start(@TempDir Path folder) throws IOException {
     node = new RecordedNode(folder);
     mounts = node.checks(Duration.ofSeconds(50));
+  }
+
+  @AfterEach
+  void stop() {
+    node.close();
   }
 
   /** Adds a device that shows the kernel's default timeout. */

@@ -28,7 +28,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
  * recording describes the mount; the others are {@code DIRECTORY/}, {@code FILE = TEXT} or {@code
  * LINK -> TARGET}.
  */
-final class RecordedNode {
+final class RecordedNode implements AutoCloseable {
 
   private record Timer(long due, Supplier<CompletableFuture<?>> task) {}
 
@@ -40,6 +40,7 @@ final class RecordedNode {
   private final Queue<Timer> timers = new ConcurrentLinkedQueue<>();
   private final Map<Path, Integer> ids = new HashMap<>();
   private final List<String> mounts = new ArrayList<>(List.of("1 1 0:1 / / rw - rootfs none rw"));
+  private boolean isClosed;
 
   RecordedNode(Path folder) throws IOException {
     root = folder.toRealPath();
@@ -53,15 +54,14 @@ final class RecordedNode {
         new Time() {
           @Override
           public long read() {
-            assertThatCode(atEachReadOfTheClock).doesNotThrowAnyException();
+            runHook(atEachReadOfTheClock);
             return nanos.get();
           }
 
           @Override
           CompletableFuture<Void> after(Duration delay) {
             nanos.addAndGet(delay.toNanos());
-            return CompletableFuture.runAsync(
-                () -> assertThatCode(inEachWait).doesNotThrowAnyException());
+            return CompletableFuture.runAsync(() -> runHook(inEachWait));
           }
 
           @Override
@@ -70,6 +70,21 @@ final class RecordedNode {
           }
         };
     return new MountHealth(new PathCheck.Options(root, time, timeout, Set.of()));
+  }
+
+  private synchronized void runHook(ThrowingCallable hook) {
+    if (!isClosed) {
+      assertThatCode(hook).doesNotThrowAnyException();
+    }
+  }
+
+  /**
+   * Stops the hooks, which write files. A call that has timed out outlives its test, and would
+   * otherwise run them while JUnit deletes the folder.
+   */
+  @Override
+  public synchronized void close() {
+    isClosed = true;
   }
 
   Duration elapsed() {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,11 @@ class StuckIoTest {
     node.write(TOP + "queue/iostats", "1");
     assertThat(check()).isEqualTo("Healthy");
     assertThat(node.elapsed()).isZero();
+  }
+
+  @AfterEach
+  void stop() {
+    node.close();
   }
 
   /** Sets the requests of the volume, which have gone down to its multipath device. */

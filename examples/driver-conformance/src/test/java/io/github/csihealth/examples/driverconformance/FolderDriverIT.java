@@ -45,7 +45,7 @@ class FolderDriverIT {
       assertThat(command.waitFor()).as(output).isZero();
       assertThat(output).doesNotContain("SKIPPED", "WARN");
     } finally {
-      driver.destroyForcibly();
+      driver.destroyForcibly().onExit().join();
     }
   }
 

@@ -43,7 +43,7 @@ class CsiSanityRealIT {
       try {
         assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
       } finally {
-        process.destroyForcibly();
+        process.destroyForcibly().onExit().join();
       }
       assertThat(process.exitValue()).as(Files.readString(output)).isZero();
       assertThat(healthTests()).hasSize(6).allMatch(state -> state.equals("passed"));

@@ -64,7 +64,7 @@ class ConnectionIT {
           Files.readString(folder.resolve("out")),
           Files.readString(folder.resolve("err")));
     } finally {
-      process.destroyForcibly();
+      process.destroyForcibly().onExit().join();
     }
   }
 

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
@@ -120,6 +121,7 @@ class ReleasedChartRealIT {
       assertThat(agent.readiness()).isEqualTo(new ProbeResult(true, "ok"));
     } finally {
       thread.shutdownNow();
+      assertThat(thread.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
     }
   }
 
