@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -111,11 +112,16 @@ public final class KubeApiServer implements AutoCloseable {
 
   /** The version of the API server that {@link #start} runs. */
   public static KubernetesVersion version() {
-    var command =
-        new ProcessBuilder(
-            Path.of(System.getenv(ASSETS), "kube-apiserver").toString(), "--version");
-    try (var output = command.start().inputReader()) {
-      return KubernetesVersion.valueOf("V1_" + output.readLine().split("\\.")[1]);
+    return versionOf(Path.of(System.getenv(ASSETS), "kube-apiserver")).orElseThrow();
+  }
+
+  /** The version of a kube-apiserver; empty unless its health API is one that the model knows. */
+  public static Optional<KubernetesVersion> versionOf(Path program) {
+    try (var output = new ProcessBuilder(program.toString(), "--version").start().inputReader()) {
+      String name = "V1_" + output.readLine().split("\\.")[1];
+      return Stream.of(KubernetesVersion.values())
+          .filter(known -> known.name().equals(name))
+          .findFirst();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -14,6 +14,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.apiserver.Rest;
+import io.github.csihealth.testkit.support.NeedsTools;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,16 +24,12 @@ import net.jqwik.api.sessions.JqwikSession;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 
 /**
  * A real API server stores the generated objects unchanged, and they use all that its OpenAPI
  * schema allows in health: each field, each enum value, and the absence of each optional field.
  */
-@EnabledIfEnvironmentVariable(
-    named = KubeApiServer.ASSETS,
-    matches = ".+",
-    disabledReason = "it must name a folder with kube-apiserver and etcd")
+@NeedsTools({"etcd", "kube-apiserver"})
 class SchemaCoverageRealTest {
   private static final int STORED_OBJECTS = 60;
 

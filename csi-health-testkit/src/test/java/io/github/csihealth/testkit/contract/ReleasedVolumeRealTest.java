@@ -6,19 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.github.csihealth.testkit.apiserver.ControlPlane;
-import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.internal.VolumeObjects;
+import io.github.csihealth.testkit.support.NeedsTools;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 
 /** The contract leaves the PV of a deleted PVC as a real kube-controller-manager does. */
-@EnabledIfEnvironmentVariable(
-    named = KubeApiServer.ASSETS,
-    matches = ".+",
-    disabledReason = "it must name the folder that .ci/build-tools prints")
+@NeedsTools({"etcd", "kube-apiserver", "kube-controller-manager"})
 @Timeout(300)
 class ReleasedVolumeRealTest {
   private static final String DRIVER = "disk.example.com";

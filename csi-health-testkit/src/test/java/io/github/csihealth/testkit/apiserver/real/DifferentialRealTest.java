@@ -17,6 +17,8 @@ import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import io.github.csihealth.testkit.internal.apiserver.store.MergePatch;
 import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
 import io.github.csihealth.testkit.internal.apiserver.store.ResourceTypes;
+import io.github.csihealth.testkit.support.NeedsTools;
+import io.github.csihealth.testkit.support.ToolsCondition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -25,16 +27,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 
 /**
  * Random writes of health get the same answers from the server in memory and from a real one, and
  * leave the same health.
  */
-@EnabledIfEnvironmentVariable(
-    named = KubeApiServer.ASSETS,
-    matches = ".+",
-    disabledReason = "it must name a folder with kube-apiserver and etcd")
+@NeedsTools({"etcd", "kube-apiserver"})
 class DifferentialRealTest {
   /** Of each type; many in the nightly build. */
   private static final int OBJECTS = Integer.getInteger("jqwik.tries.default", 100) / 10;
@@ -81,6 +79,9 @@ class DifferentialRealTest {
 
   @Test
   void writesOfHealthHaveTheSameOutcome() throws Exception {
+    if (inMemory.version() == V1_37) {
+      ToolsCondition.assume("kube-apiserver-oldest");
+    }
     // Only v1.37 words its errors as the oldest server does.
     Rest withoutHealth = inMemory.version() == V1_37 ? kube.startOldest() : kube.start(false);
     inMemory.setVolumeHealthEnabled(false);

@@ -20,6 +20,7 @@ import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.apiserver.Rest;
+import io.github.csihealth.testkit.support.NeedsTools;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -28,16 +29,12 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 
 /**
  * The decision to replace a volume predicts the evictions of a real API server. No controller runs,
  * so the test sets the status of each budget.
  */
-@EnabledIfEnvironmentVariable(
-    named = KubeApiServer.ASSETS,
-    matches = ".+",
-    disabledReason = "it must name the folder that .ci/build-tools prints")
+@NeedsTools({"etcd", "kube-apiserver"})
 @Timeout(300)
 class EvictionRuleRealTest {
   private static final String POD_PATH = "/api/v1/namespaces/default/pods";

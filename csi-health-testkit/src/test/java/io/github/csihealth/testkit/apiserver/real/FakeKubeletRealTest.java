@@ -22,20 +22,17 @@ import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.kubelet.FakeKubelet;
 import io.github.csihealth.testkit.kubelet.OddAnswers;
 import io.github.csihealth.testkit.kubelet.OddAnswers.Case;
+import io.github.csihealth.testkit.support.NeedsTools;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A real API server stores and refuses what the fake kubelet writes, as the one in memory does. */
-@EnabledIfEnvironmentVariable(
-    named = KubeApiServer.ASSETS,
-    matches = ".+",
-    disabledReason = "it must name a folder with kube-apiserver and etcd")
+@NeedsTools({"etcd", "kube-apiserver"})
 class FakeKubeletRealTest {
 
   private static final String SHOP = "/api/v1/namespaces/shop";

@@ -18,19 +18,16 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.apiserver.Rest;
+import io.github.csihealth.testkit.support.NeedsTools;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 
 /** A real API server of either version applies a {@link HealthPatch} as documented. */
-@EnabledIfEnvironmentVariable(
-    named = KubeApiServer.ASSETS,
-    matches = ".+",
-    disabledReason = "it must name a folder with kube-apiserver and etcd")
+@NeedsTools({"etcd", "kube-apiserver"})
 class HealthPatchRealTest {
   private static final Instant SINCE = Instant.parse("2026-01-01T00:00:00Z");
   private static final VolumeHealthStatus SLOW =

@@ -6,20 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.apiserver.WidgetCrd;
+import io.github.csihealth.testkit.support.NeedsTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real kubectl finds its way on the server in memory. */
-@EnabledIfEnvironmentVariable(
-    named = KubeApiServer.ASSETS,
-    matches = ".+",
-    disabledReason = "it must name a folder with kubectl")
+@NeedsTools("kubectl")
 class KubectlRealTest {
   @TempDir private Path home;
 

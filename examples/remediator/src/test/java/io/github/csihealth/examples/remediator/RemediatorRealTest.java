@@ -18,6 +18,7 @@ import io.github.csihealth.runtime.HealthWatcher;
 import io.github.csihealth.runtime.VolumeReplacer;
 import io.github.csihealth.testkit.apiserver.ControlPlane;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.support.NeedsTools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,16 +31,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The remediator with its own ClusterRole, beside the real StatefulSet and disruption controllers.
  */
-@EnabledIfEnvironmentVariable(
-    named = KubeApiServer.ASSETS,
-    matches = ".+",
-    disabledReason = "it must name the folder that .ci/build-tools prints")
+@NeedsTools({"etcd", "kube-apiserver", "kube-controller-manager", "kubectl"})
 @Timeout(300)
 class RemediatorRealTest {
 

@@ -5,23 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.ControlPlane;
-import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.support.NeedsTools;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 
 /**
  * The scaler with its own ClusterRole, beside the real StatefulSet controller and garbage
  * collector.
  */
-@EnabledIfEnvironmentVariable(
-    named = KubeApiServer.ASSETS,
-    matches = ".+",
-    disabledReason = "it must name the folder that .ci/build-tools prints")
+@NeedsTools({"etcd", "kube-apiserver", "kube-controller-manager"})
 class ControllerManagerRealTest {
 
   @Test

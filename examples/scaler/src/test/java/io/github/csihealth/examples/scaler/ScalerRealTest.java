@@ -1,15 +1,12 @@
 package io.github.csihealth.examples.scaler;
 
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.support.NeedsTools;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 
 /** The same tests on a real kube-apiserver. */
-@EnabledIfEnvironmentVariable(
-    named = KubeApiServer.ASSETS,
-    matches = ".+",
-    disabledReason = "it must name the folder that .ci/build-tools prints")
+@NeedsTools({"etcd", "kube-apiserver"})
 class ScalerRealTest extends ScalerTest {
 
   private static KubeApiServer server;

@@ -10,8 +10,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.github.csihealth.examples.monitor.MonitorProcess;
 import io.github.csihealth.examples.monitor.Ports;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
-import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
+import io.github.csihealth.testkit.support.NeedsTools;
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,16 +21,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a real Prometheus tells people about the claims of the packaged monitor. */
-@EnabledIfEnvironmentVariable(
-    named = KubeApiServer.ASSETS,
-    matches = ".+",
-    disabledReason = "it must name the folder that .ci/build-tools prints")
+@NeedsTools("prometheus")
 @Timeout(180)
 class AlertsRealIT {
 

@@ -1,21 +1,17 @@
 package io.github.csihealth.examples.monitor.cluster;
 
-import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.support.NeedsTools;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 
 /** Tests that share a monitor on a real API server, each with claims of its own. */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
-@EnabledIfEnvironmentVariable(
-    named = KubeApiServer.ASSETS,
-    matches = ".+",
-    disabledReason = "it must name the folder that .ci/build-tools prints")
+@NeedsTools({"etcd", "kube-apiserver", "kubectl"})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(180)
 @interface OnRealCluster {}

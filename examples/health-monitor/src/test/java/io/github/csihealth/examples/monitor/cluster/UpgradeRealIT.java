@@ -12,6 +12,7 @@ import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.support.NeedsTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * that does.
  */
 @OnRealCluster
+@NeedsTools({"etcd", "kube-apiserver", "kube-apiserver-oldest", "kubectl", "prometheus"})
 class UpgradeRealIT {
 
   private static final VolumeHealthEntry LOST = entry(INACCESSIBLE, "PathLost", "no path");

@@ -6,23 +6,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.examples.monitor.Shell;
-import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.support.NeedsTools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real kubectl writes random texts as YAML, and they must be read as they were. */
-@EnabledIfEnvironmentVariable(
-    named = KubeApiServer.ASSETS,
-    matches = ".+",
-    disabledReason = "it must name the folder that .ci/build-tools prints")
+@NeedsTools("kubectl")
 class KubectlYamlRealTest {
 
   private static final List<String> PARTS =
