@@ -3,6 +3,7 @@ package io.github.csihealth.reconcile;
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
@@ -482,9 +483,8 @@ public final class ClaimHealthController extends HealthController {
      * at INFO, problems at WARNING and decisions at DEBUG, and must not call the controller. By
      * default nothing is logged.
      */
-    public Builder log(BiConsumer<Level, Supplier<String>> log) {
-      requireNonNull(log, "log");
-      this.log = log;
+    public Builder log(@Nullable BiConsumer<Level, Supplier<String>> log) {
+      this.log = requireNonNullElse(log, (level, message) -> {});
       return this;
     }
 

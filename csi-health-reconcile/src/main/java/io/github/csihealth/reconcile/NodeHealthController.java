@@ -3,6 +3,7 @@ package io.github.csihealth.reconcile;
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.HealthPlace;
@@ -405,9 +406,8 @@ public final class NodeHealthController extends HealthController {
      * at INFO, problems at WARNING and decisions at DEBUG, and must not call the controller. By
      * default nothing is logged.
      */
-    public Builder log(BiConsumer<Level, Supplier<String>> log) {
-      requireNonNull(log, "log");
-      this.log = log;
+    public Builder log(@Nullable BiConsumer<Level, Supplier<String>> log) {
+      this.log = requireNonNullElse(log, (level, message) -> {});
       return this;
     }
 
