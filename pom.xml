@@ -559,6 +559,7 @@
                   <!-- Not API. -->
                   <exclude>io.github.csihealth.csi.internal</exclude>
                   <exclude>io.github.csihealth.csi.mount.internal</exclude>
+                  <exclude>io.github.csihealth.csi.unix.internal</exclude>
                   <exclude>io.github.csihealth.reconcile.internal</exclude>
                   <exclude>io.github.csihealth.runtime.internal</exclude>
                   <exclude>io.github.csihealth.testkit.internal</exclude>

@@ -26,10 +26,7 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-api</artifactId>
-    </dependency>
+    <!-- They bring grpc-api. Declared here, it could win over the version that the application's transport needs. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
@@ -38,10 +35,15 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
     </dependency>
-    <!-- Needed only to dial or serve a Unix socket; the client itself takes any channel. -->
+    <!-- One of these is needed to dial or serve a Unix socket; the client itself takes any channel. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -130,6 +132,29 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <id>copy-the-transport-for-shaded-netty</id>
+            <phase>process-sources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="internal" value="io/github/csihealth/csi/unix/internal"/>
+                <copy todir="${project.build.directory}/generated-sources/protobuf/${internal}/shaded" encoding="UTF-8">
+                  <fileset dir="${project.build.sourceDirectory}/${internal}/netty"/>
+                  <filtermapper>
+                    <replacestring from="NettyTransport" to="ShadedTransport"/>
+                  </filtermapper>
+                  <filterchain>
+                    <replacestring from="NettyTransport" to="ShadedTransport"/>
+                    <replacestring from="internal.netty" to="internal.shaded"/>
+                    <replaceregex pattern="^import (io\.(grpc\.)?netty\.)" replace="import io.grpc.netty.shaded.\1"/>
+                  </filterchain>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>tell-parameter-maps-apart</id>
             <phase>process-sources</phase>
             <goals>
@@ -169,8 +194,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Spring Boot 3 brings Netty 4.1: the Unix sockets once more, on the oldest that they take. -->
-            <id>netty-4.1</id>
+            <!-- The Unix sockets once more, on the oldest gRPC and Netty and the other transport. -->
+            <id>oldest-shaded-transport</id>
             <phase>integration-test</phase>
             <goals>
               <goal>test</goal>
@@ -179,17 +204,18 @@
               <test>UnixSocketsTest</test>
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>io.netty:*</classpathDependencyExclude>
+                <classpathDependencyExclude>io.grpc:grpc-api</classpathDependencyExclude>
+                <classpathDependencyExclude>io.grpc:grpc-context</classpathDependencyExclude>
+                <classpathDependencyExclude>io.grpc:grpc-core</classpathDependencyExclude>
+                <classpathDependencyExclude>io.grpc:grpc-inprocess</classpathDependencyExclude>
+                <classpathDependencyExclude>io.grpc:grpc-netty*</classpathDependencyExclude>
+                <classpathDependencyExclude>io.grpc:grpc-util</classpathDependencyExclude>
               </classpathDependencyExcludes>
               <additionalClasspathDependencies>
                 <additionalClasspathDependency>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-codec-http2</artifactId>
-                  <version>4.1.112.Final</version>
-                </additionalClasspathDependency>
-                <additionalClasspathDependency>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-handler-proxy</artifactId>
-                  <version>4.1.112.Final</version>
+                  <groupId>io.grpc</groupId>
+                  <artifactId>grpc-netty-shaded</artifactId>
+                  <version>1.60.0</version>
                 </additionalClasspathDependency>
               </additionalClasspathDependencies>
             </configuration>

@@ -14,33 +14,38 @@
   <description>A CSI driver, an API server, random clusters and conformance rules for tests of volume health</description>
 
   <properties>
+    <!-- The embedded transport runs on the application's grpc-api, which must not be older. -->
+    <embedded-grpc.version>1.75.0</embedded-grpc.version>
+    <netty.version>4.1.141.Final</netty.version>
+    <embedded>io.github.csihealth.testkit.internal.embedded</embedded>
     <duplicate-classes.phase>package</duplicate-classes.phase>
   </properties>
 
   <dependencies>
-    <dependency>
-      <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-model</artifactId>
-    </dependency>
+    <!-- It brings the rest. Maven takes the nearest version of a jar whatever its scope, so a direct
+         dependency could change the application's runtime jars. -->
     <dependency>
       <groupId>io.github.csihealth</groupId>
       <artifactId>csi-health-proto</artifactId>
     </dependency>
+    <!-- Embedded, with Netty. -->
     <dependency>
-      <groupId>io.github.csihealth</groupId>
-      <artifactId>csi-health-reconcile</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.guava</groupId>
-      <artifactId>guava</artifactId>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-core</artifactId>
+      <version>${embedded-grpc.version}</version>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
+      <version>${embedded-grpc.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-util</artifactId>
+      <version>${embedded-grpc.version}</version>
+      <optional>true</optional>
     </dependency>
     <!-- The user's own JUnit, jqwik and AssertJ are used, of any version from JUnit 5.11 on. -->
     <dependency>
@@ -57,10 +62,6 @@
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -97,6 +98,13 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
+            <id>default-jar</id>
+            <configuration>
+              <!-- The last build left the jar with the embedded libraries under this name. -->
+              <forceCreation>true</forceCreation>
+            </configuration>
+          </execution>
+          <execution>
             <!-- The real API server, odd drivers and other helpers, for the tests of later modules. -->
             <id>helpers-of-tests</id>
             <goals>
@@ -121,6 +129,107 @@
             </manifestEntries>
           </archive>
         </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>notices-of-the-embedded-libraries</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/embedded</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>../examples/health-monitor/src/notices</directory>
+                  <includes>
+                    <include>io.grpc.txt</include>
+                    <include>io.netty.txt</include>
+                    <include>io.perfmark.txt</include>
+                  </includes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- For tests in projects that have no gRPC transport. See "Dependencies" in docs/architecture.md. -->
+            <id>embed-a-transport</id>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <includes>
+                  <include>io.github.csihealth:csi-health-proto</include>
+                  <include>io.grpc:grpc-core</include>
+                  <include>io.grpc:grpc-netty</include>
+                  <include>io.netty:*</include>
+                  <include>io.perfmark:*</include>
+                </includes>
+              </artifactSet>
+              <filters>
+                <filter>
+                  <artifact>*:csi-health-proto</artifact>
+                  <includes>
+                    <include>**/unix/internal/netty/*.class</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>io.grpc:*</artifact>
+                  <includes>
+                    <include>io/**/*.class</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>io.netty:*</artifact>
+                  <includes>
+                    <include>io/**/*.class</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>io.perfmark:*</artifact>
+                  <includes>
+                    <include>io/**/*.class</include>
+                  </includes>
+                </filter>
+              </filters>
+              <relocations>
+                <relocation>
+                  <pattern>io.github.csihealth.csi.unix.internal.netty.</pattern>
+                  <shadedPattern>${embedded}.unix.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.grpc.internal.</pattern>
+                  <shadedPattern>${embedded}.io.grpc.internal.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.grpc.netty.</pattern>
+                  <shadedPattern>${embedded}.io.grpc.netty.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.netty.</pattern>
+                  <shadedPattern>${embedded}.io.netty.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.perfmark.</pattern>
+                  <shadedPattern>${embedded}.io.perfmark.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>pick_first</pattern>
+                  <shadedPattern>csi_health_pick_first</shadedPattern>
+                </relocation>
+              </relocations>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

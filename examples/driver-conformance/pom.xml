@@ -28,6 +28,11 @@
       <artifactId>csi-health-testkit</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -118,6 +123,8 @@
                     <exclude>module-info.class</exclude>
                     <exclude>META-INF/versions/*/module-info.class</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
+                    <!-- It has grpc-netty. -->
+                    <exclude>io/github/csihealth/testkit/internal/embedded/**</exclude>
                   </excludes>
                 </filter>
               </filters>

@@ -232,6 +232,8 @@
                     <exclude>module-info.class</exclude>
                     <exclude>META-INF/versions/*/module-info.class</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
+                    <!-- It has grpc-netty. -->
+                    <exclude>io/github/csihealth/testkit/internal/embedded/**</exclude>
                     <!-- One library's file would hide the others. META-INF/THIRD-PARTY.txt has them all. -->
                     <exclude>META-INF/LICENSE.*</exclude>
                     <exclude>META-INF/NOTICE*</exclude>

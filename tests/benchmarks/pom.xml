@@ -27,6 +27,11 @@
       <artifactId>csi-health-testkit</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.github.csihealth</groupId>
       <artifactId>csi-health-testkit</artifactId>
       <version>${project.version}</version>

@@ -24,6 +24,12 @@
       <artifactId>csi-health-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The testkit has its own transport only once it is packaged. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.github.csihealth</groupId>
       <artifactId>csi-health-testkit</artifactId>

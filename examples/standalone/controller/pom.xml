@@ -22,14 +22,6 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- One current Netty for fabric8 and the testkit. Otherwise the testkit's would win, also at runtime. -->
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>4.2.22.Final</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
     </dependencies>
   </dependencyManagement>
 

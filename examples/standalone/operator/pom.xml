@@ -24,14 +24,6 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- The Netty that the testkit brings lacks security fixes. -->
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>4.2.22.Final</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -49,7 +41,7 @@
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-client</artifactId>
       <version>${fabric8.version}</version>
-      <!-- The JDK's HTTP client needs no Netty, whose version could clash with the testkit's. -->
+      <!-- The JDK's HTTP client needs no Vert.x or Netty. -->
       <exclusions>
         <exclusion>
           <groupId>io.fabric8</groupId>

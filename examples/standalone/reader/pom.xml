@@ -22,14 +22,6 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- The Netty that the testkit brings lacks security fixes. -->
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>4.2.22.Final</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -50,13 +50,6 @@
     <dependency>
       <groupId>io.github.csihealth</groupId>
       <artifactId>csi-health-testkit</artifactId>
-      <!-- The in-memory API server needs no gRPC. -->
-      <exclusions>
-        <exclusion>
-          <groupId>io.grpc</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -176,9 +176,7 @@ public record Claim(
    */
   public static List<Claim> parseList(String json) {
     requireNonNull(json, "json");
-    return OBJECTS.all(JsonText.read(json)).stream()
-        .map(Claim::read)
-        .collect(ImmutableList.toImmutableList());
+    return OBJECTS.all(JsonText.read(json)).stream().map(Claim::read).toList();
   }
 
   private static Claim read(JsonPart claim) {

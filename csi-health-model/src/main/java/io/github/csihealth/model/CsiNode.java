@@ -66,9 +66,7 @@ public record CsiNode(
    */
   public static List<CsiNode> parseList(String json) {
     requireNonNull(json, "json");
-    return OBJECTS.all(JsonText.read(json)).stream()
-        .map(CsiNode::read)
-        .collect(ImmutableList.toImmutableList());
+    return OBJECTS.all(JsonText.read(json)).stream().map(CsiNode::read).toList();
   }
 
   private static CsiNode read(JsonPart node) {

@@ -79,11 +79,12 @@ public abstract sealed class HealthReport<C extends HealthCondition<C>> implemen
 
   /** A driver can make any number of problems of any length. They must not fill the memory. */
   private static ImmutableList<String> shown(List<String> problems) {
-    return problems.stream()
-        .map(problem -> Ascii.truncate(problem, MAX_PROBLEM_LENGTH, "..."))
-        .distinct()
-        .limit(MAX_PROBLEMS)
-        .collect(ImmutableList.toImmutableList());
+    return ImmutableList.copyOf(
+        problems.stream()
+            .map(problem -> Ascii.truncate(problem, MAX_PROBLEM_LENGTH, "..."))
+            .distinct()
+            .limit(MAX_PROBLEMS)
+            .toList());
   }
 
   /**

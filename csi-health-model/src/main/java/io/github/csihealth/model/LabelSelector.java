@@ -96,8 +96,7 @@ public final class LabelSelector {
     boolean hasValidPrefix =
         slash < 0
             || (slash <= MAX_PREFIX_LENGTH
-                && Splitter.on('.')
-                    .splitToStream(key.substring(0, slash))
+                && Splitter.on('.').splitToList(key.substring(0, slash)).stream()
                     .allMatch(DNS_LABEL.asMatchPredicate()));
     check(
         hasValidPrefix && NAME.matcher(key.substring(slash + 1)).matches(),

@@ -1,7 +1,7 @@
 package io.github.csihealth.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Streams;
+import com.google.common.collect.ImmutableList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -81,7 +81,9 @@ record ObjectsOfKind(String kind) {
   }
 
   private static List<String> otherFields(JsonNode node) {
-    return Streams.stream(node.fieldNames()).filter(name -> !FIELDS.contains(name)).toList();
+    return ImmutableList.copyOf(node.fieldNames()).stream()
+        .filter(name -> !FIELDS.contains(name))
+        .toList();
   }
 
   private static String describe(JsonNode node) {

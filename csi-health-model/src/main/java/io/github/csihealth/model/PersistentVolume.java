@@ -96,9 +96,7 @@ public record PersistentVolume(
    */
   public static List<PersistentVolume> parseList(String json) {
     requireNonNull(json, "json");
-    return OBJECTS.all(JsonText.read(json)).stream()
-        .map(PersistentVolume::read)
-        .collect(ImmutableList.toImmutableList());
+    return OBJECTS.all(JsonText.read(json)).stream().map(PersistentVolume::read).toList();
   }
 
   private static PersistentVolume read(JsonPart volume) {

@@ -148,9 +148,7 @@ public record Pod(
    */
   public static List<Pod> parseList(String json) {
     requireNonNull(json, "json");
-    return OBJECTS.all(JsonText.read(json)).stream()
-        .map(Pod::read)
-        .collect(ImmutableList.toImmutableList());
+    return OBJECTS.all(JsonText.read(json)).stream().map(Pod::read).toList();
   }
 
   private static Pod read(JsonPart pod) {

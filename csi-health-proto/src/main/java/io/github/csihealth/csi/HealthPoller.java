@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.CheckReturnValue;
+import io.github.csihealth.csi.internal.libraries.Libraries;
 import io.github.csihealth.csi.internal.poll.ControllerPoller;
 import io.github.csihealth.csi.internal.poll.Options;
 import io.github.csihealth.model.Alpha;
@@ -73,6 +74,7 @@ public final class HealthPoller {
 
   /** Returns a poller for the driver on this channel, with the given timeout per call. */
   public static HealthPoller on(Channel channel, Duration timeout) {
+    Libraries.requireProtobuf();
     return new HealthPoller(channel, new Options(timeout));
   }
 

@@ -523,7 +523,8 @@ public final class ClusterView {
             .get(key)
             .filter(claim -> !claims.isTerminating(claim))
             .map(
-                claim -> failures.checkAge(claim, policy.statuses, policy.minAge, now).about(claim))
+                claim ->
+                    failures.checkAge(claim, policy.statuses(), policy.minAge(), now).about(claim))
             .filter(age -> age.reason() == Reason.NOT_FAILED);
     if (notFailed.isPresent()) {
       return notFailed.get();

@@ -1,10 +1,10 @@
 package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static io.github.csihealth.reconcile.internal.objects.ObjectFields.elements;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Streams;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.internal.claims.HeartbeatLease;
@@ -54,7 +54,7 @@ public final class Heartbeat {
             && (root.has("items") || root.has("metadata")),
         "expected the JSON of a Lease or a list of Leases%s",
         kind.isEmpty() ? "" : ", not a " + kind);
-    return (root.has("items") ? Streams.stream(root.get("items")) : Stream.of(root))
+    return (root.has("items") ? elements(root.get("items")) : Stream.of(root))
         .flatMap(lease -> fromTree(lease).stream())
         .toList();
   }

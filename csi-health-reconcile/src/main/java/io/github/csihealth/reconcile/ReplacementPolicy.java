@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  */
 @CheckReturnValue
 @SuppressWarnings("exports") // Users need not have the annotation.
-public final class ReplacementPolicy {
+public class ReplacementPolicy {
 
   enum Waiver {
     OTHER_COPY,
@@ -34,13 +34,14 @@ public final class ReplacementPolicy {
     CSI_NODES
   }
 
-  final Duration minAge;
-  final Set<VolumeHealthStatusType> statuses;
-  final Optional<Predicate<String>> replicaOwners;
-  final Optional<Predicate<Pod>> copies;
+  private final Duration minAge;
+  private final Set<VolumeHealthStatusType> statuses;
+  private final Optional<Predicate<String>> replicaOwners;
+  private final Optional<Predicate<Pod>> copies;
   private final Set<Waiver> waivers;
 
-  private ReplacementPolicy(
+  // Not private, and the class is not final, so that Spring can proxy it.
+  ReplacementPolicy(
       Duration minAge,
       Set<VolumeHealthStatusType> statuses,
       Optional<Predicate<String>> replicaOwners,
@@ -131,6 +132,22 @@ public final class ReplacementPolicy {
   private ReplacementPolicy waiving(Waiver waiver) {
     return new ReplacementPolicy(
         minAge, statuses, replicaOwners, copies, Sets.union(waivers, Set.of(waiver)));
+  }
+
+  Duration minAge() {
+    return minAge;
+  }
+
+  Set<VolumeHealthStatusType> statuses() {
+    return statuses;
+  }
+
+  Optional<Predicate<String>> replicaOwners() {
+    return replicaOwners;
+  }
+
+  Optional<Predicate<Pod>> copies() {
+    return copies;
   }
 
   boolean waives(Waiver waiver) {

@@ -69,8 +69,10 @@ final class ReplacementRule {
   private final Decision age;
   private final Set<VolumeHealthStatusType> symptoms;
   private final List<WorkloadPod> pods;
-  private final Supplier<Workload> workload = Suppliers.memoize(this::findWorkload);
-  private final Supplier<Copies> copies = Suppliers.memoize(this::findCopies);
+  private final com.google.common.base.Supplier<Workload> workload =
+      Suppliers.memoize(this::findWorkload);
+  private final com.google.common.base.Supplier<Copies> copies =
+      Suppliers.memoize(this::findCopies);
 
   ReplacementRule(
       Claim claim,
@@ -89,8 +91,8 @@ final class ReplacementRule {
     this.heartbeats = heartbeats;
     this.settleTime = settleTime;
     this.now = now;
-    age = failures.checkAge(claim, policy.statuses, policy.minAge, now);
-    symptoms = OutageRule.symptoms(policy.statuses);
+    age = failures.checkAge(claim, policy.statuses(), policy.minAge(), now);
+    symptoms = OutageRule.symptoms(policy.statuses());
     pods = WorkloadPod.allOf(snapshot.list(PODS).orElse(List.of()));
   }
 
@@ -137,7 +139,8 @@ final class ReplacementRule {
     var domains = new FailureDomains(claims::nodeOf, pods);
     Instant start = failedSince();
     var context = new OutageRule.Context(domains, peer -> heartbeats.stalePeriod(peer, start));
-    return missingWitness(domains).or(() -> failures.outage(claim, policy.statuses, context, now));
+    return missingWitness(domains)
+        .or(() -> failures.outage(claim, policy.statuses(), context, now));
   }
 
   private Optional<Decision> checkWorkload() {
@@ -148,7 +151,7 @@ final class ReplacementRule {
   private Optional<Decision> checkReplicas() {
     Optional<Decision> unavailable =
         DisruptionBudgets.objection(users(), list(DISRUPTION_BUDGETS)).or(this::unreadyReplica);
-    if (unavailable.isPresent() || policy.copies.isPresent()) {
+    if (unavailable.isPresent() || policy.copies().isPresent()) {
       return unavailable;
     }
     return copies.get().objectionByAge();
@@ -159,7 +162,7 @@ final class ReplacementRule {
    */
   private Optional<Decision> checkConfirmation(
       PollStarts pollStarts, Optional<Set<Instant>> earlierRenewals) {
-    Instant due = failedSince().plus(policy.minAge);
+    Instant due = failedSince().plus(policy.minAge());
     return heartbeats.objectionToAge(claim, due, pollStarts, earlierRenewals);
   }
 
@@ -182,7 +185,7 @@ final class ReplacementRule {
   Supplier<Decision> lastCheck() {
     Copies found = copies.get();
     Decision safe = Decisions.of(Reason.SAFE, age.message() + ", and all other checks passed");
-    return () -> policy.copies.flatMap(found::objectionGiven).orElse(safe);
+    return () -> policy.copies().flatMap(found::objectionGiven).orElse(safe);
   }
 
   /** When the heartbeats of the snapshot were renewed. */
@@ -191,7 +194,7 @@ final class ReplacementRule {
   }
 
   private Instant failedSince() {
-    return failures.failedSince(claim, policy.statuses, now).orElseThrow();
+    return failures.failedSince(claim, policy.statuses(), now).orElseThrow();
   }
 
   private Optional<Decision> unbound() {
@@ -233,7 +236,7 @@ final class ReplacementRule {
     var context =
         new OutageRule.Context(
             new FailureDomains(claims::nodeOf, List.of()), any -> Optional.empty());
-    return failures.outage(claim, policy.statuses, context, now).filter(any -> !mayShareItsPod());
+    return failures.outage(claim, policy.statuses(), context, now).filter(any -> !mayShareItsPod());
   }
 
   private boolean mayShareItsPod() {
@@ -284,7 +287,7 @@ final class ReplacementRule {
   private Optional<Decision> missingHiddenWitness() {
     return unless(
         !claims.hasHiddenPeers(claim)
-            || heartbeats.hasFoundWorkingVolumeSince(claim, failedSince().plus(policy.minAge)),
+            || heartbeats.hasFoundWorkingVolumeSince(claim, failedSince().plus(policy.minAge())),
         Decisions.soon(
             Reason.OUTAGE,
             "The other volumes of the driver are in namespaces that are not watched, and no heartbeat shows that one works, so this may be a backend outage. Waiting until one does. If the monitor has no heartbeat, watch those namespaces too"));
@@ -300,7 +303,7 @@ final class ReplacementRule {
         pods,
         list(STATEFUL_SETS),
         claims.in(claim.namespace()).stream().map(Claim::name).toList(),
-        policy.replicaOwners);
+        policy.replicaOwners());
   }
 
   private List<WorkloadPod> users() {

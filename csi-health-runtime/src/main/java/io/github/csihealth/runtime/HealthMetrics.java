@@ -3,12 +3,12 @@ package io.github.csihealth.runtime;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static java.util.stream.Collectors.toMap;
 
+import com.google.common.base.Supplier;
 import com.google.common.base.Suppliers;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import com.google.common.collect.Sets;
-import com.google.common.collect.Streams;
 import io.github.csihealth.runtime.Metric.Sample;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
 /**
  * Exposes the {@linkplain Metric metrics} of a {@link HealthMonitor} through Micrometer. In
@@ -79,7 +79,9 @@ public final class HealthMetrics implements MeterBinder {
     }
 
     List<Tag> tags() {
-      return Streams.zip(metric.labels().stream(), labelValues.stream(), Tag::of).toList();
+      return IntStream.range(0, labelValues.size())
+          .mapToObj(i -> Tag.of(metric.labels().get(i), labelValues.get(i)))
+          .toList();
     }
   }
 

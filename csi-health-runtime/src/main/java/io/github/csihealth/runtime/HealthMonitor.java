@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  * startup. It logs what your source, callbacks, logger or client throw, and goes on; an {@link
  * Error} in its own code stops it. It is thread-safe, and keeps the JVM running until it stops.
  */
-public final class HealthMonitor implements AutoCloseable {
+public class HealthMonitor implements AutoCloseable {
   final Supervisor supervisor;
   private final Log log;
   private final MetricStore metrics;
@@ -69,7 +69,8 @@ public final class HealthMonitor implements AutoCloseable {
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile @Nullable MonitorException failure;
 
-  private HealthMonitor(Settings settings, @Nullable Consumer<MonitorException> onFailure) {
+  // Not private, and the class is not final, so that Spring can proxy it.
+  HealthMonitor(Settings settings, @Nullable Consumer<MonitorException> onFailure) {
     supervisor = settings.supervisor();
     log = settings.log();
     metrics = new MetricStore(settings.driver(), supervisor);
@@ -85,6 +86,7 @@ public final class HealthMonitor implements AutoCloseable {
    * @param driver the {@code spec.csi.driver} of the PersistentVolumes to monitor
    */
   public static Builder builder(KubernetesApi api, String driver) {
+    JacksonVersion.requireMinor(14); // Released programs ran on it, although it is not supported.
     return new Builder(requireNonNull(api, "api"), requireNonNull(driver, "driver"));
   }
 

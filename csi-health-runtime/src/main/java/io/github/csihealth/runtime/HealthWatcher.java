@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Stopwatch;
@@ -68,7 +69,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The watcher runs its own watches instead of your client's informers, so it detects gaps in
  * them with any client. It is thread-safe.
  */
-public final class HealthWatcher implements AutoCloseable {
+public class HealthWatcher implements AutoCloseable {
   private static final Duration WATCH_GRACE = Duration.ofSeconds(30);
 
   /** Heartbeats expire, and watches fail, without an event. */
@@ -81,9 +82,9 @@ public final class HealthWatcher implements AutoCloseable {
   private static final String WITHOUT_CSI_NODES =
       "a condition misses the faults that nodes report about a storage backend";
 
-  final ClusterView view;
-  final ApiCaller api;
-  final InstantSource clock;
+  private final ClusterView view;
+  private final ApiCaller api;
+  private final InstantSource clock;
 
   private final ClusterReader reader;
   private final boolean watchesPods;
@@ -99,7 +100,8 @@ public final class HealthWatcher implements AutoCloseable {
   private final Thread notifier;
   private volatile boolean isClosed;
 
-  private HealthWatcher(Builder options) {
+  // Not private, and the class is not final, so that Spring can proxy it.
+  HealthWatcher(Builder options) {
     supervisor = new Supervisor(options.logger, options.patience);
     log = supervisor.log;
     api = ApiCallers.supervised(options.api, supervisor);
@@ -125,6 +127,7 @@ public final class HealthWatcher implements AutoCloseable {
    * @param api your Kubernetes client, from {@link Fabric8#api} or {@link OfficialClient#api}
    */
   public static Builder builder(KubernetesApi api) {
+    JacksonVersion.requireMinor(15);
     return new Builder(requireNonNull(api, "api"));
   }
 
@@ -219,7 +222,8 @@ public final class HealthWatcher implements AutoCloseable {
         task.mayWait(MAX_SLEEP);
         awaitInput();
         if (hasNewHeartbeat.getAndSet(false)
-            || sinceRefresh.elapsed().compareTo(BETWEEN_REFRESHES) >= 0) {
+            || Duration.ofNanos(sinceRefresh.elapsed(NANOSECONDS)).compareTo(BETWEEN_REFRESHES)
+                >= 0) {
           checkWatches();
           view.refresh(clock.instant());
           sinceRefresh.reset().start();
@@ -356,6 +360,18 @@ public final class HealthWatcher implements AutoCloseable {
     requirePods();
     checkWatches();
     return view.ofClaims(namespace, LabelSelector.parse(labelSelector), clock.instant());
+  }
+
+  ClusterView view() {
+    return view;
+  }
+
+  ApiCaller api() {
+    return api;
+  }
+
+  InstantSource clock() {
+    return clock;
   }
 
   private void requirePods() {

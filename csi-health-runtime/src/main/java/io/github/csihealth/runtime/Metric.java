@@ -145,7 +145,7 @@ public enum Metric {
     this.labels = names.subList(1, names.size());
     this.help = help;
     this.buckets =
-        words.splitToStream(buckets).map(Double::valueOf).collect(ImmutableList.toImmutableList());
+        ImmutableList.copyOf(words.splitToList(buckets).stream().map(Double::valueOf).toList());
   }
 
   /** Returns whether this metric is a gauge, a counter or a histogram. */

@@ -79,18 +79,19 @@ import java.util.function.Supplier;
  * thread-safe.
  */
 @CheckReturnValue
-public final class VolumeReplacer {
+public class VolumeReplacer {
   private final HealthWatcher health;
   private final ReplacementEngine engine;
 
-  private VolumeReplacer(HealthWatcher health, ReplacementEngine engine) {
+  // Not private, and the class is not final, so that Spring can proxy it.
+  VolumeReplacer(HealthWatcher health, ReplacementEngine engine) {
     this.health = health;
     this.engine = engine;
   }
 
   /** Returns a replacer that uses the client, the clock and the decisions of this watcher. */
   public static VolumeReplacer on(HealthWatcher health) {
-    return new VolumeReplacer(health, ReplacementEngine.on(health.view));
+    return new VolumeReplacer(health, ReplacementEngine.on(health.view()));
   }
 
   /**
@@ -162,10 +163,10 @@ public final class VolumeReplacer {
    */
   @CanIgnoreReturnValue
   public ReplacementStep reconcile(String namespace, String claimName, Supplier<Decision> decider) {
-    return engine.reconcile(namespace, claimName, decider, this::send, health.clock.instant());
+    return engine.reconcile(namespace, claimName, decider, this::send, health.clock().instant());
   }
 
   private ApiAnswer send(ControllerRequest request) throws ApiException, InterruptedException {
-    return health.api.exchange(request.method(), request.path(), request.body());
+    return health.api().exchange(request.method(), request.path(), request.body());
   }
 }

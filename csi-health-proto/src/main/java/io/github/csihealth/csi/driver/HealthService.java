@@ -1,13 +1,13 @@
 package io.github.csihealth.csi.driver;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static com.google.common.collect.ImmutableList.toImmutableList;
 import static io.github.csihealth.csi.v1.ControllerServiceCapability.RPC.Type.GET_VOLUME_HEALTH_VALUE;
 import static io.github.csihealth.csi.v1.ControllerServiceCapability.RPC.Type.LIST_VOLUME_HEALTH_VALUE;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableList;
 import io.github.csihealth.csi.HealthMapping;
+import io.github.csihealth.csi.internal.libraries.Libraries;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.NodeServiceCapability;
@@ -123,6 +123,7 @@ public final class HealthService {
    *     exist, which fails the RPC with {@code NOT_FOUND}
    */
   public HealthService volumes(HealthSource<Optional<VolumeHealthReport>> source) {
+    Libraries.requireProtobuf();
     var calls = volumeCalls("volumes", source);
     return with(conditions.withVolumes(calls))
         .with(
@@ -143,6 +144,7 @@ public final class HealthService {
    *     them into pages
    */
   public HealthService list(HealthSource<Map<String, VolumeHealthReport>> source) {
+    Libraries.requireProtobuf();
     var log = new ProblemLog("list");
     var calls =
         calls(
@@ -203,6 +205,7 @@ public final class HealthService {
    * @param source returns the health of the driver's storage backends as seen from this node
    */
   public HealthService storage(HealthSource<StorageHealthReport> source) {
+    Libraries.requireProtobuf();
     var log = new ProblemLog("storage");
     var findings = new LastFindings<StorageHealthReport>(StorageHealthReport::after);
     var calls =
@@ -300,10 +303,7 @@ public final class HealthService {
    */
   public ServerServiceDefinition addTo(ServerServiceDefinition driver) {
     String service = driver.getServiceDescriptor().getName();
-    var added =
-        methods.stream()
-            .filter(method -> method.serviceName().equals(service))
-            .collect(toImmutableList());
+    var added = methods.stream().filter(method -> method.serviceName().equals(service)).toList();
     checkArgument(!added.isEmpty(), "no source of health belongs to the service %s", service);
     checkArgument(
         added.stream().noneMatch(method -> method.capability() == LIST_VOLUME_HEALTH_VALUE)

@@ -18,9 +18,11 @@ public final class MountReasons {
   public static final String SOURCE_REPLACED = "MountSourceReplaced";
 
   private static final ImmutableSet<String> ALL =
-      Stream.concat(
-              Stream.of(MountFault.values()).map(MountFault::reason), Stream.of(SOURCE_REPLACED))
-          .collect(ImmutableSet.toImmutableSet());
+      ImmutableSet.copyOf(
+          Stream.concat(
+                  Stream.of(MountFault.values()).map(MountFault::reason),
+                  Stream.of(SOURCE_REPLACED))
+              .toList());
 
   private MountReasons() {}
 

@@ -96,11 +96,15 @@ final class Watchdog {
    */
   private final Cache<Key, Finding> lateResults;
 
+  @SuppressWarnings("deprecation") // Guava's Android flavor lacks the overload for a Duration.
   Watchdog(Duration timeout, Ticker ticker) {
     this.timeout = timeout;
     this.ticker = ticker;
     lateResults =
-        CacheBuilder.newBuilder().ticker(ticker).expireAfterWrite(LATE_RESULT_AGE).build();
+        CacheBuilder.newBuilder()
+            .ticker(ticker)
+            .expireAfterWrite(LATE_RESULT_AGE.toNanos(), NANOSECONDS)
+            .build();
   }
 
   /**

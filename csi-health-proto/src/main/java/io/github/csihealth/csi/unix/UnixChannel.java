@@ -2,6 +2,8 @@ package io.github.csihealth.csi.unix;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.github.csihealth.csi.internal.libraries.Libraries;
+import io.github.csihealth.csi.unix.internal.Transport;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -13,11 +15,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import java.net.SocketException;
 import java.net.UnixDomainSocketAddress;
+import java.util.Optional;
 
 /**
  * A gRPC channel to a CSI driver on a Unix socket.
@@ -47,21 +47,19 @@ public final class UnixChannel implements AutoCloseable {
   private static final String AUTHORITY = "localhost";
 
   private final UnixEndpoint endpoint;
-  private final EventLoops eventLoop = new EventLoops("csi-health-unix-channel", 1);
+  private final Transport transport;
   private final ManagedChannel channel;
 
-  private UnixChannel(UnixEndpoint endpoint, UnixDomainSocketAddress address) {
+  private UnixChannel(UnixEndpoint endpoint, UnixDomainSocketAddress address, Transport transport) {
+    this.transport = transport;
     this.endpoint = endpoint;
     this.channel =
-        NettyChannelBuilder.forAddress(address)
-            .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
-            // gRPC sets this option on all sockets. Netty would warn that Unix sockets have none.
-            .withOption(ChannelOption.SO_KEEPALIVE, null)
+        transport
+            .channelTo(address)
             .usePlaintext()
             .overrideAuthority(AUTHORITY)
             .maxInboundMessageSize(MAX_ANSWER_BYTES)
             .intercept(new Redial(), new Explained())
-            .eventLoopGroup(eventLoop)
             .build();
   }
 
@@ -69,9 +67,12 @@ public final class UnixChannel implements AutoCloseable {
    * Opens a channel to this socket, which does not have to exist yet.
    *
    * @throws IllegalArgumentException if the path is longer than 106 bytes
+   * @throws IllegalStateException if there is no usable gRPC transport
    */
   public static UnixChannel dial(UnixEndpoint endpoint) {
-    return new UnixChannel(endpoint, endpoint.address());
+    UnixDomainSocketAddress address = endpoint.address();
+    return Transports.start(
+        "csi-health-unix-channel", 1, transport -> new UnixChannel(endpoint, address, transport));
   }
 
   /**
@@ -92,11 +93,11 @@ public final class UnixChannel implements AutoCloseable {
   public void close() {
     channel.shutdownNow();
     try {
-      channel.awaitTermination(EventLoops.PATIENCE, SECONDS);
+      channel.awaitTermination(Transport.SHUTDOWN_TIMEOUT_SECONDS, SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    eventLoop.stop();
+    transport.stop();
   }
 
   /**
@@ -137,9 +138,15 @@ public final class UnixChannel implements AutoCloseable {
     }
 
     private Status explained(Status status) {
-      return status.getCause() instanceof SocketException
-          ? SocketAccess.whyNobodyConnects(endpoint).map(status::withDescription).orElse(status)
-          : status;
+      Throwable cause = status.getCause();
+      if (cause == null) {
+        return status;
+      }
+      Optional<String> why =
+          cause instanceof SocketException
+              ? SocketAccess.whyNobodyConnects(endpoint)
+              : Libraries.transportMismatch(cause);
+      return why.map(status::withDescription).orElse(status);
     }
   }
 }

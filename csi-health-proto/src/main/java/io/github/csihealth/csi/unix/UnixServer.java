@@ -1,25 +1,22 @@
 package io.github.csihealth.csi.unix;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.github.csihealth.csi.unix.internal.Transport;
 import io.grpc.BindableService;
 import io.grpc.Grpc;
 import io.grpc.Server;
+import io.grpc.ServerBuilder;
 import io.grpc.ServerCall;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.netty.NettyServerBuilder;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
-import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -30,6 +27,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A gRPC server on a Unix socket, for example for a CSI driver.
@@ -46,12 +45,12 @@ import java.time.Duration;
 public final class UnixServer implements AutoCloseable {
 
   private final UnixEndpoint endpoint;
-  private final EventLoops eventLoops;
+  private final Transport transport;
   private final Server server;
 
-  private UnixServer(UnixEndpoint endpoint, EventLoops eventLoops, Server server) {
+  private UnixServer(UnixEndpoint endpoint, Transport transport, Server server) {
     this.endpoint = endpoint;
-    this.eventLoops = eventLoops;
+    this.transport = transport;
     this.server = server;
   }
 
@@ -73,16 +72,8 @@ public final class UnixServer implements AutoCloseable {
    * Abruptly closes the connection that a call arrived on, to simulate a crash of the driver. All
    * calls on that connection fail with {@code UNAVAILABLE}. Other connections are not affected.
    */
-  @SuppressWarnings("ReferenceEquality") // Clients of a Unix socket have equal addresses.
   public void disconnect(ServerCall<?, ?> call) {
-    SocketAddress peer = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-    for (Channel connection : eventLoops.connections) {
-      // Not through the handler of HTTP/2, which would send GOAWAY and wait.
-      ChannelHandlerContext first = connection.pipeline().firstContext();
-      if (connection.remoteAddress() == peer && first != null) {
-        ChannelFuture unused = first.close();
-      }
-    }
+    transport.disconnect(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
   }
 
   /**
@@ -123,31 +114,29 @@ public final class UnixServer implements AutoCloseable {
   public void close() {
     server.shutdownNow();
     try {
-      server.awaitTermination(EventLoops.PATIENCE, SECONDS);
+      server.awaitTermination(Transport.SHUTDOWN_TIMEOUT_SECONDS, SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    eventLoops.stop();
+    transport.stop();
   }
 
   /** Configures and starts a {@link UnixServer}. A builder is not thread-safe. */
   public static final class Builder {
 
     private final UnixEndpoint endpoint;
-    private final NettyServerBuilder netty;
+    private final UnixDomainSocketAddress address;
+    private final List<ServerServiceDefinition> services = new ArrayList<>();
+    private final List<ServerInterceptor> interceptors = new ArrayList<>();
 
     private Builder(UnixEndpoint endpoint) {
       this.endpoint = endpoint;
-      netty =
-          NettyServerBuilder.forAddress(endpoint.address())
-              .channelType(NioServerDomainSocketChannel.class)
-              // gRPC sets this option on all sockets. Netty would warn that Unix sockets have none.
-              .withChildOption(ChannelOption.SO_KEEPALIVE, null);
+      address = endpoint.address();
     }
 
     /** Adds a service, replacing any earlier one of the same name. */
     public Builder service(ServerServiceDefinition service) {
-      netty.addService(service);
+      services.add(requireNonNull(service, "service"));
       return this;
     }
 
@@ -158,7 +147,7 @@ public final class UnixServer implements AutoCloseable {
 
     /** Adds an interceptor for all services. The interceptor that is added last runs first. */
     public Builder interceptor(ServerInterceptor interceptor) {
-      netty.intercept(interceptor);
+      interceptors.add(requireNonNull(interceptor, "interceptor"));
       return this;
     }
 
@@ -170,10 +159,12 @@ public final class UnixServer implements AutoCloseable {
      * @throws NoSuchFileException if the socket's directory does not exist
      * @throws AccessDeniedException if the current user has no permission to create the socket
      * @throws IOException if the socket cannot be created for another reason
+     * @throws IllegalStateException if there is no usable gRPC transport
      */
     public UnixServer start() throws IOException {
       try {
-        return listen();
+        removeStaleSocket();
+        return Transports.start("csi-health-unix-server", 2, this::listen);
       } catch (FileSystemException e) {
         throw e;
       } catch (IOException e) {
@@ -181,17 +172,11 @@ public final class UnixServer implements AutoCloseable {
       }
     }
 
-    private UnixServer listen() throws IOException {
-      removeStaleSocket();
-      EventLoops eventLoops = new EventLoops("csi-health-unix-server", 2);
-      try {
-        Server server =
-            netty.bossEventLoopGroup(eventLoops).workerEventLoopGroup(eventLoops).build().start();
-        return new UnixServer(endpoint, eventLoops, server);
-      } catch (IOException | RuntimeException e) {
-        eventLoops.stop();
-        throw e;
-      }
+    private UnixServer listen(Transport transport) throws IOException {
+      ServerBuilder<?> server = transport.serverOn(address);
+      services.forEach(server::addService);
+      interceptors.forEach(server::intercept);
+      return new UnixServer(endpoint, transport, server.build().start());
     }
 
     private void removeStaleSocket() throws IOException {
@@ -208,7 +193,7 @@ public final class UnixServer implements AutoCloseable {
       try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
         // It must not wait: a server that accepts nobody is there all the same.
         probe.configureBlocking(false);
-        probe.connect(endpoint.address());
+        probe.connect(address);
       } catch (ConnectException refused) {
         Files.deleteIfExists(path);
         return;

@@ -15,9 +15,8 @@
  *
  * <h2>Dependencies and logging</h2>
  *
- * <p>Add {@code io.grpc:grpc-netty} to your build. This module declares it as optional, because no
- * other package needs it. Use Netty 4.2, or Netty 4.1 from 4.1.112 on. Older versions delete a
- * server's socket when the first connection closes.
+ * <p>Add {@code io.grpc:grpc-netty} or {@code grpc-netty-shaded}, 1.60 or later, to your build. No
+ * other package needs them. A test that has neither uses the transport inside the testkit.
  *
  * <p>At level DEBUG, the logger {@code io.grpc.netty} prints all messages with their secrets. Keep
  * it at INFO or above.

@@ -56,7 +56,7 @@ public final class FakeCluster implements AutoCloseable {
         Executors.newSingleThreadScheduledExecutor(
             new ThreadFactoryBuilder().setNameFormat("fake-cluster").setDaemon(true).build()),
         ROUND);
-    if (server.clock instanceof ManualClock clock) {
+    if (server.clock() instanceof ManualClock clock) {
       repeat(
           clock.scheduler(), Duration.ofSeconds(20)); // No heartbeat expires while time is skipped.
     }

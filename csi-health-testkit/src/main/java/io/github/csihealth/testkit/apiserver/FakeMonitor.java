@@ -130,7 +130,7 @@ public final class FakeMonitor {
   /** A new controller waits for no rate limit or interval. Returns whether it has written a PVC. */
   private boolean poll(String driver, List<PersistentVolume> volumes) {
     // Each renewal has a new time, even on a clock that stands still.
-    Instant now = Comparators.max(server.clock.instant(), lastPoll.plusNanos(1000));
+    Instant now = Comparators.max(server.clock().instant(), lastPoll.plusNanos(1000));
     lastPoll = now;
     var controller =
         ClaimHealthController.builder(driver)

@@ -37,7 +37,7 @@ final class FakeNodes {
   }
 
   void lose(String node) {
-    lostSince.putIfAbsent(node, server.clock.instant().truncatedTo(ChronoUnit.SECONDS));
+    lostSince.putIfAbsent(node, server.clock().instant().truncatedTo(ChronoUnit.SECONDS));
   }
 
   void remove(String node) {
@@ -131,7 +131,7 @@ final class FakeNodes {
     objects.setFinalizer(PODS, pod, KUBELET, true);
     var unready =
         Map.of("type", "Ready", "status", "False", "lastTransitionTime", since.toString());
-    if (server.clock.instant().isBefore(since.plus(UNREACHABLE_TOLERATION))) {
+    if (server.clock().instant().isBefore(since.plus(UNREACHABLE_TOLERATION))) {
       objects.patch(PODS, pod, "status", Map.of("conditions", List.of(unready)));
       return;
     }

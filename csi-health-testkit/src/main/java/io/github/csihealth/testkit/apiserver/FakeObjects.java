@@ -4,7 +4,6 @@ import static com.google.common.base.Preconditions.checkState;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Streams;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.http.Reply;
@@ -44,7 +43,7 @@ record FakeObjects(InMemoryApiServer server) {
 
   void setFinalizer(String resource, ObjectNode object, String finalizer, boolean isPresent) {
     List<String> finalizers =
-        Streams.stream(object.at("/metadata/finalizers"))
+        Json.elements(object.at("/metadata/finalizers"))
             .map(JsonNode::asText)
             .collect(Collectors.toList());
     if (finalizers.contains(finalizer) == isPresent) {

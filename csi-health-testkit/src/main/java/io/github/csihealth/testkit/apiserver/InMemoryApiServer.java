@@ -1,8 +1,10 @@
 package io.github.csihealth.testkit.apiserver;
 
+import static com.google.common.base.Preconditions.checkState;
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.cfg.PackageVersion;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
@@ -11,7 +13,6 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.testkit.internal.NettyVersions;
 import io.github.csihealth.testkit.internal.VolumeObjects;
 import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
@@ -124,15 +125,18 @@ public final class InMemoryApiServer implements AutoCloseable {
   private final HealthSetter health;
   private final RequestRouter router;
   private final HttpEndpoint endpoint;
-  final InstantSource clock;
+  private final InstantSource clock;
 
   private InMemoryApiServer(InstantSource clock, KubernetesVersion version) throws IOException {
     writes = new Writes(store, types, clock, version);
     health = new HealthSetter(store, writes, clock);
     this.clock = clock;
-    NettyVersions.warnIfMixed();
     router = new RequestRouter(store, types, writes, LOGGER);
     endpoint = new HttpEndpoint(store, router, faults, this::record);
+  }
+
+  InstantSource clock() {
+    return clock;
   }
 
   private void record(Request received, int code, String rejection) {
@@ -192,6 +196,10 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @throws UncheckedIOException if the server cannot listen on loopback
    */
   public static InMemoryApiServer start(InstantSource clock, KubernetesVersion version) {
+    checkState(
+        PackageVersion.VERSION.getMinorVersion() >= 15,
+        "jackson-databind %s is too old. Import com.fasterxml.jackson:jackson-bom 2.15 or later",
+        PackageVersion.VERSION);
     try {
       return new InMemoryApiServer(clock, version);
     } catch (IOException e) {

@@ -1,5 +1,8 @@
 package io.github.csihealth.testkit.assertions;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -129,11 +132,12 @@ public final class ServerAssert extends AbstractAssert<ServerAssert, InMemoryApi
     isNotNull();
     var time = Stopwatch.createStarted();
     while (!isSo.getAsBoolean()) {
-      if (time.elapsed().compareTo(patience) >= 0 || Thread.currentThread().isInterrupted()) {
+      if (Duration.ofNanos(time.elapsed(NANOSECONDS)).compareTo(patience) >= 0
+          || Thread.currentThread().isInterrupted()) {
         throw failure(
             "%nExpecting the API server to have %s%nbut it has these %s", expected, found.get());
       }
-      Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(10));
+      Uninterruptibles.sleepUninterruptibly(10, MILLISECONDS);
     }
     return this;
   }

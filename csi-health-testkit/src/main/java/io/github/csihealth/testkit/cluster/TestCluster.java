@@ -53,9 +53,9 @@ public record TestCluster(
 
   /** Returns the driver's report for each volume, keyed by volume handle. */
   public Map<String, VolumeHealthReport> reports() {
-    return volumes.stream()
-        .collect(
-            ImmutableMap.toImmutableMap(volume -> volume.health().getVolumeId(), Volume::report));
+    var reports = ImmutableMap.<String, VolumeHealthReport>builder();
+    volumes.forEach(volume -> reports.put(volume.health().getVolumeId(), volume.report()));
+    return reports.buildOrThrow();
   }
 
   /** Returns the JSON of all objects, for example to pass to {@code InMemoryApiServer.create}. */

@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.testkit.apiserver.ApiRequest.ANY;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Stopwatch;
 import io.github.csihealth.testkit.contract.Violation.Symptom;
@@ -52,7 +53,8 @@ final class ControllerRunner {
               sinceRejection.start();
             }
             return environment.backend.polls() > 0
-                || sinceRejection.elapsed().compareTo(WITHOUT_LEASE) > 0;
+                || Duration.ofNanos(sinceRejection.elapsed(NANOSECONDS)).compareTo(WITHOUT_LEASE)
+                    > 0;
           },
           timeout.multipliedBy(isStepped() ? 1 : 4));
       requirePoll(
@@ -164,7 +166,8 @@ final class ControllerRunner {
       hasWatched = hasWatched || environment.server.requestCount("watch", ANY, ANY) > 0;
       boolean needsRealTime = hasWatched || !environment.isTimeSimulated();
       if (round >= MAX_SIMULATED_POLLS
-          && (!needsRealTime || elapsed.elapsed().compareTo(limit) > 0)) {
+          && (!needsRealTime
+              || Duration.ofNanos(elapsed.elapsed(NANOSECONDS)).compareTo(limit) > 0)) {
         return false;
       }
       if (needsRealTime) {

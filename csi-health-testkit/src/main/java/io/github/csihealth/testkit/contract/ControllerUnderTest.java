@@ -1,7 +1,8 @@
 package io.github.csihealth.testkit.contract;
 
+import static com.google.common.io.Files.asByteSource;
+
 import com.google.common.base.Preconditions;
-import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -157,7 +158,7 @@ public final class ControllerUnderTest {
   }
 
   private static String tail(Path output) throws IOException {
-    return MoreFiles.asByteSource(output)
+    return asByteSource(output.toFile())
         .slice(Math.max(0, Files.size(output) - MAX_OUTPUT), MAX_OUTPUT)
         .asCharSource(StandardCharsets.UTF_8)
         .read();

@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.contract;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import com.google.common.base.Stopwatch;
 import java.time.Duration;
 
@@ -46,7 +48,8 @@ final class EndlessLists {
       isActive = ++listsBegun <= LISTS;
       return isActive;
     }
-    if (token.equals(TOKEN) && sinceFirstPage.elapsed().compareTo(limit) > 0) {
+    if (token.equals(TOKEN)
+        && Duration.ofNanos(sinceFirstPage.elapsed(NANOSECONDS)).compareTo(limit) > 0) {
       wasFollowedForEver = true;
       isActive = false;
     }

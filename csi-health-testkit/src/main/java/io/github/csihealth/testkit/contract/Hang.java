@@ -1,5 +1,8 @@
 package io.github.csihealth.testkit.contract;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.Message;
@@ -83,10 +86,10 @@ final class Hang {
     while (state.get() == State.HANGING) {
       if (isAbandoned.getAsBoolean()) {
         state.compareAndSet(State.HANGING, State.GIVEN_UP);
-      } else if (elapsed.elapsed().compareTo(limit) > 0) {
+      } else if (Duration.ofNanos(elapsed.elapsed(NANOSECONDS)).compareTo(limit) > 0) {
         state.compareAndSet(State.HANGING, State.WAITED_FOR);
       } else {
-        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(5));
+        Uninterruptibles.sleepUninterruptibly(5, MILLISECONDS);
       }
     }
     return true;

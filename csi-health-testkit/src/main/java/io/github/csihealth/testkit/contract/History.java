@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.contract;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
@@ -79,7 +81,8 @@ record History(List<Step> steps) {
     String origin = "Shrunk history (replay with -D" + SEED_PROPERTY + "=" + seed + ")";
     AssertionError failure = failure(violation, origin);
     Iterator<History> candidates = smaller().iterator();
-    while (candidates.hasNext() && elapsed.elapsed().compareTo(TIME_TO_SHRINK) < 0) {
+    while (candidates.hasNext()
+        && Duration.ofNanos(elapsed.elapsed(NANOSECONDS)).compareTo(TIME_TO_SHRINK) < 0) {
       History candidate = candidates.next();
       try {
         player.play(candidate);

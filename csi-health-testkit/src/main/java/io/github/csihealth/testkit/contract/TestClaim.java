@@ -3,7 +3,6 @@ package io.github.csihealth.testkit.contract;
 import static io.github.csihealth.testkit.contract.ContractRule.OTHER_FIELDS_ARE_KEPT;
 
 import com.google.common.base.Ascii;
-import com.google.common.collect.Streams;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -276,7 +275,9 @@ final class TestClaim {
   }
 
   private Optional<ApiRequest> lastWrite() {
-    return Streams.findLast(environment.server.requests().stream().filter(this::isWrittenBy));
+    return environment.server.requests().stream()
+        .filter(this::isWrittenBy)
+        .reduce((earlier, later) -> later);
   }
 
   private static String describe(ApiRequest write) {

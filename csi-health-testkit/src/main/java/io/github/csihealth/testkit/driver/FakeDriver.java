@@ -3,6 +3,7 @@ package io.github.csihealth.testkit.driver;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.csihealth.csi.driver.HealthService;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.csi.unix.UnixServer;
@@ -15,7 +16,6 @@ import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
-import io.github.csihealth.testkit.internal.NettyVersions;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.MethodDescriptor;
@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -102,7 +103,7 @@ public final class FakeDriver implements AutoCloseable {
 
   /** Starts a driver on a socket in a new temporary directory, which {@link #close} deletes. */
   public static FakeDriver start() {
-    NettyVersions.requireUsable();
+    requireProtobuf();
     try {
       Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
       boolean fits = temporary.toString().getBytes(UTF_8).length <= MAX_DIRECTORY_BYTES;
@@ -120,8 +121,13 @@ public final class FakeDriver implements AutoCloseable {
    * @throws UncheckedIOException if another server is listening on the socket
    */
   public static FakeDriver start(UnixEndpoint endpoint) {
-    NettyVersions.requireUsable();
+    requireProtobuf();
     return new FakeDriver(endpoint, null);
+  }
+
+  /** Lets {@link HealthService} reject a protobuf that is too old, with the jar and the cure. */
+  private static void requireProtobuf() {
+    var unused = HealthService.on(Runnable::run).volumes(request -> Optional.empty());
   }
 
   /** Returns the Unix socket on which the driver listens. */

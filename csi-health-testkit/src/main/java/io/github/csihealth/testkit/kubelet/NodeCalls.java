@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.kubelet;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.GetPluginInfoRequest;
 import io.github.csihealth.csi.v1.IdentityGrpc;
@@ -32,7 +34,7 @@ record NodeCalls(Channel driver, Duration timeout) {
     try {
       var info =
           IdentityGrpc.newBlockingStub(driver)
-              .withDeadlineAfter(timeout)
+              .withDeadlineAfter(NANOSECONDS.convert(timeout), NANOSECONDS)
               .getPluginInfo(GetPluginInfoRequest.getDefaultInstance());
       return Optional.of(info.getName()).filter(name -> !name.isEmpty());
     } catch (StatusRuntimeException e) {
@@ -102,6 +104,7 @@ record NodeCalls(Channel driver, Duration timeout) {
   }
 
   private NodeGrpc.NodeBlockingStub node() {
-    return NodeGrpc.newBlockingStub(driver).withDeadlineAfter(timeout);
+    return NodeGrpc.newBlockingStub(driver)
+        .withDeadlineAfter(NANOSECONDS.convert(timeout), NANOSECONDS);
   }
 }

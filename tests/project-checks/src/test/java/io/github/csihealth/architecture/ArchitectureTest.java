@@ -11,6 +11,7 @@ import com.google.common.graph.Traverser;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.github.csihealth.ProjectFiles;
 import io.github.csihealth.architecture.PackageTable.Row;
@@ -76,6 +77,7 @@ class ArchitectureTest {
       new ClassFileImporter()
           .withImportOption(location -> !location.matches(TEST_CLASSES))
           .withImportOption(location -> !location.contains(GENERATED))
+          .withImportOption(location -> !location.contains("/testkit/internal/embedded/"))
           .importPackages("io.github.csihealth");
 
   @Test
@@ -277,6 +279,25 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage("io.netty..", "io.grpc.netty..")
         .check(CLASSES);
+  }
+
+  /** The proxy of a bean, as in Quarkus or Spring, forwards calls, but its own fields are null. */
+  @Test
+  void noClassReadsTheFieldsOfAPossibleBean() {
+    String neverBeans =
+        ".*(\\.(internal|contract|conformance)\\..*|ClaimWrite|ControllerRequest|Heartbeat)";
+    assertThat(
+            CLASSES.stream()
+                .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
+                .filter(type -> type.isTopLevelClass() && !type.isEnum() && !type.isRecord())
+                .filter(type -> !type.getName().matches(neverBeans))
+                .flatMap(type -> type.getFields().stream())
+                .filter(field -> !field.getModifiers().contains(JavaModifier.STATIC))
+                .flatMap(field -> field.getAccessesToSelf().stream()))
+        .isNotEmpty()
+        .filteredOn(
+            read -> !read.getOriginOwner().getName().startsWith(read.getTargetOwner().getName()))
+        .isEmpty();
   }
 
   /** So that the testkit works with any version of JUnit, and without jqwik. */

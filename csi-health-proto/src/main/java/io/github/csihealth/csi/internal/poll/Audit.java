@@ -1,8 +1,8 @@
 package io.github.csihealth.csi.internal.poll;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Ordering;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -38,7 +38,8 @@ final class Audit {
     Comparator<String> order =
         Comparator.comparing((String volume) -> volume.compareTo(last) <= 0)
             .thenComparing(Comparator.naturalOrder());
-    List<String> next = unlisted.collect(Comparators.least(callsWork ? MAX_VOLUMES : 1, order));
+    List<String> next =
+        Ordering.from(order).leastOf(unlisted.iterator(), callsWork ? MAX_VOLUMES : 1);
     last = Iterables.getLast(next, last);
     return ImmutableSet.copyOf(next);
   }

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * Polls a controller plugin: chooses between a list and a call for each volume, and decides what
@@ -37,7 +38,12 @@ public final class ControllerPoller {
       boolean canList,
       FluentIterable<String> volumes,
       Collection<String> unhealthy,
-      Duration spread) {}
+      Duration spread) {
+
+    Stream<String> streamVolumes() {
+      return StreamSupport.stream(volumes.spliterator(), false);
+    }
+  }
 
   /**
    * The output of one poll.
@@ -226,10 +232,11 @@ public final class ControllerPoller {
 
   private Set<String> volumesInDoubt(Poll poll, Map<String, VolumeHealthReport> listed) {
     // If healthy volumes are listed too, one that is omitted may have any health.
-    Stream<String> suspects = poll.rpcs.listsAll ? poll.volumes.stream() : missing.suspects();
-    return Stream.concat(poll.unhealthy.stream(), suspects)
-        .filter(volume -> !listed.containsKey(volume))
-        .collect(ImmutableSet.toImmutableSet());
+    Stream<String> suspects = poll.rpcs.listsAll ? poll.streamVolumes() : missing.suspects();
+    return ImmutableSet.copyOf(
+        Stream.concat(poll.unhealthy.stream(), suspects)
+            .filter(volume -> !listed.containsKey(volume))
+            .toList());
   }
 
   private boolean audits(Poll poll) {
@@ -242,7 +249,7 @@ public final class ControllerPoller {
       return Set.of();
     }
     return audit.next(
-        poll.volumes.stream()
+        poll.streamVolumes()
             .filter(volume -> !listed.containsKey(volume) && !inDoubt.contains(volume)));
   }
 

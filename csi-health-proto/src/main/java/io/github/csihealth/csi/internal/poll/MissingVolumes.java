@@ -140,7 +140,7 @@ final class MissingVolumes {
   }
 
   Set<String> missing() {
-    return having(evidence -> evidence.isMissing).collect(ImmutableSet.toImmutableSet());
+    return ImmutableSet.copyOf(having(evidence -> evidence.isMissing).toList());
   }
 
   private Stream<String> having(Predicate<Evidence> test) {

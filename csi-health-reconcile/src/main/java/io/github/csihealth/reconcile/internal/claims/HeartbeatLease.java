@@ -140,8 +140,8 @@ public record HeartbeatLease(
         .put(DRIVER, driver)
         .put(UP_TO, upToVersion)
         .put(EXCEPT, BaseEncoding.base64().encode(exceptions.toByteArray()));
-    contact.writeTo(metadata.withObjectProperty("annotations"));
-    lastPoll.ifPresent(poll -> poll.writeTo(metadata.withObjectProperty("annotations")));
+    contact.writeTo(metadata.withObject("/annotations"));
+    lastPoll.ifPresent(poll -> poll.writeTo(metadata.withObject("/annotations")));
     lease
         .putObject("spec")
         .put("renewTime", MICRO_TIME.format(renewTime))

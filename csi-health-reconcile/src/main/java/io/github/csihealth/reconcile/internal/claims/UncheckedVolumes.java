@@ -1,9 +1,9 @@
 package io.github.csihealth.reconcile.internal.claims;
 
-import static com.google.common.collect.ImmutableMap.toImmutableMap;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableMap;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -78,11 +78,13 @@ public record UncheckedVolumes(Map<String, Gap> gapsById) {
     // The oldest open gaps stay, because a dropped one would come back with a later start.
     Comparator<Gap> order = Comparator.comparing(Gap::end).reversed().thenComparing(Gap::start);
     return new UncheckedVolumes(
-        gaps.entrySet().stream()
-            .filter(entry -> entry.getValue().end.isAfter(now.minus(RETENTION)))
-            .sorted(Map.Entry.<String, Gap>comparingByValue(order).thenComparing(Map.Entry::getKey))
-            .limit(MAX_ENTRIES)
-            .collect(toImmutableMap(Map.Entry::getKey, Map.Entry::getValue)));
+        ImmutableMap.copyOf(
+            gaps.entrySet().stream()
+                .filter(entry -> entry.getValue().end.isAfter(now.minus(RETENTION)))
+                .sorted(
+                    Map.Entry.<String, Gap>comparingByValue(order).thenComparing(Map.Entry::getKey))
+                .limit(MAX_ENTRIES)
+                .toList()));
   }
 
   /** The latest gap of the PVC with this UID, if it is listed. */

@@ -5,6 +5,8 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /** Reads the owner, creation, deletion and phase from the JSON of a Kubernetes object. */
 public final class ObjectFields {
@@ -74,5 +76,10 @@ public final class ObjectFields {
     } catch (DateTimeException e) {
       return Optional.empty();
     }
+  }
+
+  /** The elements of an array; none if the node is missing. */
+  public static Stream<JsonNode> elements(JsonNode array) {
+    return StreamSupport.stream(array.spliterator(), false);
   }
 }

@@ -41,7 +41,7 @@ record ClaimCopy(JsonNode json, String remarks) {
         old.withObject("/metadata")
             .retain("namespace", "name", "labels", "annotations", "ownerReferences");
     metadata
-        .withObjectProperty("annotations")
+        .withObject("/annotations")
         .properties()
         .removeIf(annotation -> ABOUT_VOLUME.stream().anyMatch(annotation.getKey()::startsWith));
     copy.set("metadata", metadata);

@@ -1,7 +1,8 @@
 package io.github.csihealth.reconcile.internal.replace;
 
+import static io.github.csihealth.reconcile.internal.objects.ObjectFields.elements;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Streams;
 import io.github.csihealth.reconcile.internal.objects.Quantities;
 import io.github.csihealth.reconcile.internal.safety.Owner;
 import java.util.List;
@@ -69,6 +70,6 @@ final class ClaimFields {
   }
 
   private static List<String> texts(JsonNode array) {
-    return Streams.stream(array).map(JsonNode::asText).toList();
+    return elements(array).map(JsonNode::asText).toList();
   }
 }

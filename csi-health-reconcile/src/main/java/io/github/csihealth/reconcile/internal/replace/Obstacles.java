@@ -1,7 +1,8 @@
 package io.github.csihealth.reconcile.internal.replace;
 
+import static io.github.csihealth.reconcile.internal.objects.ObjectFields.elements;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Streams;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.internal.queue.Response;
@@ -96,7 +97,7 @@ record Obstacles(
     }
     return reads.ifAllowed(context.api()::statefulSets).orElse(List.of()).stream()
         .filter(set -> set.at("/metadata/uid").asText().equals(owner.uid()))
-        .flatMap(set -> Streams.stream(set.at("/spec/volumeClaimTemplates")))
+        .flatMap(set -> elements(set.at("/spec/volumeClaimTemplates")))
         .filter(template -> pods.isClaimOfTemplate(template.at("/metadata/name").asText()))
         .findFirst();
   }

@@ -1,10 +1,11 @@
 package io.github.csihealth.reconcile.internal.safety;
 
+import static io.github.csihealth.reconcile.internal.objects.ObjectFields.elements;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
-import com.google.common.collect.Streams;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import java.util.List;
@@ -90,14 +91,12 @@ public final class DisruptionBudgets {
   private static boolean matches(JsonNode selector, Map<String, String> labels) {
     return selector.path("matchLabels").properties().stream()
             .allMatch(label -> label.getValue().asText().equals(labels.get(label.getKey())))
-        && Streams.stream(selector.path("matchExpressions"))
-            .allMatch(term -> satisfies(term, labels));
+        && elements(selector.path("matchExpressions")).allMatch(term -> satisfies(term, labels));
   }
 
   private static boolean satisfies(JsonNode term, Map<String, String> labels) {
     String value = labels.get(term.path("key").asText());
-    boolean isIn =
-        Streams.stream(term.path("values")).anyMatch(each -> each.asText().equals(value));
+    boolean isIn = elements(term.path("values")).anyMatch(each -> each.asText().equals(value));
     return switch (term.path("operator").asText()) {
       case "In" -> isIn;
       case "NotIn" -> !isIn;

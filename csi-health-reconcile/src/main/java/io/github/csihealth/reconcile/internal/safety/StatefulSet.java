@@ -1,7 +1,8 @@
 package io.github.csihealth.reconcile.internal.safety;
 
+import static io.github.csihealth.reconcile.internal.objects.ObjectFields.elements;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Streams;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -29,7 +30,7 @@ record StatefulSet(
         metadata.path("uid").asText(),
         json.at("/spec/ordinals/start").asLong(0),
         ObjectFields.isTerminating(json) ? 0 : json.at("/spec/replicas").asLong(1),
-        Streams.stream(json.at("/spec/volumeClaimTemplates"))
+        elements(json.at("/spec/volumeClaimTemplates"))
             .map(template -> template.at("/metadata/name").asText())
             .toList(),
         !json.at("/spec/podManagementPolicy").asText().equals("Parallel"));

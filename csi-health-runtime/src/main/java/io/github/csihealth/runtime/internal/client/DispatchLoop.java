@@ -1,5 +1,8 @@
 package io.github.csihealth.runtime.internal.client;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -177,7 +180,8 @@ public final class DispatchLoop implements AutoCloseable {
     stop();
     Uninterruptibles.joinUninterruptibly(thread);
     senders.shutdown();
-    if (!Uninterruptibles.awaitTerminationUninterruptibly(senders, supervisor.patience)) {
+    if (!Uninterruptibles.awaitTerminationUninterruptibly(
+        senders, supervisor.patience.toNanos(), NANOSECONDS)) {
       senders.shutdownNow();
     }
     passOutcomes();
@@ -187,7 +191,7 @@ public final class DispatchLoop implements AutoCloseable {
   public void sendLast(ControllerRequest request) {
     Thread sender = Threads.daemons("last-sender").newThread(new FutureTask<>(() -> call(request)));
     sender.start();
-    Uninterruptibles.joinUninterruptibly(sender, Duration.ofSeconds(2));
+    Uninterruptibles.joinUninterruptibly(sender, 2, SECONDS);
     sender.interrupt();
   }
 }

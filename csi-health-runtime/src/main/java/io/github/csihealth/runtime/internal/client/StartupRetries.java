@@ -1,5 +1,7 @@
 package io.github.csihealth.runtime.internal.client;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import com.google.common.base.Stopwatch;
 import io.github.csihealth.runtime.ApiException;
 import java.time.Duration;
@@ -25,7 +27,7 @@ public final class StartupRetries {
     }
     return hasSeenOutage
         && error.status() == 403
-        && sinceFirstRejection.elapsed().compareTo(RBAC_LOADING) < 0;
+        && Duration.ofNanos(sinceFirstRejection.elapsed(NANOSECONDS)).compareTo(RBAC_LOADING) < 0;
   }
 
   /** Whether the API server was down, so that its answers about permissions may be premature. */

@@ -1,6 +1,7 @@
 package io.github.csihealth.runtime.internal.election;
 
 import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Stopwatch;
 import io.github.csihealth.runtime.ApiException;
@@ -61,7 +62,7 @@ public final class Candidate {
     boolean isShortOutage =
         error.isRetryable()
             && sinceSuccess.isRunning()
-            && sinceSuccess.elapsed().compareTo(OUTAGE_GRACE) < 0;
+            && Duration.ofNanos(sinceSuccess.elapsed(NANOSECONDS)).compareTo(OUTAGE_GRACE) < 0;
     if (!isShortOutage) {
       readiness = ProbeResults.failing(problem);
     }

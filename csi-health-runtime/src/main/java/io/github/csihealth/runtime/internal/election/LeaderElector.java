@@ -194,7 +194,7 @@ public final class LeaderElector implements AutoCloseable {
 
   private void hold(ObjectNode lease) throws IOException, InterruptedException {
     String now = MICRO_TIME.format(Instant.now());
-    ObjectNode spec = lease.withObjectProperty("spec");
+    ObjectNode spec = lease.withObject("/spec");
     if (!holder(lease).equals(identity)) {
       spec.put("holderIdentity", identity)
           .put("acquireTime", now)
@@ -256,7 +256,7 @@ public final class LeaderElector implements AutoCloseable {
     if (!holder(lease).equals(identity)) {
       return true;
     }
-    lease.withObjectProperty("spec").put("leaseDurationSeconds", 1).remove("holderIdentity");
+    lease.withObject("/spec").put("leaseDurationSeconds", 1).remove("holderIdentity");
     return write(lease);
   }
 

@@ -1,5 +1,7 @@
 package io.github.csihealth.runtime.internal.monitor;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import com.google.common.base.CaseFormat;
 import com.google.common.base.Stopwatch;
 import io.grpc.CallOptions;
@@ -46,7 +48,7 @@ record CallMetrics(MetricStore metrics, Runnable onEnd) implements ClientInterce
               public void onClose(Status status, Metadata trailers) {
                 try {
                   onEnd.run();
-                  count(method, status, time.elapsed());
+                  count(method, status, Duration.ofNanos(time.elapsed(NANOSECONDS)));
                 } finally {
                   super.onClose(status, trailers);
                 }

@@ -71,7 +71,7 @@ public final class CallbackSource extends Source {
         Throwable cause = requireNonNull(e.getCause());
         problem = Optional.of(new Problem(describe(cause), Optional.of(cause)));
       }
-      metrics.probed("poll", problem.isEmpty(), time.elapsed());
+      metrics.probed("poll", problem.isEmpty(), Duration.ofNanos(time.elapsed(NANOSECONDS)));
       term.controller.report(reports, Instant.now());
       return new Poll(reports::containsKey, problem.isEmpty(), problem, settings.interval());
     };
@@ -98,9 +98,10 @@ public final class CallbackSource extends Source {
 
   private static Map<String, VolumeHealthReport> withoutNulls(
       @Nullable Map<String, VolumeHealthReport> reports) {
-    return requireNonNull(reports, "the source returned null").entrySet().stream()
-        .filter(entry -> entry.getKey() != null && entry.getValue() != null)
-        .collect(ImmutableMap.toImmutableMap(Map.Entry::getKey, Map.Entry::getValue));
+    return ImmutableMap.copyOf(
+        requireNonNull(reports, "the source returned null").entrySet().stream()
+            .filter(entry -> entry.getKey() != null && entry.getValue() != null)
+            .toList());
   }
 
   private static String describe(Throwable error) {

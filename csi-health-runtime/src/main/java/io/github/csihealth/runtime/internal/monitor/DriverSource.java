@@ -63,7 +63,7 @@ public final class DriverSource extends Source {
         if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
           return true; // An in-process server may have only the controller service.
         }
-        Uninterruptibles.sleepUninterruptibly(BETWEEN_CALLS);
+        Uninterruptibles.sleepUninterruptibly(BETWEEN_CALLS.toNanos(), NANOSECONDS);
       }
     }
     return false;
@@ -121,7 +121,10 @@ public final class DriverSource extends Source {
       settings.log().debug("polled " + handles.size() + " volumes: " + reports.size() + " reports");
       Duration pause = settings.interval();
       if (!poller.lists()) {
-        pause = isFirst ? Duration.ZERO : perVolumeInterval(settings).minus(time.elapsed());
+        pause =
+            isFirst
+                ? Duration.ZERO
+                : perVolumeInterval(settings).minus(Duration.ofNanos(time.elapsed(NANOSECONDS)));
       }
       isFirst = false;
       boolean isCounted =

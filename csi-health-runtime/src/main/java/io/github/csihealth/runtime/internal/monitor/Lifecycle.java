@@ -1,6 +1,7 @@
 package io.github.csihealth.runtime.internal.monitor;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.base.Throwables;
@@ -120,7 +121,7 @@ public final class Lifecycle {
   private Optional<String> recentBlindness() {
     Duration memory = settings.supervisor().patience.multipliedBy(BLINDNESS_MEMORY);
     return Optional.ofNullable(lastBlindness)
-        .filter(last -> last.time.elapsed().compareTo(memory) < 0)
+        .filter(last -> Duration.ofNanos(last.time.elapsed(NANOSECONDS)).compareTo(memory) < 0)
         .map(Blindness::cause);
   }
 
@@ -290,7 +291,7 @@ public final class Lifecycle {
   private void end(Thread thread) {
     thread.interrupt();
     do {
-      Uninterruptibles.joinUninterruptibly(thread, STALLED_TERM_WAIT);
+      Uninterruptibles.joinUninterruptibly(thread, STALLED_TERM_WAIT.toNanos(), NANOSECONDS);
     } while (thread.isAlive() && settings.supervisor().problem().isEmpty());
     Optional.ofNullable(term.getAndSet(null)).ifPresent(Term::stop);
   }

@@ -2,6 +2,7 @@ package io.github.csihealth.runtime.internal.monitor;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -41,10 +42,15 @@ final class Secrets {
    *
    * @param problems receives a message with the cause and the remedy for each unusable Secret
    */
+  @SuppressWarnings("deprecation") // Guava's Android flavor lacks the overload for a Duration.
   Secrets(ApiCaller api, Ticker clock, Consumer<String> problems) {
     this.api = api;
     this.problems = problems;
-    cache = CacheBuilder.newBuilder().expireAfterWrite(CACHE_TIME).ticker(clock).build();
+    cache =
+        CacheBuilder.newBuilder()
+            .expireAfterWrite(CACHE_TIME.toNanos(), NANOSECONDS)
+            .ticker(clock)
+            .build();
   }
 
   /**

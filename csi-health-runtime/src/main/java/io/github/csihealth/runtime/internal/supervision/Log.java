@@ -1,10 +1,11 @@
 package io.github.csihealth.runtime.internal.supervision;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
+
 import com.google.common.base.CharMatcher;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.function.Supplier;
 
 /** Writes one line per message, and keeps a lasting problem from filling the log. */
@@ -14,8 +15,10 @@ public final class Log {
       CharMatcher.javaIsoControl().or(CharMatcher.inRange('\u2028', '\u2029'));
 
   private final System.Logger logger;
+
+  @SuppressWarnings("deprecation") // Guava's Android flavor lacks the overload for a Duration.
   private final Cache<String, Boolean> recentWarnings =
-      CacheBuilder.newBuilder().maximumSize(1000).expireAfterWrite(Duration.ofMinutes(10)).build();
+      CacheBuilder.newBuilder().maximumSize(1000).expireAfterWrite(10, MINUTES).build();
 
   public Log(System.Logger logger) {
     this.logger = logger;

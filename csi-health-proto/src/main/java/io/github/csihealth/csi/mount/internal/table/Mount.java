@@ -92,8 +92,7 @@ public record Mount(
             .anyMatch(tag -> tag.startsWith("shared:") || tag.startsWith("master:")),
         fields.get(separator + 1),
         unescape(fields.get(separator + 2)),
-        Splitter.on(',')
-            .splitToStream(fields.get(separator + 3))
+        Splitter.on(',').splitToList(fields.get(separator + 3)).stream()
             .filter(option -> !option.contains("="))
             .collect(Collectors.toUnmodifiableSet()));
   }

@@ -28,11 +28,12 @@ public final class BuiltInTypes {
           Resources.toString(
               Resources.getResource(BuiltInTypes.class, "resource-types.txt"),
               StandardCharsets.UTF_8);
-      return table
-          .lines()
-          .filter(line -> !line.startsWith("#"))
-          .map(line -> parseRow(Splitter.on(' ').splitToList(line)))
-          .collect(ImmutableList.toImmutableList());
+      return ImmutableList.copyOf(
+          table
+              .lines()
+              .filter(line -> !line.startsWith("#"))
+              .map(line -> parseRow(Splitter.on(' ').splitToList(line)))
+              .toList());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /** Small helpers for JSON trees. */
 public final class Json {
@@ -64,5 +66,10 @@ public final class Json {
       object.properties().removeIf(member -> member.getValue().isNull());
     }
     node.forEach(Json::removeNulls);
+  }
+
+  /** The elements of an array; none if the node is missing. */
+  public static Stream<JsonNode> elements(Iterable<JsonNode> array) {
+    return StreamSupport.stream(array.spliterator(), false);
   }
 }

@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.internal.apiserver.http;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import com.google.common.base.Strings;
 import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.MoreExecutors;
@@ -78,7 +80,7 @@ public final class HttpEndpoint {
   /** Lets answers under way end, then closes all connections. Watches must have been closed. */
   public void close() {
     closing.countDown();
-    MoreExecutors.shutdownAndAwaitTermination(threads, CLOSE_TIMEOUT);
+    MoreExecutors.shutdownAndAwaitTermination(threads, CLOSE_TIMEOUT.toNanos(), NANOSECONDS);
     server.stop(0);
   }
 

@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Streams;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -59,7 +58,7 @@ final class MergedList {
     }
     if (stored.isEmpty()) {
       JsonNode entries = StrategicMergePatch.asNewValue(patch).orElseThrow();
-      return sort(Streams.stream(entries).toList(), order, List.of());
+      return sort(Json.elements(entries).toList(), order, List.of());
     }
     List<JsonNode> merged = mergeUnsorted(stored, patch);
     // On a real server, new entries count as stored as far as they fill the places of deleted ones.
@@ -109,11 +108,11 @@ final class MergedList {
 
   private List<JsonNode> withoutDeleted(JsonNode stored, JsonNode patch) {
     List<String> deleted = keys(Iterables.filter(patch, entry -> hasAction(entry, DELETE)));
-    return Streams.stream(stored).filter(entry -> !deleted.contains(key(entry))).toList();
+    return Json.elements(stored).filter(entry -> !deleted.contains(key(entry))).toList();
   }
 
   private static List<JsonNode> withoutDirectives(JsonNode patch) {
-    return Streams.stream(patch).filter(entry -> !entry.has(PATCH)).toList();
+    return Json.elements(patch).filter(entry -> !entry.has(PATCH)).toList();
   }
 
   private static boolean hasAction(JsonNode entry, String action) {
@@ -148,7 +147,7 @@ final class MergedList {
   }
 
   private List<String> keys(Iterable<JsonNode> entries) {
-    return Streams.stream(entries).map(this::key).toList();
+    return Json.elements(entries).map(this::key).toList();
   }
 
   private String key(JsonNode entry) {

@@ -1,0 +1,70 @@
+package io.github.csihealth.csi.unix.internal.netty;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.github.csihealth.csi.unix.internal.Transport;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.ServerBuilder;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/** Runs gRPC's Netty transport on the JDK's Unix sockets. */
+public final class NettyTransport implements Transport {
+  private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+  private final EventLoopGroup eventLoops;
+
+  @SuppressWarnings("deprecation") // Deprecated in Netty 4.2, but its successor is not in 4.1.
+  public NettyTransport(String name, int threads) {
+    eventLoops = new NioEventLoopGroup(threads, new DefaultThreadFactory(name, true));
+  }
+
+  @Override
+  public ManagedChannelBuilder<?> channelTo(UnixDomainSocketAddress address) {
+    return NettyChannelBuilder.forAddress(address)
+        .channelFactory(UnixConnection::open, UnixDomainSocketAddress.class)
+        // gRPC sets this option on all sockets. Netty would warn that Unix sockets have none.
+        .withOption(ChannelOption.SO_KEEPALIVE, null)
+        .eventLoopGroup(eventLoops);
+  }
+
+  @Override
+  public ServerBuilder<?> serverOn(UnixDomainSocketAddress address) {
+    return NettyServerBuilder.forAddress(address)
+        .channelFactory(() -> UnixListener.open(connections))
+        .withChildOption(ChannelOption.SO_KEEPALIVE, null)
+        .bossEventLoopGroup(eventLoops)
+        .workerEventLoopGroup(eventLoops);
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // Clients of a Unix socket have equal addresses.
+  public void disconnect(@Nullable SocketAddress peer) {
+    for (Channel connection : connections) {
+      // Not through the handler of HTTP/2, which would send GOAWAY and wait.
+      ChannelHandlerContext first = connection.pipeline().firstContext();
+      if (connection.remoteAddress() == peer && first != null) {
+        ChannelFuture unused = first.close();
+      }
+    }
+  }
+
+  @Override
+  public void stop() {
+    eventLoops
+        .shutdownGracefully(0, SHUTDOWN_TIMEOUT_SECONDS, SECONDS)
+        .awaitUninterruptibly(SHUTDOWN_TIMEOUT_SECONDS, SECONDS);
+  }
+}
