@@ -3,6 +3,7 @@ package io.github.csihealth.csi;
 import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.DescriptorProtos.FieldOptions;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.ExtensionLite;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 @CheckReturnValue
 public final class RedactedText {
+
+  /** With its own type, it would select an overload that protobuf 4.27 to 4.29 lack. */
+  private static final ExtensionLite<FieldOptions, Boolean> IS_SECRET = CsiProto.csiSecret;
 
   private static final ExtensionRegistry CSI_OPTIONS = ExtensionRegistry.newInstance();
 
@@ -134,8 +138,7 @@ public final class RedactedText {
     }
     try {
       // Parse the bytes, because another copy of csi.proto has its own class for this option.
-      return FieldOptions.parseFrom(options.toByteString(), CSI_OPTIONS)
-          .getExtension(CsiProto.csiSecret);
+      return FieldOptions.parseFrom(options.toByteString(), CSI_OPTIONS).getExtension(IS_SECRET);
     } catch (InvalidProtocolBufferException e) {
       return true; // If in doubt, redact the field.
     }

@@ -31,7 +31,7 @@ public record Decision(
     String claimUid,
     String claimVersion) {
 
-  /** Creates a decision. Null becomes empty. */
+  /** Creates a decision. A null string or delay becomes empty. */
   public Decision(
       Reason reason,
       @Nullable String message,

@@ -46,7 +46,7 @@ public record Plan(
     Optional<String> problem,
     Reason reason) {
 
-  /** Creates a plan. Null becomes empty. */
+  /** Creates a plan. A null {@code Optional} becomes empty. */
   public Plan(
       @Nullable Optional<ClaimWrite> write,
       @Nullable Optional<Duration> lookAgain,

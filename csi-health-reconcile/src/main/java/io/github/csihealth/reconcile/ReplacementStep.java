@@ -33,7 +33,7 @@ public record ReplacementStep(
     String volumeName,
     Optional<Instant> since) {
 
-  /** Creates a step. Null becomes empty. */
+  /** Creates a step. A null string or delay becomes empty. */
   public ReplacementStep(
       Kind kind,
       Decision.Reason reason,

@@ -86,7 +86,8 @@ public class HealthMonitor implements AutoCloseable {
    * @param driver the {@code spec.csi.driver} of the PersistentVolumes to monitor
    */
   public static Builder builder(KubernetesApi api, String driver) {
-    JacksonVersion.requireMinor(14); // Released programs ran on it, although it is not supported.
+    LibraryCheck.requireGuava();
+    LibraryCheck.requireJackson(14); // Unsupported, but released programs run on it.
     return new Builder(requireNonNull(api, "api"), requireNonNull(driver, "driver"));
   }
 

@@ -127,7 +127,8 @@ public class HealthWatcher implements AutoCloseable {
    * @param api your Kubernetes client, from {@link Fabric8#api} or {@link OfficialClient#api}
    */
   public static Builder builder(KubernetesApi api) {
-    JacksonVersion.requireMinor(15);
+    LibraryCheck.requireGuava();
+    LibraryCheck.requireJackson(15);
     return new Builder(requireNonNull(api, "api"));
   }
 

@@ -113,6 +113,7 @@ public final class OkHttp {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // The only overload that OkHttp 3, in fabric8 6, has too.
     public ApiAnswer send(String method, String path, String contentType, String body)
         throws IOException, InterruptedException {
       Request.Builder request = request(path);
@@ -120,7 +121,7 @@ public final class OkHttp {
         request.method(method, null);
       } else {
         request
-            .method(method, RequestBody.create(body.getBytes(UTF_8)))
+            .method(method, RequestBody.create(null, body.getBytes(UTF_8)))
             .header(HttpHeaders.CONTENT_TYPE, contentType);
       }
       Call call = http.newCall(request.build());

@@ -4,7 +4,6 @@ import io.github.csihealth.csi.internal.libraries.Libraries;
 import io.github.csihealth.csi.unix.internal.Transport;
 import io.github.csihealth.csi.unix.internal.netty.NettyTransport;
 import io.github.csihealth.csi.unix.internal.shaded.ShadedTransport;
-import java.lang.reflect.InvocationTargetException;
 import java.util.function.Supplier;
 
 /** Chooses the gRPC transport: the application's own, or else the one that the testkit embeds. */
@@ -65,10 +64,10 @@ final class Transports {
       Class<?> type = Class.forName(TESTKIT + "embedded.unix.NettyTransport");
       Class.forName(TESTKIT + "EmbeddedGrpc"); // Its initializer prepares gRPC.
       return (Transport) type.getConstructor(String.class, int.class).newInstance(name, threads);
-    } catch (InvocationTargetException e) {
-      throw new IllegalStateException("cannot start the testkit's gRPC transport", e);
+    } catch (ClassNotFoundException e) {
+      throw new IllegalStateException(Libraries.missingTransport());
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(Libraries.missingTransport(), e);
+      throw new IllegalStateException("cannot start the testkit's gRPC transport", e);
     }
   }
 }

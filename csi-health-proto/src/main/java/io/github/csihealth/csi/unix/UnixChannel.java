@@ -116,7 +116,9 @@ public final class UnixChannel implements AutoCloseable {
     }
   }
 
-  /** Lets a call that found no driver say why. gRPC says only "io exception". */
+  /**
+   * Lets a call that found no driver, or mismatched jars, say why. gRPC says only "io exception".
+   */
   private final class Explained implements ClientInterceptor {
 
     @Override
@@ -125,14 +127,18 @@ public final class UnixChannel implements AutoCloseable {
       return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
         @Override
         public void start(Listener<RespT> listener, Metadata headers) {
-          super.start(
-              new SimpleForwardingClientCallListener<>(listener) {
-                @Override
-                public void onClose(Status status, Metadata trailers) {
-                  super.onClose(explained(status), trailers);
-                }
-              },
-              headers);
+          try {
+            super.start(
+                new SimpleForwardingClientCallListener<>(listener) {
+                  @Override
+                  public void onClose(Status status, Metadata trailers) {
+                    super.onClose(explained(status), trailers);
+                  }
+                },
+                headers);
+          } catch (LinkageError e) {
+            throw new IllegalStateException(Libraries.transportMismatch(e).orElseThrow(() -> e), e);
+          }
         }
       };
     }

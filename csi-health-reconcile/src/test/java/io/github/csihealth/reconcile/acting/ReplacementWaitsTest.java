@@ -224,7 +224,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   void aPodWhoseVolumeVanishesIsLeftForARescue() {
     expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     shop.remove(VOLUMES, volume);
-    expect(DATA, Kind.BLOCKED, Reason.STALLED, "and then delete that pod");
+    expect(DATA, Kind.BLOCKED, Reason.STALLED, "delete that pod, which can destroy");
   }
 
   @Test

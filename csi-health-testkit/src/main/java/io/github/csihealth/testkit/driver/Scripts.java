@@ -1,6 +1,8 @@
 package io.github.csihealth.testkit.driver;
 
 import com.google.common.collect.EvictingQueue;
+import com.google.protobuf.DescriptorProtos.FieldOptions;
+import com.google.protobuf.ExtensionLite;
 import com.google.protobuf.Message;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.CsiProto;
@@ -26,6 +28,9 @@ import java.util.stream.Stream;
 
 /** The scripts of all CSI methods, as gRPC services. */
 final class Scripts {
+
+  /** With its own type, it would select an overload that protobuf 4.27 to 4.29 lack. */
+  private static final ExtensionLite<FieldOptions, Boolean> IS_SECRET = CsiProto.csiSecret;
 
   /** Answers are bytes here, so that they need not be messages. */
   private static final MethodDescriptor.Marshaller<InputStream> BYTES =
@@ -100,7 +105,7 @@ final class Scripts {
             .map(deadline -> Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS)));
     int secrets =
         request.getDescriptorForType().getFields().stream()
-            .filter(field -> field.getOptions().getExtension(CsiProto.csiSecret))
+            .filter(field -> field.getOptions().getExtension(IS_SECRET))
             .mapToInt(request::getRepeatedFieldCount)
             .sum();
     synchronized (calls) {

@@ -26,7 +26,7 @@ public final class Libraries {
           ControllerGetVolumeHealthRequest.newBuilder().putSecrets("", "").build().toByteArray();
     } catch (LinkageError e) {
       throw new IllegalStateException(
-          "The CSI messages cannot run on %s. Add com.google.protobuf:protobuf-java 3.25.0 or later to your dependencies"
+          "The CSI messages cannot run on %s. Add com.google.protobuf:protobuf-java 3.25, or 4.27 or later, to your dependencies"
               .formatted(jarsOf("com.google.protobuf.MessageLite")),
           e);
     }
@@ -37,12 +37,22 @@ public final class Libraries {
         + jarsOf(GRPC_API);
   }
 
-  /** Explains a failure of the transport; empty unless its cause is a linkage error. */
+  /**
+   * Explains a failure of the transport; empty unless its cause is a linkage error in gRPC or
+   * Netty.
+   */
   public static Optional<String> transportMismatch(Throwable failure) {
     return Throwables.getCausalChain(failure).stream()
         .filter(LinkageError.class::isInstance)
+        .filter(Libraries::concernsTheTransport)
         .findFirst()
         .map(error -> "%s (%s)".formatted(transportCure(), error));
+  }
+
+  /** Whether gRPC or Netty is what is missing, or what needs it. */
+  private static boolean concernsTheTransport(Throwable error) {
+    return Stream.concat(Stream.of(error), Stream.of(error.getStackTrace()).limit(1))
+        .anyMatch(part -> part.toString().matches("(?s).*io[./](grpc|netty)[./].*"));
   }
 
   private static String transportCure() {
