@@ -1,0 +1,50 @@
+package example;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.runtime.Fabric8;
+import io.github.csihealth.runtime.HealthMonitor;
+import io.github.csihealth.runtime.HealthWatcher;
+import io.github.csihealth.runtime.VolumeReplacer;
+import io.quarkus.runtime.ShutdownEvent;
+import io.quarkus.runtime.StartupEvent;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.inject.Disposes;
+import jakarta.enterprise.inject.Produces;
+
+@ApplicationScoped
+class HealthBeans {
+  private HealthMonitor monitor;
+
+  void start(@Observes StartupEvent event, KubernetesClient client) {
+    monitor = Storage.monitor(Fabric8.api(client));
+  }
+
+  /** Releases the Lease while the client is still open. */
+  void stop(@Observes ShutdownEvent event) {
+    monitor.close();
+  }
+
+  @Produces
+  @ApplicationScoped
+  HealthWatcher watcher(KubernetesClient client) throws Exception {
+    return Storage.watcher(Fabric8.api(client));
+  }
+
+  void close(@Disposes HealthWatcher watcher) {
+    watcher.close();
+  }
+
+  @Produces
+  @ApplicationScoped
+  VolumeReplacer replacer(HealthWatcher watcher) {
+    return VolumeReplacer.on(watcher);
+  }
+
+  @Produces
+  @ApplicationScoped
+  ReplacementPolicy policy() {
+    return Storage.POLICY;
+  }
+}

@@ -1,0 +1,90 @@
+package example;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.github.csihealth.csi.HealthPoller;
+import io.github.csihealth.csi.driver.HealthService;
+import io.github.csihealth.csi.unix.UnixChannel;
+import io.github.csihealth.csi.unix.UnixEndpoint;
+import io.github.csihealth.csi.v1.IdentityGrpc;
+import io.github.csihealth.csi.v1.ProbeRequest;
+import io.github.csihealth.runtime.HealthMonitor;
+import io.github.csihealth.runtime.HealthWatcher;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import java.io.File;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MismatchTest {
+  @ParameterizedTest
+  @CsvSource({
+    "driver, protobuf-java-3.24.0, protobuf-java-3.24.0.jar, protobuf-java 3.25",
+    "service, protobuf-java-3.24.0, protobuf-java-3.24.0.jar, protobuf-java 3.25",
+    "poller, protobuf-java-3.24.0, protobuf-java-3.24.0.jar, protobuf-java 3.25",
+    "monitor, guava-30.1.1-android, guava-30.1.1-android.jar, 31.1 or later",
+    "watcher, guava-30.1.1-android, guava-30.1.1-android.jar, 31.1 or later",
+    "server, jackson-databind-2.13.5, jackson-databind 2.13.5, jackson-bom",
+    "monitor, jackson-databind-2.13.5, jackson-databind 2.13.5, jackson-bom",
+    "watcher, jackson-databind-2.13.5, jackson-databind 2.13.5, jackson-bom",
+    "driver, grpc-api-1.68.1, grpc-api-1.68.1.jar, Add io.grpc:grpc-netty-shaded",
+    "driver, grpc-core-1.68.1 grpc-netty-shaded-1.83.1, grpc-core-1.68.1.jar, grpc-bom",
+    "driver, grpc-api-1.75.0 grpc-core-1.79.0 grpc-netty-1.79.0, grpc-api-1.75.0.jar, grpc-bom",
+    "driver, grpc-core-1.79.0 grpc-netty-1.79.0 netty-codec-http2-4.2.15.Final, http2-4.2.15, netty-bom",
+    "socket, grpc-core-1.79.0, grpc-api-, Add io.grpc:grpc-netty-shaded"
+  })
+  void theFirstCallNamesTheJarAndTheCure(String call, String jars, String jar, String cure)
+      throws Exception {
+    var classPath = new ArrayList<URL>();
+    for (String name : jars.split(" ")) {
+      classPath.add(Path.of("target/dependency", name + ".jar").toUri().toURL());
+    }
+    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
+      if (!call.equals("socket") || !entry.contains("csi-health-testkit")) {
+        classPath.add(Path.of(entry).toUri().toURL());
+      }
+    }
+    try (var loader =
+        new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+      var first =
+          (Runnable)
+              loader
+                  .loadClass(FirstCall.class.getName())
+                  .getConstructor(String.class)
+                  .newInstance(call);
+      String message = assertThrows(RuntimeException.class, first::run).getMessage();
+      assertTrue(message.contains(jar) && message.contains(cure), message);
+    }
+  }
+
+  public record FirstCall(String name) implements Runnable {
+    @Override
+    public void run() {
+      switch (name) {
+        case "driver" -> {
+          try (var driver = FakeDriver.start()) {
+            IdentityGrpc.newBlockingStub(driver.channel())
+                .withDeadlineAfter(1, TimeUnit.MINUTES)
+                .probe(ProbeRequest.getDefaultInstance());
+          }
+        }
+        case "server" -> InMemoryApiServer.start().close();
+        case "service" -> HealthService.on(Runnable::run).volumes(request -> Optional.empty());
+        case "poller" -> {
+          var unused = HealthPoller.on(null);
+        }
+        case "monitor" -> HealthMonitor.builder(null, "csi.vendor.com");
+        case "watcher" -> HealthWatcher.builder(null);
+        case "socket" -> UnixChannel.dial(UnixEndpoint.parse("/none/csi.sock")).close();
+        default -> throw new IllegalArgumentException(name);
+      }
+    }
+  }
+}

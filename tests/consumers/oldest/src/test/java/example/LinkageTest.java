@@ -1,0 +1,74 @@
+package example;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.AccessTarget;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Resolves each reference in the published jars against the libraries on this class path. */
+class LinkageTest {
+  private static final JavaClasses PUBLISHED =
+      new ClassFileImporter()
+          .withImportOption(
+              location -> location.isJar() && !location.contains("/embedded/io/netty/"))
+          .importPackages("io.github.csihealth");
+
+  @Test
+  void theLibraryLinks() {
+    assertLinks(type -> !type.getName().matches(".*([eE]mbedded|BlockingV2Stub).*"), ".*");
+  }
+
+  @Test
+  void theHealthServiceLinks() {
+    assertLinks(
+        type ->
+            type.getPackageName().matches(".*\\.csi\\.(driver|mount|v1|internal\\.(?!poll)).*")
+                && !type.getName().contains("BlockingV2Stub"),
+        ".*");
+  }
+
+  /** Its other references are optional, such as those for TLS. */
+  @Test
+  void theEmbeddedTransportLinks() {
+    assertLinks(
+        type -> type.getName().matches(".*[eE]mbedded.*"),
+        "io\\.grpc\\.[A-Z].*|com\\.google\\.common\\..*");
+  }
+
+  private static void assertLinks(Predicate<JavaClass> origins, String targets) {
+    List<JavaClass> classes = PUBLISHED.stream().filter(origins).toList();
+    assertThat(classes).hasSizeGreaterThan(100);
+    var broken = new ArrayList<String>();
+    for (JavaClass type : classes) {
+      for (JavaAccess<?> access : type.getAccessesFromSelf()) {
+        JavaClass owner = access.getTargetOwner();
+        if (!owner.isArray() && owner.getName().matches(targets) && !resolves(access.getTarget())) {
+          broken.add(access.getDescription());
+        }
+      }
+    }
+    assertThat(String.join("\n", broken)).isEmpty();
+  }
+
+  private static boolean resolves(AccessTarget target) {
+    if (target instanceof AccessTarget.CodeUnitAccessTarget call) {
+      // The JVM also matches the return type.
+      return Stream.concat(
+              call.getOwner().getAllMethods().stream(), call.getOwner().getConstructors().stream())
+          .anyMatch(
+              member ->
+                  member.getName().equals(call.getName())
+                      && member.getRawParameterTypes().equals(call.getRawParameterTypes())
+                      && member.getRawReturnType().equals(call.getRawReturnType()));
+    }
+    return target.resolveMember().isPresent();
+  }
+}
