@@ -3,6 +3,7 @@ package io.github.csihealth.model;
 import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
@@ -20,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the name of the node
  * @param drivers the names of the drivers that are registered on the node
- * @param storageHealth the stored health of the storage backends, by driver name. If the driver
- *     name of an entry cannot be parsed, each registered driver that would be healthy is unknown
+ * @param storageHealth the stored health of the storage backends, by driver name. A healthy one may
+ *     have no entry, so look one up with {@link #storageHealthOf}. If the driver name of an entry
+ *     cannot be parsed, each registered driver that would be healthy is unknown
  * @param problems the fields that could not be parsed, each with its JSON path
  */
 public record CsiNode(
@@ -55,7 +57,16 @@ public record CsiNode(
    */
   public static CsiNode parse(String json) {
     requireNonNull(json, "json");
-    return read(OBJECTS.only(JsonText.read(json)));
+    return fromTree(JsonText.read(json));
+  }
+
+  /**
+   * Reads a CSINode from a Jackson 2 tree, by the rules of {@link #parse}. The tree is neither
+   * modified nor retained.
+   */
+  public static CsiNode fromTree(JsonNode json) {
+    requireNonNull(json, "json");
+    return read(OBJECTS.only(json));
   }
 
   /**
@@ -67,6 +78,23 @@ public record CsiNode(
   public static List<CsiNode> parseList(String json) {
     requireNonNull(json, "json");
     return OBJECTS.all(JsonText.read(json)).stream().map(CsiNode::read).toList();
+  }
+
+  /**
+   * Returns the stored health of a driver's storage backend, or {@link StorageHealthStatus#ABSENT}
+   * if there is none, as for a healthy backend on Kubernetes v1.37.
+   *
+   * @return never null. The health is unknown if the driver has no entry and is not among the
+   *     {@link #drivers}
+   */
+  public StorageHealthStatus storageHealthOf(String driver) {
+    requireNonNull(driver, "driver");
+    if (storageHealth.containsKey(driver) || drivers.contains(driver)) {
+      return storageHealth.getOrDefault(driver, StorageHealthStatus.ABSENT);
+    }
+    return StorageHealthStatus.ABSENT.with(
+        new StorageHealthCondition(
+            StorageHealthStatusType.UNKNOWN, "NoSuchDriver", "the node's drivers are " + drivers));
   }
 
   private static CsiNode read(JsonPart node) {

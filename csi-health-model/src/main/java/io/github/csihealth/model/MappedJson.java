@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,43 @@ final class MappedJson {
   /** As seconds this is the year 5138, so a larger timestamp is in milliseconds. */
   private static final long MAX_SECONDS = 100_000_000_000L;
 
+  /** The fields beside its list that a status has, or had when an earlier release wrote it. */
+  private static final Set<String> STATUS_FIELDS =
+      Set.of(
+          "name",
+          "lastTransitionTime",
+          "podUid",
+          "healthySince",
+          "reportedHealthy",
+          "isReportedHealthy",
+          "healthy");
+
   private MappedJson() {}
+
+  /**
+   * Returns the JSON if it can be a status, and an unreadable part otherwise. A healthy status may
+   * lack its list, so without this check any other object would read as healthy.
+   *
+   * @param list the field with the conditions or findings
+   */
+  static JsonPart asStatus(JsonPart json, String list) {
+    return isStatus(json.node(), list) ? json : json.unreadable();
+  }
+
+  private static boolean isStatus(JsonNode json, String list) {
+    if (json.has(list)) {
+      return true;
+    }
+    if (json.findValue("healthConditions") != null || json.findValue("findings") != null) {
+      return false; // It is the object around a status.
+    }
+    if (list.equals("healthConditions") && json.has("conditions")) {
+      return true; // Earlier releases wrote that name.
+    }
+    long knownFields = STATUS_FIELDS.stream().filter(json::has).count();
+    boolean hasOneNewField = knownFields > 0 && json.size() == knownFields + 1;
+    return (json.size() == knownFields || hasOneNewField) && json.path("healthy").asBoolean(true);
+  }
 
   static JsonPart volume(Map<String, Object> json) {
     return read(

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * #parse}. To include the health on its PersistentVolumeClaims (PVCs) and its node's CSINode, pass
  * it to {@link PodStorageHealth#of}.
  *
- * @param volumeHealth the health in the pod's status, by the volume's name in the pod
+ * @param volumeHealth the health in the pod's status, by the volume's name in the pod. A healthy
+ *     volume may have no entry, so look one up with {@link #volumeHealthOf}
  * @param problems the fields that could not be parsed, each with its JSON path
  * @param nodeName the pod's node; empty until the pod is scheduled
  * @param volumes the volumes that can have health: those with a PVC, and inline CSI volumes
@@ -149,6 +150,37 @@ public record Pod(
   public static List<Pod> parseList(String json) {
     requireNonNull(json, "json");
     return OBJECTS.all(JsonText.read(json)).stream().map(Pod::read).toList();
+  }
+
+  /**
+   * Returns the health that the pod's status has for a volume, or {@link VolumeHealthStatus#ABSENT}
+   * if it has none, as for a healthy volume on Kubernetes v1.37. To include the PVC's health and
+   * the {@link #annotatedHealth}, use {@link PodStorageHealth#of}.
+   *
+   * @param volumeName the volume's name in the pod, not that of its PVC
+   * @return never null. The health is unknown if the name is in neither the status nor {@link
+   *     #volumes}, or if an unreadable entry may be about this volume
+   */
+  public VolumeHealthStatus volumeHealthOf(String volumeName) {
+    requireNonNull(volumeName, "volumeName");
+    VolumeHealthStatus stored = volumeHealth.get(volumeName);
+    if (stored != null) {
+      return stored;
+    }
+    if (!volumeHealth.getOrDefault("", VolumeHealthStatus.ABSENT).isHealthy()) {
+      return unknown("UnreadableEntry", "an entry in the pod's status has no readable name");
+    }
+    if (volumes.stream().noneMatch(volume -> volume.name.equals(volumeName))) {
+      return unknown(
+          "NoSuchVolume",
+          "the volumes that can have health are " + volumes.stream().map(Volume::name).toList());
+    }
+    return VolumeHealthStatus.ABSENT;
+  }
+
+  private static VolumeHealthStatus unknown(String reason, String message) {
+    return VolumeHealthStatus.ABSENT.with(
+        new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, reason, message));
   }
 
   private static Pod read(JsonPart pod) {

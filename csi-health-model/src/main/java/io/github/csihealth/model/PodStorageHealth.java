@@ -302,7 +302,7 @@ public record PodStorageHealth(
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static PodStorageHealth fromJackson(Map<String, Object> fields) {
-    JsonPart json = MappedJson.volume(fields);
+    JsonPart json = MappedJson.asStatus(MappedJson.volume(fields), "findings");
     return new PodStorageHealth(
         json.text("podUid"),
         json.objects("findings").stream().map(Finding::read).toList(),

@@ -133,7 +133,7 @@ public record StorageHealthStatus(
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static StorageHealthStatus fromJackson(Map<String, Object> json) {
-    return read(MappedJson.storage(json));
+    return read(MappedJson.asStatus(MappedJson.storage(json), "healthConditions"));
   }
 
   @JsonValue

@@ -186,7 +186,11 @@ public record VolumeHealthStatus(
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static VolumeHealthStatus fromJackson(Map<String, Object> json) {
-    return read(MappedJson.volume(json));
+    JsonPart status = MappedJson.volume(json);
+    if (status.has("healthStatus") && !status.has("healthConditions")) {
+      status = status.object("healthStatus"); // It is a PVC's status, or a pod's entry on v1.38.
+    }
+    return read(MappedJson.asStatus(status, "healthConditions"));
   }
 
   @JsonValue

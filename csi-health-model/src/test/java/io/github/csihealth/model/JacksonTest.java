@@ -172,4 +172,56 @@ class JacksonTest {
     assertThat(json).contains("\"findings\":[]", "\"healthySince\":\"\"");
     expectRead(json, recovered);
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'phase':'Bound','conditions':[],'healthStatus':%s}",
+        "{'name':'data','healthStatus':%s}"
+      })
+  void theObjectAroundAHealthStatusGivesThatStatus(String around) throws Exception {
+    for (var status :
+        List.of(
+            new VolumeHealthStatus(List.of(SLOW), TIME),
+            VolumeHealthStatus.reportedHealthy(TIME))) {
+      expectRead(around.formatted(status.toJson()), status);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'kind':'Status','status':'Failure','code':403}",
+        "{'error':'timeout'}",
+        "{'healthy':false}",
+        "{'status':'DataLoss','reason':'Lost','lastTransitionTime':null}",
+        "{'conditions':[],'volumeHealth':[{'healthConditions':[{'status':'DataLoss'}]}]}",
+        "{'name':'n','storageHealth':[{'healthConditions':[{'status':'StorageDegraded'}]}]}",
+        "{'name':'db-0','storage':{'findings':[{}]}}"
+      })
+  void anyOtherObjectIsUnknown(String text) throws Exception {
+    String json = text.replace('\'', '"');
+    assertThat(
+            List.of(
+                TWO.readValue(json, VolumeHealthStatus.class).state(),
+                THREE.readValue(json, StorageHealthStatus.class).state(),
+                TWO.readValue(json, PodStorageHealth.class).state()))
+        .containsOnly(HealthState.UNKNOWN);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{}",
+        "{'name':'data'}",
+        "{'name':'data','new':{'a':1}}",
+        "{'lastTransitionTime':null,'new':1}",
+        "{'healthConditions':[],'new':1,'newer':2}",
+        "{'conditions':[],'new':1}",
+        "{'healthy':true,'reportedHealthy':false}"
+      })
+  void aStatusWithoutConditionsStaysHealthy(String json) throws Exception {
+    expectRead(json, VolumeHealthStatus.ABSENT);
+    expectRead(json, StorageHealthStatus.ABSENT);
+  }
 }

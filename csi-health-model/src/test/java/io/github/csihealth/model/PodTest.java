@@ -46,4 +46,22 @@ class PodTest {
             .formatted(phase, sandbox, initContainerId);
     assertThat(Pod.hasMountedVolumes(JsonText.read(json))).isEqualTo(areMounted);
   }
+
+  @Test
+  void aLookupIsHealthyOnlyForAVolumeOfThePod() {
+    String json =
+        """
+        {"spec": {"volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "data-db-0"}}]},
+         "status": {"volumeHealth": [%s]}}""";
+    String lost = "{\"name\": %s, \"healthConditions\": [{\"status\": \"DataLoss\"}]}";
+
+    assertThat(Pod.parse(json.formatted("")).volumeHealthOf("data"))
+        .isEqualTo(VolumeHealthStatus.ABSENT);
+    assertThat(Pod.parse(json.formatted("")).volumeHealthOf("data-db-0").state())
+        .isEqualTo(HealthState.UNKNOWN);
+    assertThat(Pod.parse(json.formatted(lost.formatted("\"data\""))).volumeHealthOf("data").state())
+        .isEqualTo(HealthState.UNHEALTHY);
+    assertThat(Pod.parse(json.formatted(lost.formatted("5"))).volumeHealthOf("data").state())
+        .isEqualTo(HealthState.UNKNOWN);
+  }
 }

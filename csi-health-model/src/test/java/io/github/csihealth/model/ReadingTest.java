@@ -364,4 +364,18 @@ class ReadingTest {
         member.list().ofMaxSize(6).map(members -> "{" + String.join(",", members) + "}"),
         member.list().ofMaxSize(6).map(members -> "{" + String.join(",", members) + "}"));
   }
+
+  @Test
+  void aLookupIsHealthyOnlyForADriverOfTheNode() {
+    CsiNode node =
+        CsiNode.fromTree(
+            JsonText.read(
+                """
+        {"spec": {"drivers": [{"name": "disk"}]},
+         "status": {"storageHealth": [{"name": "nfs", "healthConditions": [{"status": "StorageDegraded"}]}]}}"""));
+
+    assertThat(node.storageHealthOf("disk")).isEqualTo(StorageHealthStatus.ABSENT);
+    assertThat(node.storageHealthOf("nfs").state()).isEqualTo(HealthState.UNHEALTHY);
+    assertThat(node.storageHealthOf("dsik").state()).isEqualTo(HealthState.UNKNOWN);
+  }
 }

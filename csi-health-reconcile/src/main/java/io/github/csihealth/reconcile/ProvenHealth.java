@@ -47,7 +47,8 @@ public final class ProvenHealth {
    *     omits, by volume handle. Leave out the calls that failed
    * @param unanswerable the handles of volumes that the list omits, if the driver does not
    *     implement {@code ControllerGetVolumeHealth}. Each counts as healthy once two consecutive
-   *     complete lists have omitted it
+   *     complete lists have omitted it. A repeated handle counts once, and one that has a report in
+   *     {@code list} or {@code answers} is ignored
    * @return the reports by volume handle; the same instance as last time if nothing changed
    */
   public Map<String, VolumeHealthReport> completed(
@@ -58,8 +59,10 @@ public final class ProvenHealth {
     requireNonNull(answers, "answers");
     requireNonNull(unanswerable, "unanswerable");
     var proven = new HashMap<>(answers);
-    absences.keySet().retainAll(new HashSet<>(unanswerable));
-    for (String volume : unanswerable) {
+    var absent = new HashSet<>(unanswerable);
+    absent.removeIf(volume -> list.containsKey(volume) || answers.containsKey(volume));
+    absences.keySet().retainAll(absent);
+    for (String volume : absent) {
       if (absences.merge(volume, 1, Integer::sum) >= LISTS_AS_PROOF) {
         proven.put(volume, VolumeHealthReport.HEALTHY);
       }

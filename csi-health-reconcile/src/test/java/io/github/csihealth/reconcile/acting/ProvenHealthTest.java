@@ -112,4 +112,20 @@ class ProvenHealthTest {
     assertThat(health.failed(Map.of("listed", slow), NOTHING, Set.of("bound"), List.of("stored")))
         .containsOnlyKeys("completed", "bound", "stored", "listed");
   }
+
+  @Test
+  void aRepeatedHandleIsOneAbsence() {
+    assertThat(health.completed(NOTHING, NOTHING, List.of("v1", "v1"))).isEmpty();
+  }
+
+  @Test
+  void aVolumeWithAReportIsNotAbsent() {
+    for (int poll = 0; poll < 3; poll++) {
+      assertThat(
+              health.completed(
+                  Map.of("v1", degraded("A")), Map.of("v2", degraded("B")), List.of("v1", "v2")))
+          .isEqualTo(Map.of("v1", degraded("A"), "v2", degraded("B")));
+    }
+    assertThat(health.completed(NOTHING, NOTHING, List.of("v1", "v2"))).isEmpty();
+  }
 }

@@ -4,6 +4,7 @@ import com.google.common.base.Preconditions;
 import com.google.common.collect.Iterables;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.StorageHealthCondition;
 import java.time.Instant;
@@ -49,9 +50,17 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
     return hasState(HealthState.UNHEALTHY);
   }
 
-  /** Verifies that the health is unrecognized or unreadable, with no adverse condition. */
+  /**
+   * Verifies that the health is unrecognized or unreadable, with no adverse condition. Unlike
+   * {@code HealthReport.isUnknown()}, it is not satisfied by a partly unknown report.
+   */
   public HealthAssert<A, S, C> isUnknown() {
-    return hasState(HealthState.UNKNOWN);
+    boolean isPartlyUnknown = actual instanceof HealthReport<?> report && report.isUnknown();
+    String advice =
+        isPartlyUnknown
+            ? "\nThe report is only partly unknown. To accept that, use assertThat(report.isUnknown()).isTrue()"
+            : "";
+    return check(health().state() == HealthState.UNKNOWN, "to be UNKNOWN", advice);
   }
 
   /**
@@ -132,14 +141,21 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
   public HealthAssert<A, S, C> since(Instant expected) {
     Instant time = expected.truncatedTo(ChronoUnit.SECONDS);
     boolean statusMatches = time.equals(health().time());
-    return selected.isEmpty()
-        ? check(statusMatches, "to have lastTransitionTime " + time)
-        : narrow(
-            c ->
-                c instanceof StorageHealthCondition storage
-                    ? time.equals(storage.lastTransitionTime())
-                    : statusMatches,
-            "since " + time);
+    if (selected.isEmpty()) {
+      boolean hasOwnTimes =
+          health().conditions().stream().anyMatch(StorageHealthCondition.class::isInstance);
+      String advice =
+          hasOwnTimes
+              ? "\nEach storage condition has its own time. Call hasCondition(status, reason).since(time)"
+              : "";
+      return check(statusMatches, "to have lastTransitionTime " + time, advice);
+    }
+    return narrow(
+        c ->
+            c instanceof StorageHealthCondition storage
+                ? time.equals(storage.lastTransitionTime())
+                : statusMatches,
+        "since " + time);
   }
 
   private HealthAssert<A, S, C> narrow(Predicate<C> matches, String detail) {
@@ -162,12 +178,16 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
   }
 
   private HealthAssert<A, S, C> check(boolean holds, String expectation) {
+    return check(holds, expectation, "");
+  }
+
+  private HealthAssert<A, S, C> check(boolean holds, String expectation, String advice) {
     if (!holds) {
       String subject =
           actual instanceof Claim claim
               ? "PVC " + claim.namespace() + "/" + claim.name()
               : actual.getClass().getSimpleName();
-      throw failure("Expecting %s %s%nbut it is %s", subject, expectation, health());
+      throw failure("Expecting %s %s%nbut it is %s%s", subject, expectation, health(), advice);
     }
     return this;
   }

@@ -23,6 +23,7 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -218,5 +219,21 @@ class HealthAssertionsTest {
 
   private static void fails(ThrowingCallable assertion, String... parts) {
     assertThatThrownBy(assertion).isInstanceOf(AssertionError.class).hasMessageContainingAll(parts);
+  }
+
+  @Test
+  void aFailureThatLooksWrongSaysWhatToCallInstead() {
+    var busy = new StorageHealthCondition(StorageHealthStatusType.STORAGE_DEGRADED, "Busy", "");
+    var storage = StorageHealthStatus.ABSENT.with(busy.since(Instant.EPOCH));
+    var partial =
+        VolumeHealthReport.combine(
+            List.of(
+                VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "Slow", "")),
+                VolumeHealthReport.UNKNOWN));
+
+    assertThatThrownBy(() -> assertThat(storage).since(Instant.EPOCH))
+        .hasMessageEndingWith("Call hasCondition(status, reason).since(time)");
+    assertThatThrownBy(() -> assertThat(partial).isUnknown())
+        .hasMessageEndingWith("assertThat(report.isUnknown()).isTrue()");
   }
 }
