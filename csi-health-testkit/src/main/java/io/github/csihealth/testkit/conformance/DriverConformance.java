@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.conformance;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.annotations.VisibleForTesting;
 import io.grpc.Channel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,7 +123,7 @@ public final class DriverConformance {
 
   /**
    * Checks all rules sequentially, and returns one result for each. A violation is returned as a
-   * result, not thrown.
+   * result, not thrown. If a clean-up failed, one {@link Verdict#WARN} about it follows.
    */
   public List<RuleResult> run() {
     return run(result -> {});
@@ -130,12 +131,17 @@ public final class DriverConformance {
 
   /**
    * Checks all rules sequentially, and returns one result for each. A violation is returned as a
-   * result, not thrown.
+   * result, not thrown. If a clean-up failed, one {@link Verdict#WARN} about it follows.
    *
    * @param progress receives each result as soon as its rule has been checked
    */
   public List<RuleResult> run(Consumer<RuleResult> progress) {
-    return selectedRules().map(this::check).peek(progress).toList();
+    var cleanUp = new CleanUpFailures();
+    var results = new ArrayList<RuleResult>();
+    Consumer<RuleResult> publish = progress.andThen(results::add);
+    selectedRules().forEachOrdered(rule -> publish.accept(Trial.of(rule, this, cleanUp).result()));
+    cleanUp.warning().ifPresent(publish);
+    return List.copyOf(results);
   }
 
   static List<Rule> rules() {
@@ -154,7 +160,8 @@ public final class DriverConformance {
     return rules(checksVolumeConditions ? LegacyRules.RULES : List.of()).stream();
   }
 
+  @VisibleForTesting
   RuleResult check(Rule rule) {
-    return Trial.of(rule, this).result();
+    return Trial.of(rule, this, new CleanUpFailures()).result();
   }
 }

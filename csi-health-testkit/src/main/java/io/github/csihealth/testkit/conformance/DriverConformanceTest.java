@@ -27,8 +27,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * <p>A test fails if the driver violates its rule, or if the rule could not be checked, as when the
  * driver is unreachable or no RPC reports an injected fault. It is aborted if the driver lacks the
  * capability, or if you did not provide what the rule needs, such as a {@link FaultInjector}
- * method. A violation of an optional rule is published as a JUnit report entry, and its test
- * passes. The rules share volumes, so they never run concurrently.
+ * method. A failed clean-up, or a violation of an optional rule, is published as a JUnit report
+ * entry, and its test passes. The rules share volumes, so they never run concurrently.
  */
 public abstract class DriverConformanceTest {
 
@@ -42,12 +42,18 @@ public abstract class DriverConformanceTest {
   @Execution(ExecutionMode.SAME_THREAD)
   final Stream<DynamicTest> rules(TestReporter reporter) throws Exception {
     DriverConformance driver = driver();
+    var cleanUp = new CleanUpFailures();
     return driver
         .selectedRules()
         .map(
             rule ->
                 DynamicTest.dynamicTest(
-                    rule.name(), () -> report(Trial.of(rule, driver), reporter)));
+                    rule.name(), () -> report(Trial.of(rule, driver, cleanUp), reporter)))
+        .onClose(
+            () ->
+                cleanUp
+                    .warning()
+                    .ifPresent(warning -> reporter.publishEntry(warning.rule(), warning.detail())));
   }
 
   private static void report(Trial.Outcome outcome, TestReporter reporter) {

@@ -45,17 +45,19 @@ final class Trial {
    */
   record Outcome(RuleResult result, boolean isExcused) {}
 
+  private record CleanUpStep(String name, Undo undo) {}
+
   private final DriverConformance driver;
   private final DriverClient caller;
   private final TrialVolumes volumes = new TrialVolumes(this);
-  private final Deque<Undo> undos = new ArrayDeque<>();
+  private final Deque<CleanUpStep> undos = new ArrayDeque<>();
 
   private Trial(DriverConformance driver) {
     this.driver = driver;
     this.caller = new DriverClient(driver);
   }
 
-  static Outcome of(Rule rule, DriverConformance driver) {
+  static Outcome of(Rule rule, DriverConformance driver, CleanUpFailures cleanUp) {
     long start = System.nanoTime();
     var trial = new Trial(driver);
     Verdict verdict = Verdict.PASS;
@@ -72,12 +74,7 @@ final class Trial {
       verdict = Verdict.INCONCLUSIVE;
       detail = "could not be tried: " + e;
     }
-    List<String> left = trial.undoAll();
-    if (!left.isEmpty()) {
-      isExcused |= verdict == Verdict.PASS || verdict == Verdict.WARN;
-      verdict = verdict == Verdict.FAIL ? verdict : Verdict.INCONCLUSIVE;
-      detail += (detail.isEmpty() ? "" : "; ") + "could not clean up: " + String.join(", ", left);
-    }
+    trial.undoAll(cleanUp);
     var result =
         new RuleResult(
             rule.name(),
@@ -103,21 +100,22 @@ final class Trial {
     }
   }
 
-  /** Undoes everything, the latest first, and returns what failed. */
-  private List<String> undoAll() {
-    var failures = new ArrayList<String>();
+  /** Undoes everything, the latest first. A failure does not change the rule's verdict. */
+  private void undoAll(CleanUpFailures failures) {
     while (!undos.isEmpty()) {
+      CleanUpStep step = undos.pop();
       try {
-        undos.pop().run();
+        step.undo.run();
       } catch (Exception e) {
-        failures.add(String.valueOf(e.getMessage()));
+        failures.add(
+            step.name, RedactedText.withoutValues(secrets()).apply(String.valueOf(e.getMessage())));
       }
     }
-    return failures;
   }
 
-  void undoAtEnd(Undo undo) {
-    undos.push(undo);
+  /** Adds a clean-up step. Of the steps with one name, only the first failure in a run is shown. */
+  void undoAtEnd(String name, Undo undo) {
+    undos.push(new CleanUpStep(name, undo));
   }
 
   // What the driver offers
@@ -289,7 +287,7 @@ final class Trial {
 
     private Fault(Undo end) {
       this.end = end;
-      undoAtEnd(this::end);
+      undoAtEnd("end the fault", this::end);
     }
 
     void end() throws RuleEndedException {

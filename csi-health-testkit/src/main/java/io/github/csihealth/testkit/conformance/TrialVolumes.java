@@ -134,6 +134,7 @@ final class TrialVolumes {
 
   private <Q> void callAtEnd(MethodDescriptor<Q, ? extends Message> method, Q request) {
     trial.undoAtEnd(
+        method.getFullMethodName(),
         () -> {
           Answer<?> answer = trial.ask(method, request);
           if (answer.code() != Status.Code.NOT_FOUND) {
@@ -154,7 +155,7 @@ final class TrialVolumes {
       return;
     }
     Path directory = Files.createTempDirectory("csi-health");
-    trial.undoAtEnd(() -> Files.deleteIfExists(directory));
+    trial.undoAtEnd("delete the folder", () -> deleteFolder(directory));
     Map<String, String> context = attach(volume);
     String staging = stage(volume, context, directory.resolve("staging"));
     String target = directory.resolve("target").toString();
@@ -182,6 +183,25 @@ final class TrialVolumes {
             .setVolumePublishPath(target)
             .setStagingTargetPath(staging)
             .build());
+  }
+
+  /** Deletes the folder with a volume's paths. It deletes nothing in them: they may be mounted. */
+  private static void deleteFolder(Path folder) throws IOException {
+    boolean wasTargetLeft;
+    try {
+      wasTargetLeft = Files.deleteIfExists(folder.resolve("target"));
+      Files.deleteIfExists(folder.resolve("staging"));
+      Files.deleteIfExists(folder);
+    } catch (IOException e) {
+      throw new IOException(
+          "NodeUnpublishVolume or NodeUnstageVolume left files or a mount in %s (%s)"
+              .formatted(folder, e),
+          e);
+    }
+    if (wasTargetLeft) {
+      throw new IOException(
+          "NodeUnpublishVolume left the empty target_path, which CSI requires it to delete");
+    }
   }
 
   /** The request for the health of a volume on the node, with its paths if it is published. */
@@ -223,7 +243,7 @@ final class TrialVolumes {
       return "";
     }
     Files.createDirectory(path);
-    trial.undoAtEnd(() -> Files.deleteIfExists(path));
+
     callAtEnd(
         NodeGrpc.getNodeUnstageVolumeMethod(),
         NodeUnstageVolumeRequest.newBuilder()

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerServiceCapability;
+import io.github.csihealth.csi.v1.NodeGrpc;
+import io.github.csihealth.csi.v1.NodePublishVolumeResponse;
 import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.github.csihealth.testkit.driver.CsiMethods;
@@ -14,11 +16,13 @@ import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Status;
+import java.io.File;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -220,14 +224,35 @@ class GoodDriversTest {
   }
 
   @Test
-  void whatCannotBeCleanedUpIsReported() {
+  void aFailedCleanUpKeepsTheVerdictsAndIsExplainedOnce() {
     driver.fake.fail(ControllerGrpc.getDeleteVolumeMethod(), Status.INTERNAL);
-    assertThat(conformance.run())
-        .anySatisfy(
+    assertOnlyWarning("could not clean up: DeleteVolume answered INTERNAL");
+  }
+
+  @Test
+  void aTargetPathThatIsLeftIsNamedAndDeleted() {
+    var targets = new CopyOnWriteArrayList<File>();
+    driver.fake.answer(
+        NodeGrpc.getNodePublishVolumeMethod(),
+        request -> {
+          var target = new File(request.getTargetPath());
+          assertThat(target.mkdir()).isTrue();
+          targets.add(target);
+          return NodePublishVolumeResponse.getDefaultInstance();
+        });
+
+    assertOnlyWarning("NodeUnpublishVolume left the empty target_path");
+    assertThat(targets).isNotEmpty().noneMatch(target -> target.getParentFile().exists());
+  }
+
+  private void assertOnlyWarning(String detail) {
+    assertThat(conformance.faults(driver).run())
+        .filteredOn(result -> result.verdict() != Verdict.PASS)
+        .singleElement()
+        .satisfies(
             result -> {
-              assertThat(result.verdict()).isEqualTo(Verdict.INCONCLUSIVE);
-              assertThat(result.detail())
-                  .isEqualTo("could not clean up: DeleteVolume answered INTERNAL");
+              assertThat(result.verdict()).isEqualTo(Verdict.WARN);
+              assertThat(result.detail()).containsOnlyOnce(detail);
             });
   }
 
