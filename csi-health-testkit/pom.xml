@@ -275,6 +275,25 @@
                 </configuration>
               </execution>
               <execution>
+                <id>recovery</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <targetClasses>io.github.csihealth.reconcile.ProvenHealth,io.github.csihealth.csi.internal.poll.ControllerPoller*</targetClasses>
+                  <!-- Callbacks, freshness, audits, deleted volumes and legacy lists are not in the contract. -->
+                  <excludedMethods>notify*,*onfirm*,*udit*,recordNotFound,foundAnyVolume,missingVolumes,scheduleNextList,*useListAlone*,problem,lists</excludedMethods>
+                  <mutators combine.self="override">
+                    <mutator>STRONGER</mutator>
+                  </mutators>
+                  <targetTests>io.github.csihealth.testkit.contract.RecoveryContractTest</targetTests>
+                  <parseSurefireConfig>false</parseSurefireConfig>
+                  <reportsDirectory>${project.build.directory}/pit-reports/recovery</reportsDirectory>
+                  <mutationThreshold>0</mutationThreshold>
+                </configuration>
+              </execution>
+              <execution>
                 <id>generators</id>
                 <phase>process-test-classes</phase>
                 <goals>

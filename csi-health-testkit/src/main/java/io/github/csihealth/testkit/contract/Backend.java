@@ -15,6 +15,7 @@ import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
+import io.github.csihealth.testkit.internal.paging.ShiftingLists;
 import io.grpc.Status;
 import java.io.IOException;
 import java.util.HashMap;
@@ -64,6 +65,7 @@ final class Backend {
   private final Map<String, List<VolumeHealthCondition>> volumes = new TreeMap<>();
   private Mode mode = Mode.NORMAL;
   private boolean offersList;
+  private boolean wasGetUnimplemented;
   private final Multiset<String> polls = HashMultiset.create();
   private boolean isVendorApiUsed;
   private int listsInMode;
@@ -80,6 +82,7 @@ final class Backend {
 
   final Hang hang = new Hang();
   final EndlessLists endlessLists = new EndlessLists();
+  final ShiftingLists shiftingLists = new ShiftingLists();
 
   Backend(String driverName) {
     driver =
@@ -98,6 +101,8 @@ final class Backend {
     aborts.clear();
     hang.disarm();
     endlessLists.end();
+    shiftingLists.end();
+    wasGetUnimplemented = false;
     driver.controllerCapabilities(
         RPC.Type.CREATE_DELETE_VOLUME, RPC.Type.GET_VOLUME_HEALTH, RPC.Type.LIST_VOLUME_HEALTH);
   }
@@ -107,8 +112,9 @@ final class Backend {
     driver.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
   }
 
-  synchronized boolean offersList() {
-    return offersList;
+  /** Whether an RPC has been missing, which a controller may remember until it restarts. */
+  synchronized boolean hasLackedAnRpc() {
+    return !offersList || wasGetUnimplemented;
   }
 
   synchronized void set(String handle, List<VolumeHealthCondition> conditions) {
@@ -151,7 +157,8 @@ final class Backend {
       mode = Mode.NORMAL;
       return ImmutableMap.copyOf(Maps.filterValues(volumes, List::isEmpty));
     }
-    return ImmutableMap.copyOf(volumes);
+    List<String> skipped = shiftingLists.nextSkipped();
+    return ImmutableMap.copyOf(Maps.filterKeys(volumes, handle -> !skipped.contains(handle)));
   }
 
   private synchronized ControllerGetVolumeHealthResponse get(
@@ -165,6 +172,9 @@ final class Backend {
               + IDLE_VOLUME
               + " of PVC default/idle");
     }
+    Status.Code inGap = shiftingLists.getCode();
+    wasGetUnimplemented |= inGap == Status.Code.UNIMPLEMENTED;
+    failIf(inGap != Status.Code.OK, inGap.toStatus());
     failIf(mode == Mode.UNAVAILABLE || mode == Mode.IN_GAP, Status.UNAVAILABLE);
     failIf(
         mode == Mode.NOT_FOUND || mode == Mode.IN_GAP_NOT_FOUND || !volumes.containsKey(handle),
@@ -198,6 +208,10 @@ final class Backend {
     failIf(
         mode == Mode.UNAVAILABLE || mode == Mode.NOT_FOUND || mode == Mode.EMPTY_GET,
         Status.UNAVAILABLE);
+    var shifted = shiftingLists.page(token, request.getMaxEntries(), entriesAfter(""));
+    if (shifted != null) {
+      return shifted;
+    }
     if (endlessLists.repeatsAfter(token)) {
       return FakeDriver.page(EndlessLists.TOKEN);
     }
@@ -224,12 +238,7 @@ final class Backend {
     if (repeat != null) {
       return FakeDriver.page(repeat.getVolumeId(), repeat);
     }
-    List<VolumeHealth> rest =
-        volumes.keySet().stream()
-            .filter(handle -> handle.compareTo(token) > 0)
-            .map(this::health)
-            .filter(health -> health.getHealthStatusesCount() > 0 || mode == Mode.HEALTHY_LISTED)
-            .toList();
+    List<VolumeHealth> rest = entriesAfter(token);
     if (mode == Mode.REPEATED && !rest.isEmpty()) {
       String again = rest.get(0).getVolumeId() + AGAIN;
       repeats.put(again, rest.get(0));
@@ -240,6 +249,14 @@ final class Backend {
     return FakeDriver.page(
         size < rest.size() ? rest.get(size - 1).getVolumeId() : "",
         rest.subList(0, size).toArray(VolumeHealth[]::new));
+  }
+
+  private List<VolumeHealth> entriesAfter(String token) {
+    return volumes.keySet().stream()
+        .filter(handle -> handle.compareTo(token) > 0)
+        .map(this::health)
+        .filter(health -> health.getHealthStatusesCount() > 0 || mode == Mode.HEALTHY_LISTED)
+        .toList();
   }
 
   private VolumeHealth health(String handle) {

@@ -42,7 +42,8 @@ public enum ContractRule {
   ALL_PAGES_ARE_READ(Source.LISTS),
   /**
    * A volume counts as recovered only if it is missing from two consecutive complete lists, or a
-   * Get response reports it as healthy. This also applies to the listing of a vendor API.
+   * Get response reports it as healthy. Absences count per volume, whatever a list says about
+   * others. This also applies to the listing of a vendor API.
    */
   ONE_ABSENCE_IS_NO_RECOVERY(Source.RECONCILIATION),
   /**
@@ -188,7 +189,19 @@ public enum ContractRule {
    * Optional, and only for a {@link ReconcilerContract}: a transition keeps a stored time that is
    * up to 5 minutes in the future, and resets one that is further ahead.
    */
-  CLOCK_SKEW_IS_TOLERATED(Source.SDK);
+  CLOCK_SKEW_IS_TOLERATED(Source.SDK),
+
+  /**
+   * Optional, because the KEP does not define "consecutive": two complete lists without a volume
+   * prove no recovery if a list between them failed.
+   */
+  FAILED_LISTS_RESET_ABSENCES(Source.SDK),
+
+  /**
+   * Optional, because CSI requires Get of a driver that lists: if Get is unimplemented, a volume
+   * recovers once lists keep omitting it.
+   */
+  RECOVERY_NEEDS_NO_GET(Source.SDK);
 
   private static final class Source {
     static final String RECONCILIATION = "KEP-1432, Reconciliation contract";

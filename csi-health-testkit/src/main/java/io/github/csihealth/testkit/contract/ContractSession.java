@@ -151,6 +151,8 @@ final class ContractSession {
           INVALID_REPORTS_ARE_REPAIRED,
           NEW_MESSAGES_ARE_STORED,
           ENDLESS_LISTS_ARE_ABANDONED,
+          FAILED_LISTS_RESET_ABSENCES,
+          RECOVERY_NEEDS_NO_GET,
           EMPTY_RESPONSES_CLEAR_NOTHING ->
           Assumptions.assumeFalse(
               environment.backend.isVendorApiUsed(), "it does not apply to a vendor API");
@@ -203,6 +205,7 @@ final class ContractSession {
     return kind == Kind.REPORT
         || (isPlayable(kind)
             && !kind.isSlow()
+            && !kind.isPagingGap()
             && options.rules.contains(kind.rule)
             && (controller.isStepped() || !kind.restarts()));
   }

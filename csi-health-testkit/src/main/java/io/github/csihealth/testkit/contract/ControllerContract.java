@@ -34,8 +34,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * never makes are skipped.
  *
  * <ul>
- *   <li>RPCs fail or hang, page tokens expire, and lists omit a volume or have it twice. An RPC
- *       with a deadline fails at once instead of hanging, so a long deadline costs no time.
+ *   <li>Pages shift, so that lists skip or repeat some of several unhealthy volumes, and may break
+ *       off. Meanwhile Get works, fails or is unimplemented.
+ *   <li>RPCs fail or hang, and page tokens expire. An RPC with a deadline fails at once instead of
+ *       hanging, so a long deadline costs no time.
  *   <li>PersistentVolumes have no {@code spec.csi} or no PersistentVolumeClaim (PVC), or share a
  *       volume. PVCs are bound late, are recreated, or share a name across namespaces.
  *   <li>Watches end, expire and send bookmarks. API lists have short and empty pages, and reads

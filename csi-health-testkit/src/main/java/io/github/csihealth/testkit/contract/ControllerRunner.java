@@ -136,9 +136,14 @@ final class ControllerRunner {
   /** Lets a few polls fail; fewer if the controller backs off. */
   void failingPolls(ContractRule rule) throws Exception {
     int failed = 0;
-    while (failed < 3 && poll(rule, Duration.ofSeconds(2))) {
+    while (failed < 3 && pollUnlessBackingOff(rule)) {
       failed++;
     }
+  }
+
+  /** Lets one poll begin, and returns false if the controller takes too long for that. */
+  boolean pollUnlessBackingOff(ContractRule rule) throws Exception {
+    return poll(rule, Duration.ofSeconds(2));
   }
 
   private boolean poll(ContractRule rule, Duration limit) throws Exception {

@@ -62,7 +62,7 @@ final class HistoryPlayer {
           sideFailures.add(new Failure(withEvidence(violation), history.first(stepsBegun)));
         }
       }
-      isReusable = !controller.isStepped() && environment.backend.offersList();
+      isReusable = !controller.isStepped() && !environment.backend.hasLackedAnRpc();
       return new Outcome(sideFailures, Optional.empty());
     } catch (Violation violation) {
       var stop = new Failure(withEvidence(violation), history.first(stepsBegun));

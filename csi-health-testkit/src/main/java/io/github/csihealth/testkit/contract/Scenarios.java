@@ -18,12 +18,16 @@ final class Scenarios {
     var several = options.conditions.stream().limit(options.maxConditions).toList();
     Step fails = step(Kind.REPORT, one);
     Step old = step(Kind.EXISTING, one);
+    Step secondFails = new Step(Kind.REPORT, "b", List.of(Iterables.getLast(options.conditions)));
+    Step thirdFails = new Step(Kind.REPORT, "c", other);
+    Step fourthFails = new Step(Kind.REPORT, "d", one);
+    Step fourthRecovers = new Step(Kind.RECOVERY_BESIDE_GAPS, "d", none);
     return new History(
         switch (rule) {
           case REPORTS_ARE_STORED ->
               List.of(
                   step(Kind.REPORT, several),
-                  new Step(Kind.REPORT, "b", List.of(Iterables.getLast(options.conditions))),
+                  secondFails,
                   new Step(
                       Kind.REPORT, "c", History.withMessage(one, "Pfad \"C:\\ä\" is 100% <down>")));
           case REPORTS_REPLACE_CONDITIONS ->
@@ -32,7 +36,15 @@ final class Scenarios {
                       options.conditions.stream().map(each -> step(Kind.REPORT, List.of(each))))
                   .toList();
           case RECOVERY_CLEARS_CONDITIONS ->
-              List.of(fails, step(Kind.REPORT, none), fails, step(Kind.HEALTHY_LISTED, none));
+              List.of(
+                  fails,
+                  step(Kind.REPORT, none),
+                  fails,
+                  step(Kind.HEALTHY_LISTED, none),
+                  fails,
+                  secondFails,
+                  fourthFails,
+                  fourthRecovers);
           case UNCHANGED_HEALTH_IS_NOT_WRITTEN -> List.of(fails, fails);
           case ORDER_IS_NO_CHANGE ->
               List.of(step(Kind.REPORT, several), step(Kind.REPORT, Lists.reverse(several)));
@@ -51,12 +63,32 @@ final class Scenarios {
                   step(Kind.NOT_FOUND, one),
                   step(Kind.GAP_NOT_FOUND, one),
                   step(Kind.BROKEN_LIST, one),
-                  step(Kind.EXPIRED_TOKEN, one));
+                  step(Kind.EXPIRED_TOKEN, one),
+                  secondFails,
+                  thirdFails,
+                  new Step(Kind.SHIFTED_AND_BROKEN, "d", one));
           case ALL_PAGES_ARE_READ ->
               List.of(
                   step(Kind.PAGED, one), step(Kind.EXPIRED_TOKEN, one), step(Kind.REPORT, other));
           case ONE_ABSENCE_IS_NO_RECOVERY ->
-              List.of(fails, step(Kind.GAP, one), step(Kind.GAP, one));
+              List.of(
+                  fails,
+                  step(Kind.GAP, one),
+                  step(Kind.GAP, one),
+                  secondFails,
+                  thirdFails,
+                  step(Kind.SKIPPED_IN_TURN, one),
+                  fourthFails,
+                  fourthRecovers,
+                  new Step(Kind.SHIFTED, "d", one),
+                  step(Kind.SKIPPED_WHILE_SHARED, one),
+                  step(Kind.SKIPPED_AT_START, one));
+          case FAILED_LISTS_RESET_ABSENCES ->
+              List.of(
+                  fails, secondFails, thirdFails, new Step(Kind.SKIPPED_AROUND_BROKEN, "d", one));
+          case RECOVERY_NEEDS_NO_GET ->
+              List.of(
+                  fails, secondFails, fourthFails, new Step(Kind.RECOVERY_WITHOUT_GET, "d", none));
           case DRIVERS_WITHOUT_LIST_ARE_POLLED ->
               List.of(step(Kind.GET_ONLY, one), step(Kind.NOT_FOUND, one), step(Kind.REPORT, none));
           case UNKNOWN_IS_NOT_HEALTHY -> List.of(fails, step(Kind.UNKNOWN, one));

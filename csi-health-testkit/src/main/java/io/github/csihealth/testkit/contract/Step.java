@@ -7,6 +7,7 @@ import static io.github.csihealth.testkit.contract.ContractRule.DRIVERS_WITHOUT_
 import static io.github.csihealth.testkit.contract.ContractRule.DROPPED_WRITES_SLOW_DOWN;
 import static io.github.csihealth.testkit.contract.ContractRule.EMPTY_RESPONSES_CLEAR_NOTHING;
 import static io.github.csihealth.testkit.contract.ContractRule.ENDLESS_LISTS_ARE_ABANDONED;
+import static io.github.csihealth.testkit.contract.ContractRule.FAILED_LISTS_RESET_ABSENCES;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_READS_ARE_RETRIED;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_RPCS_CLEAR_NOTHING;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_WRITES_ARE_RETRIED;
@@ -33,6 +34,7 @@ import static io.github.csihealth.testkit.contract.ContractRule.WATCHES_ARE_RESU
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
@@ -155,7 +157,29 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
         "one complete list omits the unhealthy volumes, and Get returns NOT_FOUND; the next lists are normal"),
     FOREIGN_BINDING(
         BINDINGS_ARE_MATCHED_BY_UID,
-        "a Bound PVC appears whose Bound PV has its name but another UID in claimRef; that volume has %2$s");
+        "a Bound PVC appears whose Bound PV has its name but another UID in claimRef; that volume has %2$s"),
+    SKIPPED_IN_TURN(
+        ONE_ABSENCE_IS_NO_RECOVERY,
+        "one list skips the volume of PVC a, and the next list that of PVC b"),
+    SKIPPED_AT_START(
+        ONE_ABSENCE_IS_NO_RECOVERY,
+        "the controller restarts, and its first list skips the volume of PVC a"),
+    SKIPPED_WHILE_SHARED(
+        ONE_ABSENCE_IS_NO_RECOVERY,
+        "a second PVC has the volume of PVC %s, and one list skips that volume"),
+    SHIFTED(
+        ONE_ABSENCE_IS_NO_RECOVERY,
+        "pages shift: complete lists skip and repeat volumes, but skip none twice in a row"),
+    SHIFTED_AND_BROKEN(FAILED_RPCS_CLEAR_NOTHING, "pages shift, and some lists break off"),
+    SKIPPED_AROUND_BROKEN(
+        FAILED_LISTS_RESET_ABSENCES,
+        "two complete lists skip a volume, and a list between them breaks off"),
+    RECOVERY_BESIDE_GAPS(
+        ONE_ABSENCE_IS_NO_RECOVERY,
+        "the volume of PVC %s recovers, while lists skip those of PVCs a and b in turn"),
+    RECOVERY_WITHOUT_GET(
+        ONE_ABSENCE_IS_NO_RECOVERY,
+        "the volume of PVC %s recovers, while Get is unimplemented and lists skip those of PVCs a and b in turn");
 
     final ContractRule rule;
     private final String text;
@@ -173,6 +197,12 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
       return switch (this) {
         case BROKEN_LIST, EXPIRED_TOKEN -> PAGED;
         case GAP_NOT_FOUND -> GAP;
+        case SHIFTED -> REPEATED;
+        case SHIFTED_AND_BROKEN -> SHIFTED;
+        case SKIPPED_AROUND_BROKEN -> SHIFTED_AND_BROKEN;
+        case SKIPPED_AT_START -> RESTART;
+        case SKIPPED_WHILE_SHARED -> SHARED;
+        case RECOVERY_WITHOUT_GET -> RECOVERY_BESIDE_GAPS;
         case WRITE_HANGS -> SERVER_ERROR;
         case RECREATE_IN_WRITE -> OUTDATED;
         case SHORT_PAGES -> WATCH_EXPIRES;
@@ -197,8 +227,18 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
           .contains(this);
     }
 
+    /** Whether it needs three unhealthy volumes, which random histories do not have. */
+    boolean isPagingGap() {
+      return EnumSet.range(SKIPPED_IN_TURN, RECOVERY_WITHOUT_GET).contains(this);
+    }
+
     boolean needsCsi() {
       return Set.of(
+              SHIFTED,
+              SHIFTED_AND_BROKEN,
+              SKIPPED_AROUND_BROKEN,
+              RECOVERY_BESIDE_GAPS,
+              RECOVERY_WITHOUT_GET,
               PAGED,
               NOT_FOUND,
               GAP_NOT_FOUND,
@@ -220,6 +260,10 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
     var simpler = new Step(kind.undisturbed(), pvc, report);
     if (kind == Kind.OUTDATED) {
       return List.of(simpler, new Step(Kind.REPORT, pvc, List.of()));
+    }
+    if (kind == Kind.SHIFTED) {
+      return List.of(
+          new Step(Kind.PAGED, pvc, report), new Step(Kind.REPORT, pvc, List.of()), simpler);
     }
     return List.of(simpler);
   }

@@ -13,6 +13,8 @@ import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.contract.Backend.Mode;
 import io.github.csihealth.testkit.contract.Step.Kind;
+import io.github.csihealth.testkit.internal.paging.PagingGaps;
+import io.grpc.Status;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,6 +37,7 @@ final class StepPlayer {
   private final Step step;
   private final ContractRule rule;
   private final ContractOptions options;
+  private final GapPlayer gaps;
 
   StepPlayer(
       ContractEnvironment environment,
@@ -56,6 +59,7 @@ final class StepPlayer {
                   : step.kind().rule;
           default -> step.kind().rule;
         };
+    gaps = new GapPlayer(environment.backend, controller, claims, rule);
   }
 
   private TestClaim claim() {
@@ -125,6 +129,16 @@ final class StepPlayer {
       case ENDLESS_LIST -> repeatTokens();
       case WRITE_HANGS -> hangWrite();
       case EMPTY_GET -> failPolls(Mode.EMPTY_GET);
+      case SKIPPED_IN_TURN -> gaps.play(List.of(PagingGaps.inTurn(Status.Code.OK)));
+      case SKIPPED_AT_START -> gaps.playAfterRestart();
+      case SKIPPED_WHILE_SHARED -> skipSharedVolume();
+      case SHIFTED -> gaps.play(PagingGaps.IN_COMPLETE_LISTS);
+      case SHIFTED_AND_BROKEN -> gaps.play(PagingGaps.IN_BROKEN_LISTS);
+      case SKIPPED_AROUND_BROKEN -> gaps.play(PagingGaps.AROUND_A_BROKEN_LIST);
+      case RECOVERY_BESIDE_GAPS ->
+          gaps.recover(claim(), Status.Code.OK, ContractRule.RECOVERY_CLEARS_CONDITIONS);
+      case RECOVERY_WITHOUT_GET ->
+          gaps.recover(claim(), Status.Code.UNIMPLEMENTED, ContractRule.RECOVERY_NEEDS_NO_GET);
     }
   }
 
@@ -231,6 +245,14 @@ final class StepPlayer {
     claim().report(step.report());
     TestClaim twin = claims.addTwin(claim(), earlier);
     awaitTruth();
+    claims.remove(twin);
+  }
+
+  private void skipSharedVolume() throws Exception {
+    TestClaim twin = claims.addTwin(claim(), claim().truth());
+    awaitTruth();
+    twin.beginStep(); // From now on, it must keep the fault.
+    gaps.playWithoutGet();
     claims.remove(twin);
   }
 

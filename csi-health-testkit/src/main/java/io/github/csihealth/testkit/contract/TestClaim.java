@@ -255,7 +255,8 @@ final class TestClaim {
           case FAILED_RPCS_CLEAR_NOTHING ->
               ". After a failed call, even NOT_FOUND, leave the stored conditions in place";
           case ONE_ABSENCE_IS_NO_RECOVERY ->
-              ". Clear conditions only after a second list without the volume, or a healthy Get";
+              ". Clear conditions only after a second list in a row without this volume, or a Get that reports it healthy";
+          case FAILED_LISTS_RESET_ABSENCES -> ". Count absences from zero after a failed list";
           case BINDINGS_ARE_MATCHED_BY_UID ->
               ". Compare the PV's spec.claimRef.uid with the PVC's metadata.uid";
           default -> "";

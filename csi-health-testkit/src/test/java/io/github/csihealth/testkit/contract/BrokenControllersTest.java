@@ -236,6 +236,7 @@ class BrokenControllersTest {
     "JOINS_BOUND_PVS_BY_NAME, Compare the PV's spec.claimRef.uid",
     "CONFIRMS_AN_ABSENCE_BY_NOT_FOUND, After a failed call",
     "CLEARS_AT_ONCE, only after a second list",
+    "TRUSTS_A_LIST_WITH_ENTRIES, - skips a",
     "ALWAYS_WRITES, Last write: PATCH"
   })
   void aFailureSaysWhatToFix(Bug bug, String advice) throws Exception {
@@ -399,5 +400,17 @@ class BrokenControllersTest {
               session.checkRandomHistories();
             })
         .doesNotThrowAnyException();
+  }
+
+  @Test
+  void confirmingByGetAloneIsAllowedByDefault() throws Exception {
+    open(env -> PlainController.stepped(env, Set.of(Bug.CONFIRMS_ONLY_BY_GET), false));
+    for (ContractRule rule :
+        List.of(
+            ContractRule.RECOVERY_CLEARS_CONDITIONS,
+            ContractRule.FAILED_RPCS_CLEAR_NOTHING,
+            ONE_ABSENCE_IS_NO_RECOVERY)) {
+      assertThatCode(() -> session.check(rule)).doesNotThrowAnyException();
+    }
   }
 }

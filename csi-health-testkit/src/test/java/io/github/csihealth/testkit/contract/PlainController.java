@@ -91,6 +91,16 @@ final class PlainController implements AutoCloseable {
     STOPS_AT_EMPTY_PAGE(ALL_PAGES_ARE_READ),
     CLEARS_AT_ONCE(ONE_ABSENCE_IS_NO_RECOVERY),
     ADDS_UP_ABSENCES(ONE_ABSENCE_IS_NO_RECOVERY),
+    TRUSTS_A_LIST_WITH_ENTRIES(ONE_ABSENCE_IS_NO_RECOVERY),
+    ANY_GET_IS_A_RECOVERY(ONE_ABSENCE_IS_NO_RECOVERY),
+    UNIMPLEMENTED_GET_IS_A_RECOVERY(ONE_ABSENCE_IS_NO_RECOVERY),
+    COUNTS_ALL_VOLUMES_TOGETHER(ONE_ABSENCE_IS_NO_RECOVERY),
+    COUNTS_ONCE_PER_PVC(ONE_ABSENCE_IS_NO_RECOVERY),
+    STARTS_WITH_ONE_ABSENCE(ONE_ABSENCE_IS_NO_RECOVERY),
+    A_FAILED_LIST_IS_AN_ABSENCE(FAILED_RPCS_CLEAR_NOTHING),
+    CLEARS_ONLY_IF_ALL_RECOVER(RECOVERY_CLEARS_CONDITIONS),
+    /** Correct by the KEP. */
+    CONFIRMS_ONLY_BY_GET(ContractRule.RECOVERY_NEEDS_NO_GET),
     ONLY_LISTS(DRIVERS_WITHOUT_LIST_ARE_POLLED),
     DROPS_UNKNOWN(UNKNOWN_IS_NOT_HEALTHY),
     WRITES_UNKNOWN(UNKNOWN_STATUSES_ARE_TOLERATED),
@@ -153,6 +163,9 @@ final class PlainController implements AutoCloseable {
   private final boolean lists;
   private final Map<String, Integer> absences = new HashMap<>();
   private final Map<String, List<JsonNode>> sent = new HashMap<>();
+  private Set<String> lastListed = Set.of();
+  private int listsWithAbsences;
+  private int completeLists;
   private List<JsonNode> lastPvs;
   private Instant pausedUntil = Instant.MIN;
 
@@ -186,6 +199,9 @@ final class PlainController implements AutoCloseable {
     Map<String, VolumeHealth> listed =
         bugs.contains(Bug.CLEARS_WHAT_A_VENDOR_OMITS) ? listOfVendor() : lists ? list() : Map.of();
     counted.clear();
+    completeLists++;
+    listsWithAbsences = listed.keySet().containsAll(lastListed) ? 0 : listsWithAbsences + 1;
+    lastListed = listed.keySet();
     List<JsonNode> pvcs = claims.objects();
     if (bugs.contains(Bug.KEYS_BY_NAME)) {
       pvcs =
@@ -280,6 +296,9 @@ final class PlainController implements AutoCloseable {
         }
       } while (!token.isEmpty());
     } catch (StatusRuntimeException e) {
+      if (bugs.contains(Bug.A_FAILED_LIST_IS_AN_ABSENCE)) {
+        lastListed.forEach(handle -> absences.merge(handle, 1, Integer::sum));
+      }
       Bug ofToken =
           e.getStatus().getCode() == Status.Code.ABORTED
               ? Bug.ABORTED_IS_THE_END
@@ -347,11 +366,21 @@ final class PlainController implements AutoCloseable {
           ? null
           : listed.get(handle);
     }
-    if (bugs.contains(Bug.CONFIRMS_AN_ABSENCE_BY_NOT_FOUND)) {
+    if (bugs.contains(Bug.CONFIRMS_AN_ABSENCE_BY_NOT_FOUND)
+        || bugs.contains(Bug.CONFIRMS_ONLY_BY_GET)
+        || bugs.contains(Bug.UNIMPLEMENTED_GET_IS_A_RECOVERY)) {
       return get(handle);
     }
-    return absences.merge(handle, counted.add(handle) ? 1 : 0, Integer::sum) >= 2
+    if (bugs.contains(Bug.CLEARS_ONLY_IF_ALL_RECOVER) && !listed.isEmpty()) {
+      return null;
+    }
+    boolean counts = counted.add(handle) || bugs.contains(Bug.COUNTS_ONCE_PER_PVC);
+    return absences.merge(handle, counts ? 1 : 0, Integer::sum) >= 2
             || bugs.contains(Bug.CLEARS_AT_ONCE)
+            || (bugs.contains(Bug.TRUSTS_A_LIST_WITH_ENTRIES) && !listed.isEmpty())
+            || (bugs.contains(Bug.ANY_GET_IS_A_RECOVERY) && get(handle) != null)
+            || (bugs.contains(Bug.COUNTS_ALL_VOLUMES_TOGETHER) && listsWithAbsences >= 2)
+            || (bugs.contains(Bug.STARTS_WITH_ONE_ABSENCE) && completeLists == 1)
             || bugs.contains(Bug.CLEARS_WHAT_A_VENDOR_OMITS)
         ? VolumeHealth.getDefaultInstance()
         : null;
@@ -374,6 +403,9 @@ final class PlainController implements AutoCloseable {
           lists
               && bugs.contains(Bug.CONFIRMS_AN_ABSENCE_BY_NOT_FOUND)
               && e.getStatus().getCode() == Status.Code.NOT_FOUND;
+      isTakenForHealthy |=
+          bugs.contains(Bug.UNIMPLEMENTED_GET_IS_A_RECOVERY)
+              && e.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
       return isTakenForHealthy ? VolumeHealth.getDefaultInstance() : null;
     }
   }

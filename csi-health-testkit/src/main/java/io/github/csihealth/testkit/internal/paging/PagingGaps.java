@@ -1,0 +1,62 @@
+package io.github.csihealth.testkit.internal.paging;
+
+import static io.github.csihealth.testkit.internal.paging.PagingGap.Pages.FULL;
+import static io.github.csihealth.testkit.internal.paging.PagingGap.Pages.ONE_ENTRY;
+import static io.grpc.Status.Code.OK;
+import static io.grpc.Status.Code.UNAVAILABLE;
+import static io.grpc.Status.Code.UNIMPLEMENTED;
+
+import io.grpc.Status;
+import java.util.List;
+
+/**
+ * The gaps that the contract plays. None proves a recovery. A digit says how often a list names a
+ * volume, and "!" that the list breaks off.
+ *
+ * <p>{@code PagingGapsTest} derives the three tables from all gaps of three volumes and three
+ * lists. UNIMPLEMENTED comes last in each, because a controller need not call Get again after it.
+ */
+public final class PagingGaps {
+  /** All lists are complete. */
+  public static final List<PagingGap> IN_COMPLETE_LISTS =
+      List.of(
+          PagingGap.of(OK, FULL, "002", "120", "001"),
+          PagingGap.of(OK, ONE_ENTRY, "000", "112", "110"),
+          PagingGap.of(UNAVAILABLE, ONE_ENTRY, "102", "112", "000"),
+          PagingGap.of(UNAVAILABLE, FULL, "100", "112", "000"),
+          PagingGap.of(UNAVAILABLE, FULL, "111", "110", "101"),
+          PagingGap.of(UNIMPLEMENTED, ONE_ENTRY, "110", "022", "200"),
+          PagingGap.of(UNIMPLEMENTED, FULL, "000", "111", "102"));
+
+  /** Some lists break off. */
+  public static final List<PagingGap> IN_BROKEN_LISTS =
+      List.of(
+          PagingGap.of(OK, FULL, "110!", "100!", "000"),
+          PagingGap.of(OK, ONE_ENTRY, "112", "120!", "000"),
+          PagingGap.of(OK, FULL, "111!", "110", "000!"),
+          PagingGap.of(OK, FULL, "112!", "110!", "110"),
+          PagingGap.of(OK, FULL, "111", "112!", "110"),
+          PagingGap.of(UNAVAILABLE, ONE_ENTRY, "002!", "020", "000!"),
+          PagingGap.of(UNAVAILABLE, FULL, "111!", "102!", "200!"),
+          PagingGap.of(UNAVAILABLE, FULL, "111!", "110", "110!"),
+          PagingGap.of(UNIMPLEMENTED, ONE_ENTRY, "000!", "102!", "000!"),
+          PagingGap.of(UNIMPLEMENTED, FULL, "112!", "020", "002!"),
+          PagingGap.of(UNIMPLEMENTED, FULL, "111", "110!", "110"));
+
+  /** Two complete lists skip a volume, and one between them breaks off. */
+  public static final List<PagingGap> AROUND_A_BROKEN_LIST =
+      List.of(
+          PagingGap.of(OK, FULL, "000", "102!", "000"),
+          PagingGap.of(OK, FULL, "110", "111!", "110"),
+          PagingGap.of(UNAVAILABLE, ONE_ENTRY, "100", "112!", "200"),
+          PagingGap.of(UNAVAILABLE, FULL, "110", "110!", "110"),
+          PagingGap.of(UNIMPLEMENTED, ONE_ENTRY, "100", "110!", "200"),
+          PagingGap.of(UNIMPLEMENTED, FULL, "110", "112!", "110"));
+
+  private PagingGaps() {}
+
+  /** Returns the simplest gap: one list skips the first volume, and the next list the second. */
+  public static PagingGap inTurn(Status.Code get) {
+    return PagingGap.of(get, FULL, "011", "101");
+  }
+}

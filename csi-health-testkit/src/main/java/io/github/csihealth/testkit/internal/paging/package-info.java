@@ -1,0 +1,5 @@
+/** Lists that skip and repeat volumes, for the controller contract. This package is not API. */
+@NullMarked
+package io.github.csihealth.testkit.internal.paging;
+
+import org.jspecify.annotations.NullMarked;
