@@ -36,12 +36,14 @@ import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * An in-memory Kubernetes API server for tests, which serves HTTP on a loopback port.
@@ -349,19 +351,39 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @throws IllegalArgumentException if the pod already exists
    */
   public Pod runPod(String namespace, String pod, String node, String... claims) {
+    return createRunningPod(
+        namespace, pod, node, Stream.of(claims).map(claim -> Map.entry(claim, claim)).toList());
+  }
+
+  /**
+   * Creates a Running pod whose volumes have other names than their PVCs, and returns it.
+   *
+   * @param claimsByVolume the name of each volume's PVC, such as {@code Map.of("data",
+   *     "data-db-0")} for a pod of a StatefulSet
+   * @throws IllegalArgumentException if the pod already exists
+   */
+  public Pod runPod(String namespace, String pod, String node, Map<String, String> claimsByVolume) {
+    return createRunningPod(namespace, pod, node, claimsByVolume.entrySet());
+  }
+
+  private Pod createRunningPod(
+      String namespace,
+      String pod,
+      String node,
+      Iterable<Map.Entry<String, String>> claimsByVolume) {
     ObjectNode created = Json.object().put("kind", "Pod");
     created.putObject("metadata").put("namespace", namespace).put("name", pod);
     ObjectNode spec = created.putObject("spec").put("nodeName", node);
     ObjectNode container = spec.putArray("containers").addObject().put("name", "main");
     container.put("image", "example.com/app");
-    for (String claim : claims) {
+    for (Map.Entry<String, String> names : claimsByVolume) {
       container
           .withArray("volumeMounts")
           .addObject()
-          .put("name", claim)
-          .put("mountPath", "/" + claim);
-      ObjectNode volume = spec.withArray("volumes").addObject().put("name", claim);
-      volume.putObject("persistentVolumeClaim").put("claimName", claim);
+          .put("name", names.getKey())
+          .put("mountPath", "/" + names.getKey());
+      ObjectNode volume = spec.withArray("volumes").addObject().put("name", names.getKey());
+      volume.putObject("persistentVolumeClaim").put("claimName", names.getValue());
     }
     created.putObject("status").put("phase", "Running");
     return Pod.parse(create(Json.write(created)));

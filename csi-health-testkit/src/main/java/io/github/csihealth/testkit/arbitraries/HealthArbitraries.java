@@ -15,6 +15,7 @@ import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import java.time.Instant;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -84,8 +85,13 @@ import net.jqwik.api.Tuple;
  * <p>Boundary cases, such as 16 conditions or texts at their size limit, are frequent. Every field
  * that is optional in the API is sometimes missing, so a transition time can be null. Otherwise it
  * is at most a day before 2026-01-01T00:00:00Z, so use that time or a later one as the current
- * time. Generated JSON also varies as it does between writers, for example in the order of
- * conditions.
+ * time. For older times and clock skew, use {@link #volumeStatuses(KubernetesVersion, Instant)} or
+ * {@link #storageStatuses(KubernetesVersion, Instant)}.
+ *
+ * <p>Names vary, so read them from the generated object. A pod's volume is rarely named after its
+ * PVC, and may be generic ephemeral, inline CSI, or a kind without health, such as a token. At
+ * least one can have health. Generated JSON also varies as it does between writers, for example in
+ * the order of conditions.
  */
 public final class HealthArbitraries {
 
@@ -216,7 +222,18 @@ public final class HealthArbitraries {
 
   /** Generates volume statuses that the given Kubernetes version accepts. */
   public static Arbitrary<VolumeHealthStatus> volumeStatuses(KubernetesVersion version) {
-    return StatusArbitraries.volume(StatusArbitraries.accepted(VOLUME, version), version);
+    return StatusArbitraries.volume(
+        StatusArbitraries.accepted(VOLUME, version), version, StatusArbitraries.defaultTimes());
+  }
+
+  /**
+   * Generates volume statuses that the given Kubernetes version accepts, with the times that a
+   * cluster has at {@code now}: up to 1,000 days old, or up to a day ahead, as after clock skew.
+   */
+  public static Arbitrary<VolumeHealthStatus> volumeStatuses(
+      KubernetesVersion version, Instant now) {
+    return StatusArbitraries.volume(
+        StatusArbitraries.accepted(VOLUME, version), version, StatusArbitraries.timesAround(now));
   }
 
   /**
@@ -224,7 +241,10 @@ public final class HealthArbitraries {
    * or 17 conditions.
    */
   public static Arbitrary<VolumeHealthStatus> invalidVolumeStatuses() {
-    return StatusArbitraries.volume(StatusArbitraries.rejected(VOLUME), KubernetesVersion.V1_38);
+    return StatusArbitraries.volume(
+        StatusArbitraries.rejected(VOLUME),
+        KubernetesVersion.V1_38,
+        StatusArbitraries.defaultTimes());
   }
 
   /**
@@ -319,7 +339,18 @@ public final class HealthArbitraries {
 
   /** Generates storage statuses that the given Kubernetes version accepts. */
   public static Arbitrary<StorageHealthStatus> storageStatuses(KubernetesVersion version) {
-    return StatusArbitraries.storage(StatusArbitraries.accepted(STORAGE, version), version);
+    return StatusArbitraries.storage(
+        StatusArbitraries.accepted(STORAGE, version), version, StatusArbitraries.defaultTimes());
+  }
+
+  /**
+   * Generates storage statuses that the given Kubernetes version accepts, with the times that a
+   * cluster has at {@code now}: up to 1,000 days old, or up to a day ahead, as after clock skew.
+   */
+  public static Arbitrary<StorageHealthStatus> storageStatuses(
+      KubernetesVersion version, Instant now) {
+    return StatusArbitraries.storage(
+        StatusArbitraries.accepted(STORAGE, version), version, StatusArbitraries.timesAround(now));
   }
 
   /**
@@ -327,7 +358,10 @@ public final class HealthArbitraries {
    * condition or 17 conditions.
    */
   public static Arbitrary<StorageHealthStatus> invalidStorageStatuses() {
-    return StatusArbitraries.storage(StatusArbitraries.rejected(STORAGE), KubernetesVersion.V1_38);
+    return StatusArbitraries.storage(
+        StatusArbitraries.rejected(STORAGE),
+        KubernetesVersion.V1_38,
+        StatusArbitraries.defaultTimes());
   }
 
   /**
@@ -386,8 +420,13 @@ public final class HealthArbitraries {
   public static Arbitrary<String> podJson(
       Arbitrary<VolumeHealthStatus> statuses, KubernetesVersion version) {
     return Combinators.combine(
-            nameSuffixes(), statuses.list().ofMinSize(1).ofMaxSize(3), JsonLayout.any())
-        .as((number, volumes, layout) -> Manifests.pod(number, volumes, version, layout));
+            nameSuffixes(),
+            statuses.list().ofMinSize(1).ofMaxSize(PodLayout.MAX_VOLUMES),
+            JsonLayout.any(),
+            PodLayout.any())
+        .as(
+            (number, volumes, layout, spec) ->
+                Manifests.pod(number, volumes, version, layout, spec));
   }
 
   /**

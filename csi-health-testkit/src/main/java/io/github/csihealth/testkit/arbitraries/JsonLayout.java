@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -16,7 +17,8 @@ import net.jqwik.api.Combinators;
  * One of the ways in which an API server stores the same health. Other writers differ from {@code
  * toJson}, and the server keeps what they send.
  *
- * @param isReversed whether the mildest condition comes first
+ * @param isReversed whether the mildest condition comes first, and the entry of the last volume or
+ *     driver
  * @param hasEmptyEntries whether absent health is an entry without conditions, instead of none
  * @param isRedundant whether it has what a reader must ignore, such as {@code Healthy} beside other
  *     conditions
@@ -32,6 +34,12 @@ record JsonLayout(boolean isReversed, boolean hasEmptyEntries, boolean isRedunda
   static Arbitrary<JsonLayout> any() {
     Arbitrary<Boolean> flags = Arbitraries.of(false, true);
     return Combinators.combine(flags, flags, flags).as(JsonLayout::new).withoutEdgeCases();
+  }
+
+  /** Returns the indexes of so many volumes or drivers, in the order of their status entries. */
+  List<Integer> orderOf(int count) {
+    List<Integer> indexes = IntStream.range(0, count).boxed().toList();
+    return isReversed ? Lists.reverse(indexes) : indexes;
   }
 
   /** Rearranges the conditions in the JSON of a status. */

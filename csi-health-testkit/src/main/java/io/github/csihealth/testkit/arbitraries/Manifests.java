@@ -12,11 +12,17 @@ import java.util.UUID;
 /** Writes the JSON of Kubernetes objects with given health. */
 final class Manifests {
 
+  /** The first name is a prefix of the second, and a suffix of the third. */
+  static final List<String> DRIVERS =
+      List.of("disk.example.com", "disk.example.com.cn", "cache.disk.example.com");
+
+  private static final List<String> NAMESPACES = List.of("shop", "shop-1", "data");
+
   private Manifests() {}
 
   static String claim(int number, VolumeHealthStatus health, JsonLayout layout) {
     var claim =
-        new VolumeObjects("shop", "data-" + number, new UUID(1, number).toString())
+        new VolumeObjects(namespace(number), "data-web-" + number, new UUID(1, number).toString())
             .claim("pv-" + number, "Bound", VolumeHealthStatus.ABSENT);
     if (layout.hasEmptyEntries() || !health.equals(VolumeHealthStatus.ABSENT)) {
       claim.withObject("/status").set("healthStatus", layout.apply(health.toJson()));
@@ -26,17 +32,23 @@ final class Manifests {
   }
 
   static String pod(
-      int number, List<VolumeHealthStatus> volumes, KubernetesVersion version, JsonLayout layout) {
+      int number,
+      List<VolumeHealthStatus> volumes,
+      KubernetesVersion version,
+      JsonLayout layout,
+      PodLayout spec) {
     ObjectNode pod = object("v1", "Pod", "web-" + number, new UUID(2, number));
-    pod.withObject("/metadata").put("namespace", "shop");
-    pod.withObject("/spec").put("nodeName", "node-0");
-    pod.withArray("/spec/containers").addObject().put("name", "web").put("image", "web");
+    pod.withObject("/metadata").put("namespace", namespace(number));
+    pod.withObject("/spec").put("nodeName", nodeName(number)).put("serviceAccountName", "default");
+    pod.withArray("/spec/containers")
+        .addObject()
+        .put("name", "app")
+        .put("image", "example.com/app");
+    spec.addVolumes(pod, volumes.size());
     ObjectNode status = pod.putObject("status").put("phase", "Running");
     String field = version == KubernetesVersion.V1_37 ? "volumeHealth" : "volumeStatuses";
-    for (int i = 0; i < volumes.size(); i++) {
-      String name = "data-" + i;
-      ObjectNode volume = pod.withArray("/spec/volumes").addObject().put("name", name);
-      volume.putObject("persistentVolumeClaim").put("claimName", name);
+    for (int i : layout.orderOf(volumes.size())) {
+      String name = spec.names().get(i);
       if (!volumes.get(i).equals(VolumeHealthStatus.ABSENT)) {
         status.withArray(field).add(layout.apply(volumes.get(i).toJson(name, version)));
       } else if (layout.hasEmptyEntries()) {
@@ -47,17 +59,34 @@ final class Manifests {
   }
 
   static String csiNode(int number, List<StorageHealthStatus> drivers, JsonLayout layout) {
-    String nodeName = "node-" + number;
-    ObjectNode node = object("storage.k8s.io/v1", "CSINode", nodeName, new UUID(3, number));
+
+    ObjectNode node = object("storage.k8s.io/v1", "CSINode", nodeName(number), new UUID(3, number));
     ObjectNode status = node.putObject("status");
     for (int i = 0; i < drivers.size(); i++) {
-      String name = "disk-" + i + ".example.com";
-      node.withArray("/spec/drivers").addObject().put("name", name).put("nodeID", nodeName);
+      node.withArray("/spec/drivers")
+          .addObject()
+          .put("name", driver(number + i))
+          .put("nodeID", "i-" + number + "-" + i);
+    }
+    for (int i : layout.orderOf(drivers.size())) {
+      String name = driver(number + i);
       if (layout.hasEmptyEntries() || !drivers.get(i).equals(StorageHealthStatus.ABSENT)) {
         status.withArray("storageHealth").add(layout.apply(drivers.get(i).toJson(name)));
       }
     }
     return node.toString();
+  }
+
+  private static String namespace(int number) {
+    return NAMESPACES.get(number % NAMESPACES.size());
+  }
+
+  private static String nodeName(int number) {
+    return "node-" + number + (number % 2 == 0 ? "" : ".eu.example.com");
+  }
+
+  private static String driver(int number) {
+    return DRIVERS.get(number % DRIVERS.size());
   }
 
   private static ObjectNode object(String apiVersion, String kind, String name, UUID uid) {

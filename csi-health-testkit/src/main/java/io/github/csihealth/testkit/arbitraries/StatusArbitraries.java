@@ -20,6 +20,7 @@ import net.jqwik.api.Tuple;
 final class StatusArbitraries {
 
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+  private static final int DAY = 86_400;
 
   private StatusArbitraries() {}
 
@@ -49,10 +50,12 @@ final class StatusArbitraries {
   }
 
   static Arbitrary<VolumeHealthStatus> volume(
-      Arbitrary<List<VolumeHealthCondition>> lists, KubernetesVersion version) {
+      Arbitrary<List<VolumeHealthCondition>> lists,
+      KubernetesVersion version,
+      Arbitrary<Instant> storedTimes) {
     return Combinators.combine(
             lists,
-            times(),
+            orMissing(storedTimes),
             explicitHealth(version),
             Arbitraries.frequency(Tuple.of(1, false), Tuple.of(2, true)))
         .as(
@@ -64,9 +67,11 @@ final class StatusArbitraries {
   }
 
   static Arbitrary<StorageHealthStatus> storage(
-      Arbitrary<List<StorageHealthCondition>> lists, KubernetesVersion version) {
+      Arbitrary<List<StorageHealthCondition>> lists,
+      KubernetesVersion version,
+      Arbitrary<Instant> storedTimes) {
     return Combinators.combine(
-            lists, times().list().ofMinSize(1).ofMaxSize(3), explicitHealth(version))
+            lists, orMissing(storedTimes).list().ofMinSize(1).ofMaxSize(3), explicitHealth(version))
         .as(
             (list, times, isHealthy) ->
                 new StorageHealthStatus(
@@ -87,10 +92,25 @@ final class StatusArbitraries {
   /**
    * Each time is optional in the API. A missing one is last, so that it does not look essential.
    */
-  private static Arbitrary<Optional<Instant>> times() {
-    Arbitrary<Optional<Instant>> present =
-        Arbitraries.integers().between(0, 86_400).map(age -> Optional.of(START.minusSeconds(age)));
+  private static Arbitrary<Optional<Instant>> orMissing(Arbitrary<Instant> times) {
+    Arbitrary<Optional<Instant>> present = times.map(Optional::of);
     return Arbitraries.frequencyOf(
         Tuple.of(3, present), Tuple.of(1, Arbitraries.just(Optional.empty())));
+  }
+
+  /** The times that {@link HealthArbitraries} promises unless it is given the current time. */
+  static Arbitrary<Instant> defaultTimes() {
+    return Arbitraries.integers().between(0, DAY).map(START::minusSeconds);
+  }
+
+  /** Times of recent and of forgotten faults, and of writers whose clock is ahead. */
+  static Arbitrary<Instant> timesAround(Instant now) {
+    Arbitrary<Integer> ages =
+        Arbitraries.oneOf(
+            Arbitraries.integers().between(0, 600),
+            Arbitraries.integers().between(0, DAY),
+            Arbitraries.integers().between(1, 1000).map(days -> days * DAY),
+            Arbitraries.of(0, -1, -299, -300, -301, -3600, -DAY));
+    return ages.map(now::minusSeconds);
   }
 }

@@ -116,7 +116,7 @@ final class ClusterGenerator {
       Function<Arbitrary<List<C>>, Arbitrary<Tuple.Tuple2<List<C>, List<C>>>> near,
       Function<Arbitrary<List<C>>, Arbitrary<M>> messages) {
     Arbitrary<Duration> ages =
-        Arbitraries.of(-600, -1, 0, 1, 60, 600, 1_000_000).map(Duration::ofSeconds);
+        Arbitraries.of(-600, -1, 0, 1, 60, 600, 1_000_000, 20_000_000).map(Duration::ofSeconds);
     Arbitrary<List<C>> stored = valid.map(list -> list.stream().limit(3).toList());
     Arbitrary<Tuple.Tuple2<List<C>, List<C>>> pairs =
         Arbitraries.frequencyOf(

@@ -49,7 +49,7 @@ record ClusterObjects(String driver, Instant now) {
             "pv-" + number,
             "shop",
             number,
-            binding == Binding.OTHER_DRIVER ? "other.example.com" : driver,
+            binding == Binding.OTHER_DRIVER ? otherDriver() : driver,
             handle,
             binding == Binding.RECREATED ? new UUID(2, number) : uid),
         pod("web-" + number, number, node, stored),
@@ -73,10 +73,11 @@ record ClusterObjects(String driver, Instant now) {
       others.add(pod("backup-" + number, number, node, stored(random)));
     }
     if (random.oddities().contains(Oddity.NAMESAKE)) {
-      String volume = "pv-of-bank-" + number;
+      String volume = "data-web-" + number; // A static PV is often named after its PVC.
       UUID uid = new UUID(3, number);
       others.add(claim("bank", number, uid, volume, VolumeHealthStatus.ABSENT));
-      others.add(persistentVolume(volume, "bank", number, driver, "pool-2/vol-" + number, uid));
+      others.add(
+          persistentVolume(volume, "bank", number, driver, "pool-1/vol-" + number + "0", uid));
     }
     return others.build();
   }
@@ -87,7 +88,7 @@ record ClusterObjects(String driver, Instant now) {
     return """
         {"apiVersion": "v1", "kind": "PersistentVolumeClaim",
          "metadata": {"namespace": "%s", "name": "data-web-%d", "uid": "%s",
-           "resourceVersion": "%d", "creationTimestamp": "2025-12-01T00:00:00Z"},
+           "resourceVersion": "%d", "creationTimestamp": "2025-05-01T00:00:00Z"},
          "spec": {"accessModes": ["ReadWriteOnce"], "volumeMode": "Filesystem", %s
            "resources": {"requests": {"storage": "1Gi"}}},
          "status": {"phase": "%s"%s}}
@@ -107,7 +108,7 @@ record ClusterObjects(String driver, Instant now) {
     return """
         {"apiVersion": "v1", "kind": "PersistentVolume",
          "metadata": {"name": "%s", "uid": "%s", "resourceVersion": "%d",
-           "creationTimestamp": "2025-12-01T00:00:00Z"},
+           "creationTimestamp": "2025-05-01T00:00:00Z"},
          "spec": {"accessModes": ["ReadWriteOnce"], "volumeMode": "Filesystem",
            "capacity": {"storage": "1Gi"},
            "csi": {"driver": "%s", "volumeHandle": "%s"},
@@ -122,12 +123,20 @@ record ClusterObjects(String driver, Instant now) {
     return """
         {"apiVersion": "v1", "kind": "Pod",
          "metadata": {"namespace": "shop", "name": "%s", "uid": "%s", "resourceVersion": "%d",
-           "creationTimestamp": "2025-12-01T00:00:00Z"},
-         "spec": {"nodeName": "%s", "containers": [{"name": "web", "image": "web"}],
-           "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "data-web-%d"}}]},
+           "creationTimestamp": "2025-05-01T00:00:00Z"},
+         "spec": {"nodeName": "%s", "serviceAccountName": "default",
+           "containers": [{"name": "web", "image": "web"}],
+           "volumes": [{"name": "data-cache", "emptyDir": {}},
+             {"name": "data", "persistentVolumeClaim": {"claimName": "data-web-%d"}},
+             {"name": "kube-api-access-x7k2p",
+              "projected": {"sources": [{"serviceAccountToken": {"path": "token"}}]}}]},
          "status": {"phase": "Running", "volumeHealth": [%s]}}
         """
         .formatted(name, uidOf(name), 3000 + number, node, number, health.toJson("data"));
+  }
+
+  private String otherDriver() {
+    return "cache." + driver;
   }
 
   private static UUID uidOf(String name) {
@@ -145,15 +154,18 @@ record ClusterObjects(String driver, Instant now) {
         """
         {"apiVersion": "storage.k8s.io/v1", "kind": "CSINode",
          "metadata": {"name": "%s", "uid": "%s", "resourceVersion": "4000",
-           "creationTimestamp": "2025-12-01T00:00:00Z"},
-         "spec": {"drivers": [{"name": "%s", "nodeID": "%s", "topologyKeys": null}]},
+           "creationTimestamp": "2025-05-01T00:00:00Z"},
+         "spec": {"drivers": [{"name": "%s", "nodeID": "%s", "topologyKeys": null},
+           {"name": "%s", "nodeID": "i-%s", "topologyKeys": null}]},
          "status": {"storageHealth": [%s]}}
         """
             .formatted(
                 name,
                 uidOf(name),
-                driver,
+                otherDriver(),
                 name,
+                driver,
+                uidOf(name),
                 stored.conditions().isEmpty() ? "" : stored.toJson(driver));
     return new TestCluster.Node(csiNode, health.reported());
   }

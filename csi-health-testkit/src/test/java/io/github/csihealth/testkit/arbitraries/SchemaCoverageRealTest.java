@@ -91,7 +91,10 @@ class SchemaCoverageRealTest {
     for (int i = 0; i < STORED_OBJECTS; i++) {
       ObjectNode object = objects.get(i).deepCopy();
       String name = "object-" + i;
-      object.withObject("/metadata").put("name", name).remove(List.of("uid", "resourceVersion"));
+      object
+          .withObject("/metadata")
+          .put("name", name)
+          .remove(List.of("namespace", "uid", "resourceVersion"));
       JsonNode status = object.remove("status");
       Rest.Answer created = rest.post(collection, object.toString());
       assertThat(created.code()).as(created.text()).isEqualTo(201);

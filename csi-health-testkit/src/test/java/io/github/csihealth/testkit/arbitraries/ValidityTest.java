@@ -127,17 +127,21 @@ class ValidityTest {
   void eachLayoutOfJsonHasTheSameHealth(
       @ForAll VolumeHealthStatus volume,
       @ForAll StorageHealthStatus storage,
-      @ForAll("layouts") JsonLayout layout) {
+      @ForAll("layouts") JsonLayout layout,
+      @ForAll("podLayouts") PodLayout spec) {
     Claim claim = Claim.parse(Manifests.claim(0, volume, layout));
-    Pod pod = Pod.parse(Manifests.pod(0, List.of(volume), KubernetesVersion.V1_38, layout));
+    Pod pod = Pod.parse(Manifests.pod(0, List.of(volume), KubernetesVersion.V1_38, layout, spec));
     CsiNode node = CsiNode.parse(Manifests.csiNode(0, List.of(storage), layout));
 
     assertThat(claim.healthIn(HealthPlace.STATUS)).isEqualTo(volume);
-    assertThat(pod.volumeHealth().getOrDefault("data-0", VolumeHealthStatus.ABSENT))
-        .isEqualTo(volume);
-    assertThat(node.storageHealth().getOrDefault("disk-0.example.com", StorageHealthStatus.ABSENT))
-        .isEqualTo(storage);
+    assertThat(pod.volumeHealthOf(spec.names().get(0))).isEqualTo(volume);
+    assertThat(node.storageHealthOf("disk.example.com")).isEqualTo(storage);
     assertThat(List.of(claim.problems(), pod.problems(), node.problems())).allMatch(List::isEmpty);
+  }
+
+  @Provide
+  Arbitrary<PodLayout> podLayouts() {
+    return PodLayout.any();
   }
 
   @Provide

@@ -33,7 +33,7 @@ class TestClusterTest {
     }
     for (TestCluster.Node node : cluster.nodes()) {
       assertThat(node.csiNode().problems()).isEmpty();
-      assertThat(node.csiNode().drivers()).containsExactly(cluster.driver());
+      assertThat(node.csiNode().drivers()).hasSize(2).contains(cluster.driver());
     }
   }
 

@@ -4,13 +4,28 @@ import static io.github.csihealth.ProjectFiles.ROOT;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthPatch;
+import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.apiserver.Rest;
+import io.github.csihealth.testkit.support.NeedsTools;
+import java.io.IOException;
+import java.io.StringReader;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,15 +36,27 @@ class ModelGuideTest {
 
   private static final Pattern RESULT = Pattern.compile("(?m)^(.+); +// => (.+)$");
 
+  private static final String CLAIM =
+      """
+      {"metadata": {"name": "data"},
+       "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}""";
+
   private static final String PROGRAM =
       """
       import static io.github.csihealth.model.VolumeHealthStatusType.*;
       import io.github.csihealth.model.*;
       import io.github.csihealth.reconcile.*;
+      import io.fabric8.kubernetes.client.KubernetesClient;
+      import io.fabric8.kubernetes.client.dsl.base.*;
+      import io.kubernetes.client.custom.V1Patch;
+      import io.kubernetes.client.openapi.ApiClient;
+      import io.kubernetes.client.openapi.apis.CoreV1Api;
+      import io.kubernetes.client.util.PatchUtils;
       import java.time.Instant;
       import java.util.List;
+
       public class Guide {
-        public static void run(List<String> results) {
+        public static void run(%s) throws Exception {
           %s
         }
       }
@@ -37,26 +64,77 @@ class ModelGuideTest {
 
   @Test
   void eachExpressionHasTheValueInItsComment(@TempDir Path folder) throws Exception {
-    String examples =
-        EXAMPLE
-            .matcher(Files.readString(ROOT.resolve("docs/model-and-engine.md")))
-            .results()
-            .map(example -> example.group(1))
-            .collect(joining());
+    String examples = examples().filter(code -> !code.contains(".patch(")).collect(joining());
     List<String> documented =
         RESULT.matcher(examples).results().map(line -> line.group(2)).toList();
 
     String statements = RESULT.matcher(examples).replaceAll("results.add(String.valueOf($1));");
-    Path source = Files.writeString(folder.resolve("Guide.java"), PROGRAM.formatted(statements));
-    Javac.compile(List.of(source), folder);
     var results = new ArrayList<String>();
-    try (var loader =
-        new URLClassLoader(new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
-      loader.loadClass("Guide").getMethod("run", List.class).invoke(null, results);
-    }
+
+    run(folder, "List<String> results", statements, results);
 
     assertThat(documented)
         .hasSameSizeAs(Pattern.compile("// =>").matcher(examples).results().toList());
     assertThat(results).isNotEmpty().containsExactlyElementsOf(documented);
+  }
+
+  @Test
+  @NeedsTools({"etcd", "kube-apiserver"})
+  void bothClientsStoreAFaultAndARecoveryOnARealServer(@TempDir Path folder) throws Exception {
+    List<String> calls = examples().filter(code -> code.contains(".patch(")).toList();
+    var lost =
+        new VolumeHealthStatus(
+            List.of(new VolumeHealthCondition(VolumeHealthStatusType.DATA_LOSS, "Lost", "")),
+            Instant.parse("2026-03-01T10:00:00Z"));
+    assertThat(calls).hasSize(2);
+    try (var server = new KubeApiServer()) {
+      Rest rest = server.start(true);
+      rest.post("/api/v1/namespaces", "{\"metadata\": {\"name\": \"shop\"}}");
+      Claim claim = Claim.parse(rest.post(Rest.CLAIMS, CLAIM).text());
+      var apiClient =
+          io.kubernetes.client.util.Config.fromConfig(new StringReader(server.kubeconfig()));
+      try (var fabric8 =
+          new KubernetesClientBuilder()
+              .withConfig(Config.fromKubeconfig(server.kubeconfig()))
+              .build()) {
+        for (String call : calls) {
+          for (var health : List.of(lost, VolumeHealthStatus.ABSENT)) {
+            var patch = HealthPatch.ofClaim(claim, health, KubernetesVersion.V1_37);
+            run(
+                folder,
+                "KubernetesClient fabric8, ApiClient apiClient, Claim claim, HealthPatch patch",
+                call,
+                fabric8,
+                apiClient,
+                claim,
+                patch);
+            assertThat(Claim.parse(rest.get(Rest.CLAIMS + "/data").text()).health())
+                .isEqualTo(health);
+          }
+        }
+      }
+    }
+  }
+
+  private static Stream<String> examples() throws IOException {
+    return EXAMPLE
+        .matcher(Files.readString(ROOT.resolve("docs/model-and-engine.md")))
+        .results()
+        .map(example -> example.group(1));
+  }
+
+  private void run(Path folder, String parameters, String statements, Object... arguments)
+      throws Exception {
+    Path source =
+        Files.writeString(folder.resolve("Guide.java"), PROGRAM.formatted(parameters, statements));
+    Javac.compile(List.of(source), folder);
+    try (var loader =
+        new URLClassLoader(new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
+      Stream.of(loader.loadClass("Guide").getMethods())
+          .filter(method -> method.getName().equals("run"))
+          .findFirst()
+          .orElseThrow()
+          .invoke(null, arguments);
+    }
   }
 }
