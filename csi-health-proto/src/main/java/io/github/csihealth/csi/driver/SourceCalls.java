@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.driver;
 
+import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Futures;
 import io.github.csihealth.csi.RedactedText;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * then start another call. The result of a call that has timed out is dropped.
  */
 final class SourceCalls<T> {
+  /** A description travels in headers, of which a default grpc-java client accepts 8 KiB. */
+  private static final int MAX_DESCRIPTION_LENGTH = 2000;
 
   /** The backoff starts at one timeout, and doubles up to this many. */
   private static final int MAX_BACKOFF = 64;
@@ -190,7 +193,7 @@ final class SourceCalls<T> {
     String description =
         told.getDescription() == null
             ? "the driver failed with " + error.getClass().getName()
-            : redacted.apply(told.getDescription());
+            : Ascii.truncate(redacted.apply(told.getDescription()), MAX_DESCRIPTION_LENGTH, "...");
     log.add(
         request.volumeId(),
         redacted.apply(error.toString()),

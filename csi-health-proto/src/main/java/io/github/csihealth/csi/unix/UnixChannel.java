@@ -2,6 +2,7 @@ package io.github.csihealth.csi.unix;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import com.google.common.base.Ascii;
 import io.github.csihealth.csi.internal.libraries.Libraries;
 import io.github.csihealth.csi.unix.internal.Transport;
 import io.grpc.CallOptions;
@@ -35,13 +36,19 @@ import java.util.Optional;
  * works as soon as the driver is back.
  *
  * <p>A response can be up to 64 MiB, which is enough for about 100,000 volumes on one page. A
- * larger one fails with {@code RESOURCE_EXHAUSTED}.
+ * larger one fails with {@code RESOURCE_EXHAUSTED}. An error can be up to 16 MiB, and its
+ * description is truncated to 8,192 characters.
  *
  * <p>Instances are thread-safe.
  */
 public final class UnixChannel implements AutoCloseable {
 
   private static final int MAX_ANSWER_BYTES = 64 * 1024 * 1024;
+
+  /** As in grpc-go. An error travels in headers, and one over the limit closes the connection. */
+  private static final int MAX_HEADER_BYTES = 16 * 1024 * 1024;
+
+  private static final int MAX_DESCRIPTION_LENGTH = 8192;
 
   /** The path of the socket is not legal as an authority, and strict servers refuse it. */
   private static final String AUTHORITY = "localhost";
@@ -59,6 +66,7 @@ public final class UnixChannel implements AutoCloseable {
             .usePlaintext()
             .overrideAuthority(AUTHORITY)
             .maxInboundMessageSize(MAX_ANSWER_BYTES)
+            .maxInboundMetadataSize(MAX_HEADER_BYTES)
             .intercept(new Redial(), new Explained())
             .build();
   }
@@ -110,7 +118,8 @@ public final class UnixChannel implements AutoCloseable {
     public <ReqT, RespT> ClientCall<ReqT, RespT> interceptCall(
         MethodDescriptor<ReqT, RespT> method, CallOptions options, Channel next) {
       if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-        channel.resetConnectBackoff();
+        channel
+            .enterIdle(); // Unlike resetConnectBackoff, this makes the call wait for the attempt.
       }
       return next.newCall(method, options);
     }
@@ -146,7 +155,10 @@ public final class UnixChannel implements AutoCloseable {
     private Status explained(Status status) {
       Throwable cause = status.getCause();
       if (cause == null) {
-        return status;
+        String description = status.getDescription();
+        return description == null
+            ? status
+            : status.withDescription(Ascii.truncate(description, MAX_DESCRIPTION_LENGTH, "..."));
       }
       Optional<String> why =
           cause instanceof SocketException

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import io.github.csihealth.csi.v1.GetPluginInfoRequest;
 import io.github.csihealth.csi.v1.GetPluginInfoResponse;
 import io.github.csihealth.csi.v1.IdentityGrpc;
+import io.grpc.ConnectivityState;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -124,6 +125,38 @@ class UnixSocketsTest {
       try (UnixServer second = UnixServer.builder(endpoint).service(new Named("second")).start()) {
         assertThat(name(channel)).isEqualTo("second");
       }
+    }
+  }
+
+  @Test
+  void theFirstCallWorksOnceTheDriverIsBack() throws Exception {
+    try (UnixChannel channel = UnixChannel.dial(endpoint)) {
+      assertThat(failure(channel).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+      var hasFailed = new CountDownLatch(1);
+      channel.channel().notifyWhenStateChanged(ConnectivityState.CONNECTING, hasFailed::countDown);
+      hasFailed.await();
+      try (UnixServer server = UnixServer.builder(endpoint).service(new Named("back")).start()) {
+        assertThat(failure(channel).getCode()).isEqualTo(Status.Code.OK);
+      }
+    }
+  }
+
+  @Test
+  void aLongErrorArrivesTruncated() throws Exception {
+    var failing =
+        new IdentityGrpc.IdentityImplBase() {
+          @Override
+          public void getPluginInfo(
+              GetPluginInfoRequest request, StreamObserver<GetPluginInfoResponse> response) {
+            response.onError(Status.DATA_LOSS.withDescription("x".repeat(30_000)).asException());
+          }
+        };
+    try (UnixServer server = UnixServer.builder(endpoint).service(failing).start();
+        UnixChannel channel = UnixChannel.dial(endpoint)) {
+      Status status = failure(channel);
+
+      assertThat(status.getCode()).as("%.600s", status).isEqualTo(Status.Code.DATA_LOSS);
+      assertThat(status.getDescription()).hasSize(8192).endsWith("x...");
     }
   }
 

@@ -2,6 +2,7 @@ package io.github.csihealth.examples.monitor.sidecar;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import com.google.common.base.Ascii;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.v1.ControllerGetCapabilitiesRequest;
 import io.github.csihealth.csi.v1.ControllerGrpc;
@@ -27,6 +28,7 @@ import org.slf4j.Logger;
 
 /** A CSI driver on a Unix socket, whose controller reports health. */
 public final class Driver {
+  private static final int MAX_ERROR_LENGTH = 300;
 
   private static final Logger LOG = Loggers.forCommand(Driver.class);
   private static final Duration BETWEEN_PROBES = Duration.ofMillis(200);
@@ -165,7 +167,10 @@ public final class Driver {
     return new ExitException(
         Code.NOT_CSI,
         "the server on %s does not respond as a CSI driver (%s): check --csi-address"
-            .formatted(socket.endpoint(), Errors.oneLine(String.valueOf(failure.getMessage()))),
+            .formatted(
+                socket.endpoint(),
+                Ascii.truncate(
+                    Errors.oneLine(String.valueOf(failure.getMessage())), MAX_ERROR_LENGTH, "...")),
         failure);
   }
 
