@@ -34,10 +34,16 @@ public final class ApiConnection implements AutoCloseable {
   private final OkHttpClientImpl http;
   private final KubernetesApi api;
 
-  private ApiConnection(Config config, Optional<HttpProxy> proxy, Optional<Duration> timeout) {
+  private ApiConnection(
+      Config config,
+      Optional<HttpProxy> proxy,
+      Optional<Duration> timeout,
+      @Nullable Kubeconfig source) {
     this.config = config;
     this.proxy = proxy;
-    http = HttpClientFactory.create(config, proxy);
+    http =
+        HttpClientFactory.create(
+            config, proxy, () -> source == null ? config : source.withCurrentAuthority(config));
     api =
         OkHttp.api(
             http.getOkHttpClient(),
@@ -81,7 +87,7 @@ public final class ApiConnection implements AutoCloseable {
               URI.create(config.getMasterUrl()),
               source == null ? "" : source.proxyUrl(),
               System.getenv());
-      return new ApiConnection(config, proxy, flags.timeout());
+      return new ApiConnection(config, proxy, flags.timeout(), source);
     } catch (RuntimeException e) {
       // Its message may quote credentials.
       throw new ExitException(
@@ -95,7 +101,7 @@ public final class ApiConnection implements AutoCloseable {
 
   /** Connects with a complete configuration, ignoring the environment. */
   public static ApiConnection open(Config config) {
-    return new ApiConnection(config, Optional.empty(), Optional.empty());
+    return new ApiConnection(config, Optional.empty(), Optional.empty(), null);
   }
 
   private static List<Path> kubeconfigFiles(@Nullable Path flag) throws ExitException {

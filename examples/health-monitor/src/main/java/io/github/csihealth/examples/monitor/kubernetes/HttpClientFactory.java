@@ -4,14 +4,20 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.http.HttpClient;
+import io.fabric8.kubernetes.client.internal.SSLUtils;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientImpl;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import okhttp3.ConnectionPool;
 import okhttp3.ConnectionSpec;
 import okhttp3.OkHttpClient;
@@ -27,18 +33,22 @@ final class HttpClientFactory extends OkHttpClientFactory {
 
   private final Config config;
   private final Optional<HttpProxy> proxy;
+  private final Callable<Config> currentAuthority;
 
-  private HttpClientFactory(Config config, Optional<HttpProxy> proxy) {
+  private HttpClientFactory(
+      Config config, Optional<HttpProxy> proxy, Callable<Config> currentAuthority) {
     this.config = config;
     this.proxy = proxy;
+    this.currentAuthority = currentAuthority;
   }
 
-  static OkHttpClientImpl create(Config config, Optional<HttpProxy> proxy) {
+  static OkHttpClientImpl create(
+      Config config, Optional<HttpProxy> proxy, Callable<Config> currentAuthority) {
     // A connection keeps its client certificate, and an HTTP/2 connection is never idle, so it
     // would never be replaced.
     config.setHttp2Disable(
         config.isHttp2Disable() || Credentials.withCertificate(config).isPresent());
-    var factory = new HttpClientFactory(config, proxy);
+    var factory = new HttpClientFactory(config, proxy, currentAuthority);
     if (config.getClientKeyAlgo() != null) {
       return factory.build();
     }
@@ -67,14 +77,25 @@ final class HttpClientFactory extends OkHttpClientFactory {
         .connectionSpecs(List.of(preferChaCha20(plain), ConnectionSpec.CLEARTEXT))
         .addInterceptor(new Authentication(config, pool));
     proxy.ifPresent(builder::addInterceptor);
-    var trust = Objects.requireNonNull(plain.x509TrustManager());
-    Credentials.withCertificate(config)
-        .map(credentials -> RotatingKeyManager.sslContext(trust, credentials))
-        .ifPresent(
-            context ->
-                builder
-                    .sslSocketFactory(context.getSocketFactory(), trust)
-                    .addNetworkInterceptor(Authentication::disconnectOn401));
+    var trust =
+        new RotatingTrustManager(
+            Objects.requireNonNull(plain.x509TrustManager()), currentAuthority);
+    builder.sslSocketFactory(sslContext(trust).getSocketFactory(), trust);
+    if (Credentials.withCertificate(config).isPresent()) {
+      builder.addNetworkInterceptor(Authentication::disconnectOn401);
+    }
+  }
+
+  private SSLContext sslContext(TrustManager trust) {
+    Optional<Credentials> plugin = Credentials.withCertificate(config);
+    if (plugin.isPresent()) {
+      return RotatingKeyManager.sslContext(trust, plugin.get());
+    }
+    try {
+      return SSLUtils.sslContext(SSLUtils.keyManagers(config), new TrustManager[] {trust});
+    } catch (GeneralSecurityException | IOException e) {
+      throw new IllegalArgumentException(e);
+    }
   }
 
   /**

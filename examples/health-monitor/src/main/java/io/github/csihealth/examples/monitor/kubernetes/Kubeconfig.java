@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.CharMatcher;
 import com.google.common.collect.Iterables;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.examples.monitor.base.ExitException;
@@ -89,6 +90,25 @@ final class Kubeconfig {
           config.getMasterUrl());
     }
     return config;
+  }
+
+  /**
+   * Returns the settings with the CA that the kubeconfig now embeds for the same server, if any.
+   */
+  Config withCurrentAuthority(Config config) throws ExitException {
+    JsonNode cluster = cluster();
+    String authority = cluster.path("certificate-authority-data").asText();
+    CharMatcher slash = CharMatcher.is('/');
+    boolean isSameServer =
+        slash
+            .trimTrailingFrom(cluster.path("server").asText())
+            .equals(slash.trimTrailingFrom(config.getMasterUrl()));
+    if (authority.isEmpty() || !isSameServer) {
+      return config;
+    }
+    Config current = Config.empty();
+    current.setCaCertData(authority);
+    return current;
   }
 
   private static void add(ObjectNode kubeconfig, String kind, JsonNode value) {
