@@ -289,6 +289,7 @@
                   </mutators>
                   <targetTests>io.github.csihealth.testkit.contract.RecoveryContractTest</targetTests>
                   <parseSurefireConfig>false</parseSurefireConfig>
+                  <excludedGroups>none</excludedGroups>
                   <reportsDirectory>${project.build.directory}/pit-reports/recovery</reportsDirectory>
                   <mutationThreshold>0</mutationThreshold>
                 </configuration>

@@ -15,7 +15,8 @@ import java.util.ServiceLoader;
 /** Reads JSON, and YAML where people write an object by hand. */
 final class JsonText {
 
-  private static final ObjectMapper JSON = mapper(new JsonFactory());
+  private static final ObjectMapper JSON =
+      KubernetesJson.newMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
   private JsonText() {}
 

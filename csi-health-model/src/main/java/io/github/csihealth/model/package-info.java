@@ -53,6 +53,7 @@
  *   <li>{@link HealthPlace}, {@link HealthAnnotation} and {@link PodHealthAnnotation} describe
  *       where health is stored, including the annotations that stand in for the status.
  *   <li>{@link HealthSchedulingPolicy} evaluates the proposed rules for avoiding unhealthy nodes.
+ *   <li>{@link KubernetesJson} parses whatever an API server stores.
  *   <li>{@link Alpha} marks the types that follow an alpha API.
  * </ul>
  *

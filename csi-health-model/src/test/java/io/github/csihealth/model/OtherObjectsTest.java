@@ -3,8 +3,14 @@ package io.github.csihealth.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Lists;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,7 +192,7 @@ class OtherObjectsTest {
 
   @Test
   void jsonBeyondAllMeasureIsRefusedWithItsPlace() {
-    for (String value : List.of("[".repeat(100_000), "1".repeat(100_000))) {
+    for (String value : List.of("[".repeat(100_000), "1".repeat(21_000_000))) {
       String json = "{\"spec\":\n" + value;
       assertThatThrownBy(() -> Claim.parse(json))
           .isInstanceOf(IllegalArgumentException.class)
@@ -223,5 +229,39 @@ class OtherObjectsTest {
   @Test
   void aByteOrderMarkIsSkipped() {
     assertThat(Claim.parse("\uFEFF{" + SICK + "}")).isEqualTo(Claim.parse("{" + SICK + "}"));
+  }
+
+  @Test
+  void whateverAnApiServerStoresIsReadAndCanBePrinted() throws Exception {
+    String collidingKeys =
+        Lists.cartesianProduct(Collections.nCopies(12, List.of("Ab", "BA"))).stream()
+            .map(parts -> "\"" + String.join("", parts) + "\": 1")
+            .collect(Collectors.joining(",", "{", "}"));
+    List<String> values =
+        List.of(
+            "[".repeat(10_000) + "]".repeat(10_000),
+            "{\"" + "k".repeat(3_000_000) + "\": 1}",
+            "1".repeat(1_000_000),
+            "1e999999999",
+            collidingKeys);
+    for (String value : values) {
+      String json = "{\"spec\": {\"odd\": " + value + "}, " + SICK + "}";
+      String printed =
+          KubernetesJson.newMapper().readTree(json.getBytes(StandardCharsets.UTF_8)).toString();
+
+      assertThat(List.of(Claim.parse(json), Claim.parse(printed)))
+          .containsOnly(Claim.parse("{" + SICK + "}"));
+    }
+  }
+
+  @Test
+  void onlyManagedFieldsAreCutBelowTheLimitsOfADefaultMapper() throws Exception {
+    String deep = "[".repeat(900) + "1, 2.5, 12345678901, true, null, {}" + "]".repeat(900);
+    JsonNode tree =
+        KubernetesJson.newMapper()
+            .readTree("{\"fieldsV1\": %s, \"spec\": %s}".formatted(deep, deep));
+
+    assertThat(tree.get("fieldsV1")).hasToString("[".repeat(101) + "]".repeat(101));
+    assertThat(tree.get("spec")).hasToString(new ObjectMapper().readTree(deep).toString());
   }
 }

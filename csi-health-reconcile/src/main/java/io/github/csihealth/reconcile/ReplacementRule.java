@@ -358,7 +358,7 @@ final class ReplacementRule {
     return list(CSI_NODES).stream()
         .filter(node -> node.at("/metadata/name").asText().equals(pod.nodeName()))
         .findFirst()
-        .map(node -> CsiNode.parse(node.toString()))
+        .map(CsiNode::fromTree)
         .orElse(null);
   }
 }

@@ -4,11 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
 import com.google.common.primitives.Ints;
+import io.github.csihealth.model.KubernetesJson;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.internal.supervision.Log;
 import java.io.IOException;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class ApiException extends IOException {
   private static final long serialVersionUID = 1L;
   private static final int NO_RESPONSE = 0;
-  private static final JsonMapper JSON = new JsonMapper();
+  private static final ObjectMapper JSON = KubernetesJson.newMapper();
 
   private final int status;
   private final Duration retryAfter;

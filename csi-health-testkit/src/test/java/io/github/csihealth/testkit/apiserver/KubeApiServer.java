@@ -255,6 +255,19 @@ public final class KubeApiServer implements AutoCloseable {
     }
   }
 
+  /** The certificates that a client must trust, as PEM. */
+  public byte[] authority() throws IOException {
+    return Files.readAllBytes(folder.resolve("certs/apiserver.crt"));
+  }
+
+  /** Restarts the API server, which creates a new CA and certificate. */
+  public void restartWithNewAuthority() throws Exception {
+    kill();
+    Files.delete(folder.resolve("certs/apiserver.crt"));
+    Files.delete(folder.resolve("certs/apiserver.key"));
+    start(true);
+  }
+
   /** Ends the API server at once, with all that it was doing. What it stored stays. */
   public void kill() {
     processes.remove(processes.size() - 1).destroyForcibly().onExit().join();

@@ -3,9 +3,10 @@ package io.github.csihealth.reconcile.internal.queue;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.base.Ascii;
+import io.github.csihealth.model.KubernetesJson;
 import io.github.csihealth.reconcile.ApiAnswer;
 import java.time.Duration;
 import java.util.List;
@@ -24,8 +25,8 @@ public record Response(int status, Map<String, List<String>> headers, String bod
   private static final Pattern ADMISSION =
       Pattern.compile("admission webhook|failed calling webhook|AdmissionPolicy");
   private static final Pattern RBAC = Pattern.compile("cannot \\w+ resource");
-  private static final JsonMapper JSON =
-      JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
+  private static final ObjectMapper JSON =
+      KubernetesJson.newMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
   public static Response of(ApiAnswer answer) {
     return new Response(answer.status(), answer.headers(), answer.body());

@@ -2,8 +2,9 @@ package io.github.csihealth.runtime.internal.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.primitives.Ints;
+import io.github.csihealth.model.KubernetesJson;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.KubernetesApi;
@@ -18,7 +19,7 @@ import java.util.function.Function;
  */
 public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retryAfterReader) {
 
-  public static final JsonMapper JSON = new JsonMapper();
+  public static final ObjectMapper JSON = KubernetesJson.newMapper();
 
   public static final String CLAIMS = "/api/v1/persistentvolumeclaims";
   public static final String VOLUMES = "/api/v1/persistentvolumes";

@@ -61,7 +61,12 @@ public final class ListWatcher implements AutoCloseable {
   /** The identity of a deleted object. The namespace is empty if it is cluster-scoped. */
   public record ObjectId(String namespace, String name, String uid) {}
 
-  private record Key(String namespace, String name) {}
+  private record Key(String namespace, String name) {
+    @Override
+    public String toString() {
+      return namespace.isEmpty() ? name : namespace + "/" + name;
+    }
+  }
 
   private record Revision(String uid, String resourceVersion) {}
 
@@ -365,21 +370,21 @@ public final class ListWatcher implements AutoCloseable {
       return false;
     }
     known.put(key, now);
-    deliver(changed, object);
+    deliver(changed, key, object);
     return true;
   }
 
   private void remove(Key key) {
     Revision last = known.remove(key);
     if (last != null) {
-      deliver(deleted, new ObjectId(key.namespace, key.name, last.uid));
+      deliver(deleted, key, new ObjectId(key.namespace, key.name, last.uid));
     }
   }
 
-  private <T> void deliver(Consumer<T> callback, T value) {
+  private <T> void deliver(Consumer<T> callback, Key key, T value) {
     if (!isClosed) {
       mayWait(Duration.ZERO);
-      supervisor.call(callbackName, () -> callback.accept(value));
+      supervisor.call(callbackName, () -> " for " + key, () -> callback.accept(value));
     }
   }
 

@@ -276,7 +276,10 @@ public final class LeaderElector implements AutoCloseable {
   private ObjectNode read() throws IOException, InterruptedException {
     ApiAnswer response = send("GET", "/" + name, "", 404);
     if (response.status() != 404) {
-      return ApiCaller.JSON.readValue(response.body(), ObjectNode.class);
+      if (ApiCaller.JSON.readTree(response.body()) instanceof ObjectNode stored) {
+        return stored;
+      }
+      throw new IOException("the response is not a Lease");
     }
     ObjectNode lease =
         ApiCaller.JSON

@@ -62,8 +62,13 @@ public final class Log {
 
   /** Logs the same message and error at most every 10 minutes, with a stack trace. */
   public void errorRarely(String message, Throwable cause) {
+    errorRarely(message, "", cause);
+  }
+
+  /** Logs the same message and error at most every 10 minutes, whatever the appended detail. */
+  public void errorRarely(String message, String detail, Throwable cause) {
     if (isDue(message + cause)) {
-      error(message, cause);
+      error(message + detail, cause);
     }
   }
 

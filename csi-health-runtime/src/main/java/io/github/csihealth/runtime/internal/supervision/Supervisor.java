@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Notices work that makes no progress, and threads that crash. Each loop of the runtime, and each
@@ -78,12 +79,17 @@ public final class Supervisor {
   }
 
   /** Runs a user's callback as a task. Whatever it throws is only logged. */
-  @SuppressWarnings("try") // The task is watched while it is open.
   public void call(String name, Runnable callback) {
+    call(name, () -> "", callback);
+  }
+
+  /** Runs a callback, and names what it was called with if that is logged as its failure. */
+  @SuppressWarnings("try") // The task is watched while it is open.
+  public void call(String name, Supplier<String> detail, Runnable callback) {
     try (Task unused = begin(name)) {
       callback.run();
     } catch (Throwable e) {
-      log.errorRarely(name + " failed", e);
+      log.errorRarely(name + " failed", detail.get(), e);
     }
   }
 

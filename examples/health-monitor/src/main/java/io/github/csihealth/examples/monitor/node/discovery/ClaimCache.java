@@ -1,11 +1,12 @@
 package io.github.csihealth.examples.monitor.node.discovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Streams;
 import io.github.csihealth.csi.mount.VolumeAccess;
 import io.github.csihealth.examples.monitor.base.Loggers;
+import io.github.csihealth.model.KubernetesJson;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
@@ -33,7 +34,7 @@ final class ClaimCache {
   private static final Pattern READ_ONLY_OPTION =
       Pattern.compile("(^|[, ])-*(ro|read[-_]?only)(=true)?($|,)");
   private static final Logger LOG = Loggers.forNodeAgent(ClaimCache.class);
-  private static final JsonMapper JSON = new JsonMapper();
+  private static final ObjectMapper JSON = KubernetesJson.newMapper();
 
   /** The delay before reading PVs again after a 403, as with the RBAC of earlier releases. */
   private static final Duration AFTER_REJECTION = Duration.ofMinutes(5);

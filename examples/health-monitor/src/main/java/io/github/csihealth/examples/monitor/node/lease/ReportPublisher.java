@@ -1,7 +1,7 @@
 package io.github.csihealth.examples.monitor.node.lease;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Stopwatch;
@@ -9,6 +9,7 @@ import com.google.common.collect.Comparators;
 import io.github.csihealth.examples.monitor.base.JsonFields;
 import io.github.csihealth.examples.monitor.base.LogThrottle;
 import io.github.csihealth.examples.monitor.base.Loggers;
+import io.github.csihealth.model.KubernetesJson;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.KubernetesApi;
@@ -38,7 +39,7 @@ public final class ReportPublisher {
    */
   private static final Duration RENEWAL = Duration.ofSeconds(55);
 
-  private static final JsonMapper JSON = new JsonMapper();
+  private static final ObjectMapper JSON = KubernetesJson.newMapper();
   private static final Duration MIN_VALIDITY = Duration.ofMinutes(3);
   private static final Duration AFTER_REJECTION = Duration.ofMinutes(2);
   private static final DateTimeFormatter MICRO_TIME =

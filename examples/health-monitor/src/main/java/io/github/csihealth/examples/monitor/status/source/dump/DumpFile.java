@@ -61,12 +61,14 @@ final class DumpFile {
       problems.add(level, name, "no objects");
     }
     if (scanner.budget.hasCut()) {
+      String objects = String.join(", ", scanner.budget.cutObjects());
       problems.add(
           scanner.hasObjects() ? Level.GAP : Level.SKIPPED,
           name,
           "an object has more than "
               + ValueBudget.MAX_VALUES
-              + " values, so the list or map in which they were exceeded was left out");
+              + " values, so the list or map in which they were exceeded was left out"
+              + (objects.isEmpty() ? "" : ", and the health of " + objects + " is unknown"));
     }
     if (scanner.lacksPages()) {
       problems.add(Level.GAP, name, "a list is continued on a page that is not in this file");

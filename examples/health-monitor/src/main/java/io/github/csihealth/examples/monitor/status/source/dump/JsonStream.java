@@ -1,28 +1,21 @@
 package io.github.csihealth.examples.monitor.status.source.dump;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.github.csihealth.examples.monitor.status.source.dump.ValueStream.Token;
+import io.github.csihealth.model.KubernetesJson;
 import java.io.IOException;
 import java.io.Reader;
 
 /** Any number of JSON values in a row. */
 final class JsonStream implements ValueStream {
 
-  private static final JsonMapper JSON =
-      new JsonMapper(
-          JsonFactory.builder()
-              .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
-              .streamReadConstraints(
-                  StreamReadConstraints.builder().maxNestingDepth(Limits.MAX_DEPTH).build())
-              .build());
+  private static final ObjectMapper JSON = KubernetesJson.newMapper();
 
   private final JsonParser parser;
   private final ValueBudget budget;
@@ -30,7 +23,7 @@ final class JsonStream implements ValueStream {
 
   JsonStream(Reader text, ValueBudget budget) throws IOException {
     this.budget = budget;
-    parser = JSON.createParser(text);
+    parser = JSON.createParser(text).disable(JsonParser.Feature.AUTO_CLOSE_SOURCE);
   }
 
   @Override
@@ -40,7 +33,7 @@ final class JsonStream implements ValueStream {
       token = isPeeked ? parser.currentToken() : parser.nextToken();
       isPeeked = true;
     } catch (JsonProcessingException e) {
-      throw invalid();
+      throw invalid(e);
     }
     if (token == null || token.isStructEnd()) {
       return Token.END;
@@ -64,15 +57,15 @@ final class JsonStream implements ValueStream {
       JsonNode value =
           parser.hasToken(JsonToken.FIELD_NAME)
               ? TextNode.valueOf(parser.currentName())
-              : readCurrent();
+              : readCurrent(0);
       step();
       return value;
     } catch (JsonProcessingException e) {
-      throw invalid();
+      throw invalid(e);
     }
   }
 
-  private JsonNode readCurrent() throws IOException {
+  private JsonNode readCurrent(int depth) throws IOException {
     if (!parser.currentToken().isStructStart()) {
       return parser.hasToken(JsonToken.VALUE_STRING)
           ? ValueBudget.text(parser.getText())
@@ -80,15 +73,19 @@ final class JsonStream implements ValueStream {
     }
     boolean isObject = parser.isExpectedStartObjectToken();
     var filling = budget.new Filling(isObject ? JSON.createObjectNode() : JSON.createArrayNode());
+    if (depth == Limits.MAX_DEPTH) {
+      parser.skipChildren();
+      return filling.container;
+    }
     while (!parser.nextValue().isStructEnd()) {
-      filling.add(isObject ? parser.currentName() : "", readCurrent());
+      filling.add(isObject ? parser.currentName() : "", readCurrent(depth + 1));
     }
     return filling.container;
   }
 
-  private UnreadableException invalid() {
-    return parser.getParsingContext().getNestingDepth() > Limits.MAX_DEPTH
-        ? Limits.tooDeep()
+  private static UnreadableException invalid(JsonProcessingException cause) {
+    return cause instanceof StreamConstraintsException
+        ? Limits.tooDeep(Limits.MAX_SKIPPED_DEPTH)
         : new UnreadableException("invalid or truncated JSON");
   }
 

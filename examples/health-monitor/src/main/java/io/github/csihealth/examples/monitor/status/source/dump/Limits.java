@@ -12,7 +12,11 @@ final class Limits {
    */
   static final int MAX_OBJECT_SIZE = 16 << 20;
 
+  /** Lists and maps at this level of a value are left empty. No health is that deep. */
   static final int MAX_DEPTH = 200;
+
+  /** How deep their skipped content may be: twice what kube-apiserver allows. */
+  static final int MAX_SKIPPED_DEPTH = 20_000;
 
   private static final long MAX_TEXT_BYTES = 2L << 30;
 
@@ -39,8 +43,8 @@ final class Limits {
     return new UnreadableException("an object is larger than " + (MAX_OBJECT_SIZE >> 20) + " MiB");
   }
 
-  static UnreadableException tooDeep() {
-    return new UnreadableException("a value is nested deeper than " + MAX_DEPTH + " levels");
+  static UnreadableException tooDeep(int limit) {
+    return new UnreadableException("a value is nested deeper than " + limit + " levels");
   }
 
   /** Aborts the reading of all files. */

@@ -52,7 +52,7 @@ final class ObjectScanner {
   /** Scans up to the end of the array or input. Items of a typed list have no kind of their own. */
   private void scanAll(ValueStream values, String itemKind, int depth) throws IOException {
     if (depth > Limits.MAX_DEPTH) {
-      throw Limits.tooDeep();
+      throw Limits.tooDeep(Limits.MAX_DEPTH);
     }
     int kept = budget.kept();
     for (Token token = values.peek(); token != Token.END; token = values.peek()) {
@@ -141,6 +141,7 @@ final class ObjectScanner {
       return;
     }
     hasObjects = true;
+    budget.blameNewCuts(value.path("metadata"));
     if (value.path("kind").asText("").isEmpty()) {
       ((ObjectNode) value).put("kind", itemKind);
     }

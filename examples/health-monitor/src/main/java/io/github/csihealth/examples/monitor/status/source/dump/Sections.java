@@ -30,6 +30,7 @@ final class Sections extends Reader {
   private int line = 1;
   private LineKind section = LineKind.OTHER;
   private boolean isAtNextLine;
+  private boolean isInIndentation;
   private long sinceLastObject;
 
   /** Reads UTF-8, or the UTF-16 that PowerShell writes. */
@@ -106,10 +107,13 @@ final class Sections extends Reader {
   }
 
   private char take() throws UnreadableException {
-    if (++sinceLastObject > Limits.MAX_OBJECT_SIZE) {
+    char character = buffer[position++];
+    isInIndentation = character == '\n' || (isInIndentation && character == ' ');
+    // Indentation grows with the square of the depth. In JSON, it takes no memory.
+    boolean isFree = isInIndentation && character == ' ' && section == LineKind.JSON;
+    if (!isFree && ++sinceLastObject > Limits.MAX_OBJECT_SIZE) {
       throw Limits.objectTooLarge();
     }
-    char character = buffer[position++];
     line += character == '\n' ? 1 : 0;
     return character;
   }

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ContainerNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /**
  * Bounds the tree of an object, which takes up to 50 times the memory of its text. A list or map
@@ -20,8 +22,12 @@ final class ValueBudget {
    */
   private static final int MAX_TEXT = 256 << 10;
 
+  private static final int MAX_NAMED = 10;
+
   private int kept;
   private boolean hasCut;
+  private boolean hasNewCut;
+  private final Set<String> cutObjects = new LinkedHashSet<>();
 
   static JsonNode text(String text) {
     return TextNode.valueOf(text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) : text);
@@ -43,6 +49,21 @@ final class ValueBudget {
 
   void cut() {
     hasCut = true;
+    hasNewCut = true;
+  }
+
+  /** Attributes the cuts since the last call to the object with this metadata. */
+  void blameNewCuts(JsonNode metadata) {
+    if (hasNewCut && cutObjects.size() < MAX_NAMED) {
+      String namespace = metadata.path("namespace").asText();
+      cutObjects.add((namespace.isEmpty() ? "" : namespace + "/") + metadata.path("name").asText());
+    }
+    hasNewCut = false;
+  }
+
+  /** The names of the first objects that are incomplete. */
+  Set<String> cutObjects() {
+    return cutObjects;
   }
 
   boolean hasCut() {

@@ -128,6 +128,9 @@ final class YamlStream implements ValueStream {
     int deepestBefore = deepest;
     deepest = depth;
     grow(1);
+    if (depth == Limits.MAX_DEPTH && token != Token.SCALAR) {
+      skipContent();
+    }
     JsonNode value =
         switch (token) {
           case OBJECT -> readObject(depth + 1);
@@ -148,10 +151,23 @@ final class YamlStream implements ValueStream {
     return value;
   }
 
+  /** Skips to the end of the list or map that has just begun. */
+  private void skipContent() throws IOException {
+    int depth = 0;
+    for (Token token = peek(); depth > 0 || token != Token.END; token = peek()) {
+      if (token == Token.END) {
+        depth--;
+      } else if (token != Token.SCALAR && ++depth > Limits.MAX_SKIPPED_DEPTH) {
+        throw Limits.tooDeep(Limits.MAX_SKIPPED_DEPTH);
+      }
+      step();
+    }
+  }
+
   private void reach(int depth) throws UnreadableException {
     deepest = Math.max(deepest, depth);
     if (depth > Limits.MAX_DEPTH) {
-      throw Limits.tooDeep();
+      throw Limits.tooDeep(Limits.MAX_DEPTH);
     }
   }
 

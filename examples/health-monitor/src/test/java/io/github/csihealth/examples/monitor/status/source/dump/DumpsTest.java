@@ -291,7 +291,7 @@ class DumpsTest {
             "logs without an end", LOGS.substring(0, 80), "truncated within container logs"),
         argumentSet("xz", "\u00FD7zXZ\0\0", "bad.json:1: binary data"),
         argumentSet("deep JSON", "[".repeat(100_000), "deeper than 200"),
-        argumentSet("deep YAML", "a: " + "[".repeat(300), "deeper than 200"),
+        argumentSet("deep YAML", "a: " + "[".repeat(30_000), "deeper than 20000"),
         argumentSet("an alias bomb", aliasBomb(), "anchors hold more than"),
         argumentSet(
             "deep aliases",

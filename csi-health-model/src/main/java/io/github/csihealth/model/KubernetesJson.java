@@ -1,0 +1,59 @@
+package io.github.csihealth.model;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+
+/**
+ * Reads whatever an API server stores. A default {@code ObjectMapper} rejects the long keys and
+ * deep {@code managedFields} that any tenant can create, so one object would fail a whole list.
+ *
+ * <p>The {@code parse} methods and the runtime use this already. Use it if you parse responses
+ * yourself, for example for {@link Claim#fromTree}.
+ */
+public final class KubernetesJson {
+  /** kube-apiserver allows 10,000 levels, and lists add a few. */
+  private static final int MAX_DEPTH = 20_000;
+
+  /** kube-apiserver accepts requests of 3 MiB. */
+  private static final int MAX_TOKEN_LENGTH = 20_000_000;
+
+  private KubernetesJson() {}
+
+  /**
+   * Returns a new Jackson 2 mapper that accepts 20,000 levels of nesting, and keys, strings and
+   * numbers of 20 million characters.
+   *
+   * <p>Its {@code readTree} returns trees that are safe to copy and print. Objects and arrays are
+   * left empty at level 1,000, or 100 levels into a {@code fieldsV1}, and a number of over 1,000
+   * characters becomes a string.
+   */
+  public static ObjectMapper newMapper() {
+    JsonFactory factory =
+        JsonFactory.builder()
+            // Jackson's table of keys would retain long ones, and reject colliding ones.
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .streamReadConstraints(constraints())
+            .build();
+    return new ObjectMapper(factory)
+        .registerModule(new SimpleModule().addDeserializer(JsonNode.class, new BoundedTrees()));
+  }
+
+  private static StreamReadConstraints constraints() {
+    StreamReadConstraints.Builder limits =
+        StreamReadConstraints.builder()
+            .maxNestingDepth(MAX_DEPTH)
+            .maxStringLength(MAX_TOKEN_LENGTH)
+            .maxNumberLength(MAX_TOKEN_LENGTH);
+    try {
+      StreamReadConstraints.Builder.class
+          .getMethod("maxNameLength", int.class)
+          .invoke(limits, MAX_TOKEN_LENGTH);
+    } catch (ReflectiveOperationException e) {
+      // Jackson 2.15 has neither the method nor the limit.
+    }
+    return limits.build();
+  }
+}
