@@ -238,6 +238,14 @@
     <profile>
       <!-- Measures the testkit by the mutants of HealthReconciler that it finds. ".ci/nightly mutations" runs it. -->
       <id>testkit-mutations</id>
+      <dependencies>
+        <!-- PIT mutates only direct dependencies. -->
+        <dependency>
+          <groupId>io.github.csihealth</groupId>
+          <artifactId>csi-health-reconcile</artifactId>
+          <version>${project.version}</version>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>

@@ -56,6 +56,11 @@ final class MappedJson {
     if (list.equals("healthConditions") && json.has("conditions")) {
       return true; // Earlier releases wrote that name.
     }
+    for (JsonNode field : json) {
+      if (field.path(0).has("status")) {
+        return false; // It has conditions under another name.
+      }
+    }
     long knownFields = STATUS_FIELDS.stream().filter(json::has).count();
     boolean hasOneNewField = knownFields > 0 && json.size() == knownFields + 1;
     return (json.size() == knownFields || hasOneNewField) && json.path("healthy").asBoolean(true);

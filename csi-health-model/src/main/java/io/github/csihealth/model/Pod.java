@@ -168,7 +168,7 @@ public record Pod(
       return stored;
     }
     if (!volumeHealth.getOrDefault("", VolumeHealthStatus.ABSENT).isHealthy()) {
-      return unknown("UnreadableEntry", "an entry in the pod's status has no readable name");
+      return unknown("UnreadableEntry", "the pod's status cannot be read: " + problems);
     }
     if (volumes.stream().noneMatch(volume -> volume.name.equals(volumeName))) {
       return unknown(

@@ -194,6 +194,7 @@ class JacksonTest {
         "{'kind':'Status','status':'Failure','code':403}",
         "{'error':'timeout'}",
         "{'healthy':false}",
+        "{'health_conditions':[{'status':'DataLoss'}],'lastTransitionTime':null}",
         "{'status':'DataLoss','reason':'Lost','lastTransitionTime':null}",
         "{'conditions':[],'volumeHealth':[{'healthConditions':[{'status':'DataLoss'}]}]}",
         "{'name':'n','storageHealth':[{'healthConditions':[{'status':'StorageDegraded'}]}]}",

@@ -133,7 +133,10 @@ final class StepPlayer {
       case SKIPPED_AT_START -> gaps.playAfterRestart();
       case SKIPPED_WHILE_SHARED -> skipSharedVolume();
       case SHIFTED -> gaps.play(PagingGaps.IN_COMPLETE_LISTS);
-      case SHIFTED_AND_BROKEN -> gaps.play(PagingGaps.IN_BROKEN_LISTS);
+      case SHIFTED_AND_BROKEN -> {
+        gaps.play(PagingGaps.WITH_OTHER_ERRORS);
+        gaps.play(PagingGaps.IN_BROKEN_LISTS);
+      }
       case SKIPPED_AROUND_BROKEN -> gaps.play(PagingGaps.AROUND_A_BROKEN_LIST);
       case RECOVERY_BESIDE_GAPS ->
           gaps.recover(claim(), Status.Code.OK, ContractRule.RECOVERY_CLEARS_CONDITIONS);

@@ -253,7 +253,7 @@ final class TestClaim {
     String advice =
         switch (rule) {
           case FAILED_RPCS_CLEAR_NOTHING ->
-              ". After a failed call, even NOT_FOUND, leave the stored conditions in place";
+              ". After a failed call, even NOT_FOUND, leave the stored conditions in place, and count no absence";
           case ONE_ABSENCE_IS_NO_RECOVERY ->
               ". Clear conditions only after a second list in a row without this volume, or a Get that reports it healthy";
           case FAILED_LISTS_RESET_ABSENCES -> ". Count absences from zero after a failed list";

@@ -88,6 +88,7 @@ final class PlainController implements AutoCloseable {
     ERROR_IS_EMPTY(FAILED_RPCS_CLEAR_NOTHING),
     CONFIRMS_AN_ABSENCE_BY_NOT_FOUND(FAILED_RPCS_CLEAR_NOTHING),
     USES_PARTIAL_LIST(FAILED_RPCS_CLEAR_NOTHING),
+    A_TIMEOUT_IS_THE_END(FAILED_RPCS_CLEAR_NOTHING),
     STOPS_AT_EMPTY_PAGE(ALL_PAGES_ARE_READ),
     CLEARS_AT_ONCE(ONE_ABSENCE_IS_NO_RECOVERY),
     ADDS_UP_ABSENCES(ONE_ABSENCE_IS_NO_RECOVERY),
@@ -298,6 +299,10 @@ final class PlainController implements AutoCloseable {
     } catch (StatusRuntimeException e) {
       if (bugs.contains(Bug.A_FAILED_LIST_IS_AN_ABSENCE)) {
         lastListed.forEach(handle -> absences.merge(handle, 1, Integer::sum));
+      }
+      if (bugs.contains(Bug.A_TIMEOUT_IS_THE_END)
+          && e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        return listed;
       }
       Bug ofToken =
           e.getStatus().getCode() == Status.Code.ABORTED

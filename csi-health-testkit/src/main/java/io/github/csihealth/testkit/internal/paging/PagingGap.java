@@ -37,12 +37,12 @@ public record PagingGap(Status.Code get, Pages pages, List<Listing> lists) {
       return new Listing(counts, !text.endsWith("!"));
     }
 
-    String describe() {
+    String describe(Status.Code error) {
       var parts = new ArrayList<String>();
       for (int i = 0; i < PVCS.size(); i++) {
         parts.add(List.of("skips ", "names ", "repeats ").get(counts.get(i)) + PVCS.get(i));
       }
-      return String.join(", ", parts) + (isComplete ? "" : ", and then fails");
+      return String.join(", ", parts) + (isComplete ? "" : ", and then fails with " + error);
     }
   }
 
@@ -51,14 +51,22 @@ public record PagingGap(Status.Code get, Pages pages, List<Listing> lists) {
     return new PagingGap(get, pages, Stream.of(lists).map(Listing::parse).toList());
   }
 
+  /** The error of a list that breaks off. It is none that invites a retry of the same page. */
+  Status.Code listError() {
+    return switch (get) {
+      case OK, UNIMPLEMENTED, UNAVAILABLE -> Status.Code.INTERNAL;
+      default -> get;
+    };
+  }
+
   /** Returns a heading, and one line for each list. */
   public String describe() {
     var text = new StringBuilder("The last lists, by PVC");
     if (pages == Pages.ONE_ENTRY) {
       text.append(", with one entry per page");
     }
-    text.append(get == Status.Code.OK ? ":" : ", while Get returns " + get + ":");
-    lists.forEach(list -> text.append("\n  - ").append(list.describe()));
+    text.append(", while Get returns " + (get == Status.Code.OK ? "the fault" : get) + ":");
+    lists.forEach(list -> text.append("\n  - ").append(list.describe(listError())));
     return text.toString();
   }
 }

@@ -8,12 +8,13 @@ import static io.grpc.Status.Code.UNIMPLEMENTED;
 
 import io.grpc.Status;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The gaps that the contract plays. None proves a recovery. A digit says how often a list names a
  * volume, and "!" that the list breaks off.
  *
- * <p>{@code PagingGapsTest} derives the three tables from all gaps of three volumes and three
+ * <p>{@code PagingGapsTest} derives the first three tables from all gaps of three volumes and three
  * lists. UNIMPLEMENTED comes last in each, because a controller need not call Get again after it.
  */
 public final class PagingGaps {
@@ -52,6 +53,16 @@ public final class PagingGaps {
           PagingGap.of(UNAVAILABLE, FULL, "110", "110!", "110"),
           PagingGap.of(UNIMPLEMENTED, ONE_ENTRY, "100", "110!", "200"),
           PagingGap.of(UNIMPLEMENTED, FULL, "110", "112!", "110"));
+
+  /** Lists break off, and Get fails, with the other errors that a working driver can have. */
+  public static final List<PagingGap> WITH_OTHER_ERRORS =
+      Stream.of(
+              Status.Code.DEADLINE_EXCEEDED,
+              Status.Code.CANCELLED,
+              Status.Code.UNKNOWN,
+              Status.Code.RESOURCE_EXHAUSTED)
+          .map(code -> PagingGap.of(code, FULL, "000!", "100!", "100"))
+          .toList();
 
   private PagingGaps() {}
 

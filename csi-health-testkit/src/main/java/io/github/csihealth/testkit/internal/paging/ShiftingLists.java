@@ -23,7 +23,7 @@ public final class ShiftingLists {
    *
    * @param number the value of {@link #listNumber} when the list began
    */
-  private record Rest(int number, List<List<VolumeHealth>> pages, boolean isComplete) {}
+  private record Rest(int number, List<List<VolumeHealth>> pages, Status.Code end) {}
 
   /** Tokens outlive their gap, because a list may be in progress when it ends. */
   private final Map<String, Rest> byToken = new HashMap<>();
@@ -92,17 +92,17 @@ public final class ShiftingLists {
     if (!rest.pages.isEmpty()) {
       page.addAllEntries(rest.pages.get(0));
       List<List<VolumeHealth>> later = rest.pages.subList(1, rest.pages.size());
-      if (!later.isEmpty() || !rest.isComplete) {
+      if (!later.isEmpty() || rest.end != Status.Code.OK) {
         String nextToken = "shifted-" + byToken.size();
-        byToken.put(nextToken, new Rest(rest.number, later, rest.isComplete));
+        byToken.put(nextToken, new Rest(rest.number, later, rest.end));
         return page.setNextToken(nextToken).build();
       }
     }
     if (rest.number == listNumber) {
       moveOn();
     }
-    if (!rest.isComplete) {
-      throw Status.INTERNAL.withDescription("injected by the contract").asRuntimeException();
+    if (rest.end != Status.Code.OK) {
+      throw rest.end.toStatus().withDescription("injected by the contract").asRuntimeException();
     }
     return page.build();
   }
@@ -116,7 +116,8 @@ public final class ShiftingLists {
     }
     var pages = new ArrayList<>(Lists.partition(namedAtLeast(1, entries), size));
     pages.addAll(Lists.partition(namedAtLeast(2, entries), size));
-    return new Rest(listNumber, pages, lists.get(position).isComplete());
+    return new Rest(
+        listNumber, pages, lists.get(position).isComplete() ? Status.Code.OK : current.listError());
   }
 
   private List<VolumeHealth> namedAtLeast(int times, List<VolumeHealth> entries) {
