@@ -72,13 +72,11 @@ class IsolationRealIT {
 
       assertShowsAll(Program.run("status", "--kubeconfig=" + config, "-n", namespace));
       var shell = new Shell(folder, cluster.server.kubeconfig());
-      for (String format : List.of("json", "yaml")) {
-        Path dump = folder.resolve("dump." + format);
-        shell.run(
-            "kubectl get pvc,pods -n %s -o %s --show-managed-fields > %s"
-                .formatted(namespace, format, dump));
-        assertShowsAll(Program.run("status", "-f", dump.toString()));
-      }
+      Path dump = folder.resolve("dump.json"); // kubectl cannot print a long key as YAML.
+      shell.run(
+          "kubectl get pvc,pods -n %s -o json --show-managed-fields > %s"
+              .formatted(namespace, dump));
+      assertShowsAll(Program.run("status", "-f", dump.toString()));
     }
   }
 

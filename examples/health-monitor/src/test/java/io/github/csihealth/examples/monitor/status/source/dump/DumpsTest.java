@@ -482,4 +482,20 @@ class DumpsTest {
     }
     return bytes.toByteArray();
   }
+
+  @Test
+  void aDeepObjectInYamlKeepsItsHealth() throws IOException {
+    String deep = "spec: " + "{a: ".repeat(3000) + "[]" + "}".repeat(3000) + "\nstatus:";
+    Program status = status(write("dump.yaml", LOST_YAML.replace("\nstatus:", "\n" + deep)));
+    assertThat(status.code()).as(status.err()).isZero();
+    assertThat(status.out()).contains("DisksLost");
+  }
+
+  @Test
+  void anObjectWithTooManyValuesIsNamedOnce() throws IOException {
+    String wide = HEALTHY.replace("}}", "}, \"spec\": [" + "1,".repeat(200_000) + "1]}");
+    assertThat(status(write("dump.json", wide + LOST)).out().replaceAll("\\s+", " "))
+        .contains("DisksLost")
+        .containsOnlyOnce("the health of ledger is unknown");
+  }
 }
