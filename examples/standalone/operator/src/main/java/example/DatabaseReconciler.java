@@ -13,12 +13,14 @@ import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
+import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
 /** Runs each database in one pod, and gives it a new volume when its disk has failed. */
+@GradualRetry(maxAttempts = -1, maxInterval = 30_000) // By default, it gives up after five retries.
 public class DatabaseReconciler implements Reconciler<Database> {
   private static final System.Logger LOG = System.getLogger(DatabaseReconciler.class.getName());
 
@@ -66,8 +68,17 @@ public class DatabaseReconciler implements Reconciler<Database> {
   public UpdateControl<Database> reconcile(Database database, Context<Database> context) {
     ReplacementStep step = health.replaceFailedVolume(database);
     report(database, step);
-    createIfMissing(Manifests.claim(database));
-    createIfMissing(Manifests.pod(database));
+    try {
+      createIfMissing(Manifests.claim(database));
+      createIfMissing(Manifests.pod(database));
+    } catch (KubernetesClientException e) {
+      // A quota or a webhook may reject them. The next reconciliation tries again.
+      boolean isReplacing = !step.volumeName().isEmpty();
+      warn(
+          database,
+          isReplacing ? "ReplacementBlocked" : "FailedCreate",
+          e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage());
+    }
 
     Duration next = Collections.min(List.of(step.checkAgain().orElse(resync), resync));
     var status = new Database.Status(health.conditions(database));
@@ -104,7 +115,7 @@ public class DatabaseReconciler implements Reconciler<Database> {
       client.resource(Manifests.warning(database, reason, message)).create();
     } catch (KubernetesClientException e) {
       if (e.getCode() != 409) {
-        throw e;
+        LOG.log(System.Logger.Level.WARNING, "Cannot emit the Event " + reason + ": " + message, e);
       }
     }
   }

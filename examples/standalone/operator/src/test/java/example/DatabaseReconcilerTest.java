@@ -11,7 +11,9 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.runtime.Fabric8;
 import io.github.csihealth.runtime.HealthWatcher;
 import io.github.csihealth.testkit.ManualClock;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
+import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.junit.CsiHealthExtension;
 import io.javaoperatorsdk.operator.Operator;
@@ -94,6 +96,25 @@ class DatabaseReconcilerTest {
     awaitCondition("True", "Healthy");
     assertThat(server.claim("shop", "data-db").uid()).isNotEqualTo(failed);
     assertThat(cluster).hasDestroyedNoVolume();
+  }
+
+  @Test
+  void aRejectedPvcIsReportedAndCreatedOnceItIsAllowed(
+      InMemoryApiServer server, FakeCluster cluster, ManualClock clock) throws Exception {
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("create", "persistentvolumeclaims", ""),
+        Fault.status(403, "Forbidden").withMessage("exceeded quota: storage"));
+    cluster.monitor().report("shop", "data-db", INACCESSIBLE, "DiskFailure");
+    awaitCondition("False", "DiskFailure");
+    clock.advance(Duration.ofMinutes(5));
+
+    assertThat(server).eventually().hasEvent("shop", "db", "ReplacementBlocked");
+    while (server.requestCount("create", "persistentvolumeclaims", "") < 20) {
+      Thread.sleep(10);
+    }
+    server.clearFaults();
+    awaitCondition("True", "Healthy");
   }
 
   @Test

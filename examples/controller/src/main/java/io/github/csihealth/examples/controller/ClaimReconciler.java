@@ -20,6 +20,7 @@ import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
+import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /** A Java Operator SDK reconciler that writes health to PVCs. It emits no Events. */
 @ControllerConfiguration(generationAwareEventProcessing = false) // Health is in the status.
+@GradualRetry(maxAttempts = -1, maxInterval = 30_000) // By default, it gives up after five retries.
 final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClaimReconciler.class);

@@ -21,6 +21,7 @@ import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.event.source.inbound.SimpleInboundEventSource;
+import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ import org.slf4j.LoggerFactory;
 @ControllerConfiguration(
     generationAwareEventProcessing = false, // Health is in the status.
     triggerReconcilerOnAllEvents = true) // The loss of an old PV is reported.
+@GradualRetry(maxAttempts = -1, maxInterval = 30_000) // By default, it gives up after five retries.
 final class Remediator implements Reconciler<PersistentVolume> {
 
   /**
