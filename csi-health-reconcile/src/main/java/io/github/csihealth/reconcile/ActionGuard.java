@@ -92,7 +92,8 @@ public final class ActionGuard {
 
   /**
    * Records a PVC from a list or relist. Changes before a list may have been missed, so if the
-   * stored transition time has changed, the age of a failure restarts from it.
+   * stored transition time has changed, the age of a failure restarts from it. If you poll instead
+   * of watching, list more often than once a minute.
    */
   public synchronized void observeListed(Claim claim, Instant now) {
     requireNonNull(claim, "claim");

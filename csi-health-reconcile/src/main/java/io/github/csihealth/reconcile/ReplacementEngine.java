@@ -85,6 +85,8 @@ public final class ReplacementEngine {
    *     ClusterView#checkReplacement}. It is called before the replacement begins, and again before
    *     the PVC is deleted
    * @param sender sends the requests, on the calling thread
+   * @param now the current time, read anew for each call. If it equals the time at which the
+   *     replacement began, the wait for {@code Retain} is skipped
    * @return the step that was taken or the reason for taking none, and when to call again
    * @throws IllegalArgumentException if the namespace or the name is empty, or the view does not
    *     watch the namespace

@@ -100,9 +100,9 @@ final class ReplacementRule {
   Optional<Objection> objection(PollStarts pollStarts, Optional<Set<Instant>> earlierRenewals) {
     List<Stage> stages =
         List.of(
-            new Stage(this::checkAge, List.of()),
-            new Stage(this::checkHeartbeat, List.of(HEARTBEATS)),
-            new Stage(this::checkOutage, List.of(PODS)),
+            new Stage(this::checkAgeAndObviousOutage, List.of()),
+            new Stage(this::checkHeartbeatAndRecentOutage, List.of(HEARTBEATS)),
+            new Stage(this::checkOutageAcrossPodsAndNodes, List.of(PODS)),
             new Stage(this::checkWorkload, List.of(STATEFUL_SETS, DISRUPTION_BUDGETS)),
             new Stage(this::checkReplicas, List.of(CSI_NODES)),
             new Stage(() -> checkConfirmation(pollStarts, earlierRenewals), List.of()),
@@ -124,18 +124,18 @@ final class ReplacementRule {
   /**
    * Objects unless the view alone shows a failure that is old enough, and not part of an outage.
    */
-  private Optional<Decision> checkAge() {
+  private Optional<Decision> checkAgeAndObviousOutage() {
     if (!age.isSafe()) {
       return Optional.of(age);
     }
     return obviousOutage().or(this::unbound);
   }
 
-  private Optional<Decision> checkHeartbeat() {
+  private Optional<Decision> checkHeartbeatAndRecentOutage() {
     return heartbeats.objectionToHealth(claim).or(this::recentlyRestoredContact);
   }
 
-  private Optional<Decision> checkOutage() {
+  private Optional<Decision> checkOutageAcrossPodsAndNodes() {
     var domains = new FailureDomains(claims::nodeOf, pods);
     Instant start = failedSince();
     var context = new OutageRule.Context(domains, peer -> heartbeats.stalePeriod(peer, start));
@@ -345,7 +345,7 @@ final class ReplacementRule {
         return Optional.of("PVC " + each.name() + " is Terminating");
       }
       if (copies.contains(each) ? !heartbeats.isFullyChecked(each) : heartbeats.isStale(each)) {
-        return Optional.of("no heartbeat vouches for PVC " + each.name());
+        return Optional.of("no current heartbeat covers PVC " + each.name());
       }
     }
     return claims.storageOf(pod, csiNode(pod)).findings().stream()

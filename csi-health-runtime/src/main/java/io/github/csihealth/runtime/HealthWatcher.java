@@ -619,7 +619,10 @@ public class HealthWatcher implements AutoCloseable {
       return this;
     }
 
-    /** Sets the clock, for tests. The default is the system clock. */
+    /**
+     * Sets the clock, for tests. The default is the system clock. While the clock shows the time at
+     * which a replacement began, the wait for {@code Retain} is skipped.
+     */
     public Builder clock(InstantSource clock) {
       this.clock = requireNonNull(clock, "clock");
       return this;

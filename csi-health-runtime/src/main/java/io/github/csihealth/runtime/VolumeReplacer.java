@@ -59,24 +59,26 @@ import java.util.function.Supplier;
  *       its PVCs.
  *   <li>The pods that follow keep holding the PVC. A replacement evicts at most two pods more than
  *       used it.
- *   <li>The new PVC requests less storage than the old one, has another StorageClass or volume
- *       mode, or lacks one of its access modes.
+ *   <li>The new PVC requests less storage than the old one, has another volume mode, or can no
+ *       longer be written or shared between nodes. Other differences, such as the StorageClass, are
+ *       only mentioned in the step.
  *   <li>The old PV has vanished. The record goes with it, so this is reported only for an hour, by
  *       the processes that had seen it, and no pod is evicted.
  *   <li>Two replacements of the PVC gave no Ready pod, so no third begins. Generic ephemeral
  *       volumes are not counted.
  * </ul>
  *
- * <p>A PV is static if no provisioner created it, and Kubernetes did not pick it from a pool. Its
- * replacement is rejected if the PVC's manifest, as {@code kubectl apply} stored it, names the PV,
- * or if {@link #recreatingClaims} has no StorageClass with a provisioner. It proceeds once another
- * PV is reserved for the PVC.
+ * <p>Before the deletion, the replacer works out the next PVC: from the StatefulSet's template,
+ * else its own copy with {@link #recreatingClaims}, else the manifest that {@code kubectl apply}
+ * stored. It objects if that PVC names the old PV, or if it has neither a provisioner nor a pool of
+ * free PVs while the old PV was chosen by hand or had a provisioner. It proceeds once another PV is
+ * reserved for the PVC.
  *
  * <p>In addition to the permissions of the {@link HealthWatcher}, the replacer needs {@code get}
  * and {@code update} on PVs, {@code get} and {@code delete} on PVCs, and {@code create} on {@code
  * pods/eviction}. Some checks use {@code get} on ReplicaSets, ReplicationControllers,
- * StorageClasses and VolumeSnapshots, and are skipped without that. It is immutable and
- * thread-safe.
+ * StorageClasses and VolumeSnapshots, or {@code list} on StorageClasses, and are skipped without
+ * that. It is immutable and thread-safe.
  */
 @CheckReturnValue
 public class VolumeReplacer {

@@ -93,12 +93,11 @@ abstract class ReplacementEngineFixture {
   }
 
   void replace() {
-    expect(
-        Kind.RETAINING_VOLUME,
-        Kind.DELETING_CLAIM,
-        Kind.EVICTING_POD,
-        Kind.CREATING_CLAIM,
-        Kind.REPLACED);
+    expect(Kind.RETAINING_VOLUME);
+    pass(1);
+    expect(DATA, Kind.IN_PROGRESS, Reason.SAFE, "stays Retain");
+    pass(30);
+    expect(Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.CREATING_CLAIM, Kind.REPLACED);
   }
 
   void setPolicy(String policy) {

@@ -486,7 +486,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   @Test
   void theMessageNamesNoFaultForAHealthyVolume() {
     assertThat(expect(DATA, Kind.RETAINING_VOLUME).message())
-        .isEqualTo("Volume %s is replaced, and kept with its data".formatted(volume));
+        .isEqualTo("Replacing volume %s; its PV and data are retained".formatted(volume));
   }
 
   @ParameterizedTest

@@ -225,7 +225,7 @@ class ReplacementEvidenceTest extends ReplacementFixture {
     var onDegraded = ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(DEGRADED));
     assertDecision(shop.decide("data-db-1", onDegraded), Reason.SAFE);
     fail();
-    expect(Reason.REPLICA_UNAVAILABLE, "no heartbeat vouches for PVC data-db-1");
+    expect(Reason.REPLICA_UNAVAILABLE, "no current heartbeat covers PVC data-db-1");
   }
 
   @ParameterizedTest

@@ -168,7 +168,6 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
       quoteCharacter = '`',
       textBlock =
           """
-          {'storageClassName': 'slow'} | the StorageClass "slow" instead of "fast"
           {'volumeMode': 'Block'} | the volumeMode Block instead of Filesystem
           {'accessModes': ['ReadWriteOnce']} | the accessModes [ReadWriteOnce] instead of [ReadWriteMany]
           """)
@@ -321,5 +320,83 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
     shop.set(CLAIMS, DATA, "/spec", size("500Gi"));
     expect(Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.CREATING_CLAIM);
     assertThat(shop.get(CLAIMS, DATA).toString()).contains("500Gi");
+  }
+
+  @Test
+  void anotherStorageClassIsOnlyMentioned() {
+    addStorageClass("gp3", "disk");
+    String next =
+        "{'storageClassName': 'gp3', 'accessModes': ['ReadWriteOncePod'], 'volumeAttributesClassName': null}";
+    String[] changes = {
+      "\"gp3\" instead of \"gp2\"",
+      "volumeAttributesClassName \"\" instead of \"gold\"",
+      "[ReadWriteOncePod]"
+    };
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/spec",
+        "{'storageClassName': 'gp2', 'accessModes': ['ReadWriteOnce'], 'volumeAttributesClassName': 'gold'}");
+    setTemplate(next);
+
+    assertThat(expect(DATA, Kind.RETAINING_VOLUME).message()).contains(changes);
+    expect(Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.CREATING_CLAIM);
+    shop.set(CLAIMS, DATA, "/spec", next);
+    assertThat(expect(DATA, Kind.REPLACED).message()).contains(changes);
+  }
+
+  @Test
+  void aNewStorageClassNeedsAProvisionerOrAFreePv() {
+    addStorageClass("gp2", "disk");
+    shop.set(CLAIMS, DATA, "/spec", "{'storageClassName': 'gp2'}");
+    setTemplate("{'storageClassName': 'local'}");
+    addFreeVolume("other");
+    expectRefusal("neither a provisioner nor a pool");
+    addFreeVolume("local");
+    replace();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "manual"})
+  void aStatefulSetGetsNoUnrelatedVolumeForAStaticOne(String storageClass) {
+    bindInStatefulSet("{'storageClassName': '%s'}".formatted(storageClass));
+    addFreeVolume(storageClass);
+    expectRefusal("chosen by hand");
+  }
+
+  @Test
+  void aTemplateWithoutAClassNeedsADefaultToFollowAStaticVolume() {
+    bindInStatefulSet("{}");
+    expectRefusal("chosen by hand");
+    api.others.put(
+        "storageclasses/gp3",
+        Shop.json(
+            "{'metadata': {'name': 'gp3', 'annotations': {'storageclass.kubernetes.io/is-default-class': 'true'}}, 'provisioner': 'disk'}"));
+    api.forbidden.add("storageclasses");
+    expectRefusal("chosen by hand");
+    api.forbidden.clear();
+    replace();
+  }
+
+  @Test
+  void aPvThatWasReservedInAPoolIsReplacedIfAnotherIsFree() {
+    bindInStatefulSet("{'storageClassName': 'local'}");
+    shop.set(CLAIMS, DATA, "/metadata/annotations", "{%s}", BY_CONTROLLER);
+    expectRefusal("chosen by hand");
+    addFreeVolume("local");
+    replace();
+  }
+
+  private void bindInStatefulSet(String spec) {
+    setTemplate(spec);
+    shop.set(CLAIMS, DATA, "/spec", spec);
+    shop.set(CLAIMS, DATA, "/metadata/annotations", "{%s}", BOUND);
+  }
+
+  private void addFreeVolume(String storageClass) {
+    shop.put(
+        VOLUMES,
+        Shop.json(
+            "{'metadata': {'name': 'free'}, 'spec': {'storageClassName': '%s'}}", storageClass));
   }
 }

@@ -52,7 +52,8 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
 
   private RequestSender rejecting(String method, String path, ApiAnswer response) {
     return request ->
-        request.method().equals(method) && request.path().endsWith(path)
+        request.method().equals(method)
+                && (request.path().endsWith(path) || method.equals("DELETE"))
             ? response
             : api.send(request);
   }
@@ -232,7 +233,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
     expect(Kind.RETAINING_VOLUME);
     setPolicy("Delete");
     decision = decision(Reason.NOT_FAILED);
-    expect(DATA, Kind.ABANDONED, Reason.NOT_FAILED, "Its reclaim policy is Delete");
+    expect(DATA, Kind.ABANDONED, Reason.NOT_FAILED, "PV's reclaim policy is Delete");
   }
 
   @ParameterizedTest
@@ -504,5 +505,24 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
     shop.pod("db-0", STATEFUL_SET, DATA);
     expect(Kind.FINISHED);
     assertThat(metadata().path("labels")).isEmpty();
+  }
+
+  @Test
+  void aStoppedClockSkipsTheWaitForRetain() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {403, 422, 500})
+  void aDeletionThatKeepsBeingRejectedDoesNotWriteThePvAgain(int status) {
+    RequestSender policy = rejecting("DELETE", DATA, ShopApi.status(status));
+    run(DATA, policy, 2);
+    api.writes.clear();
+
+    run(DATA, policy, 20);
+    assertThat(api.writes).isEmpty();
+    assertThat(reconcile(DATA, policy).message()).contains("returned " + status);
+    expect(Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+    assertThat(metadata().toString()).doesNotContain("deletion-rejected");
   }
 }

@@ -7,6 +7,7 @@ import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
+import com.google.common.collect.Maps;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.ControllerRequest;
@@ -84,8 +85,10 @@ final class ShopApi implements RequestSender {
         }
       }
       case "DELETE" -> {
-        shop.terminate(resource, name);
-        writes.add("DELETE " + name);
+        if (!body.has("dryRun")) {
+          shop.terminate(resource, name);
+          writes.add("DELETE " + name);
+        }
       }
       case "POST" -> {
         boolean isRunning = !stored.path("metadata").has("deletionTimestamp");
@@ -108,6 +111,13 @@ final class ShopApi implements RequestSender {
     }
     if (path.equals("statefulsets")) {
       return list(Resource.STATEFUL_SETS, url.get(1));
+    }
+    if (path.equals("storageclasses")) {
+      return new ApiAnswer(
+          200,
+          Map.of(),
+          "{\"metadata\": {}, \"items\": %s}"
+              .formatted(Maps.filterKeys(others, key -> key.startsWith(path)).values()));
     }
     JsonNode object = others.get(path);
     return object == null ? status(404) : new ApiAnswer(200, Map.of(), object.toString());

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.HealthAnnotation;
+import io.github.csihealth.reconcile.internal.replace.ClusterRequests.OptionalReads;
 import java.util.List;
 
 /**

@@ -5,12 +5,27 @@ import static io.github.csihealth.reconcile.internal.objects.ObjectFields.elemen
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.reconcile.internal.objects.Quantities;
 import io.github.csihealth.reconcile.internal.safety.Owner;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Reads and compares the fields of PVCs and their templates that matter to a replacement. */
 final class ClaimFields {
+  /** The access modes that allow writing, reading on several nodes, and writing on several. */
+  private static final List<Set<String>> CAPABILITIES =
+      List.of(
+          Set.of("ReadWriteOnce", "ReadWriteOncePod", "ReadWriteMany"),
+          Set.of("ReadOnlyMany", "ReadWriteMany"),
+          Set.of("ReadWriteMany"));
+
   private ClaimFields() {}
+
+  /** Whether the PVC was created with a {@code volumeName}. */
+  static boolean namedItsVolume(JsonNode claim) {
+    return !claim.at("/metadata/annotations").has(ClaimCopy.BOUND_BY_CONTROLLER);
+  }
 
   static List<String> finalizers(JsonNode claim) {
     return texts(claim.at("/metadata/finalizers"));
@@ -33,28 +48,58 @@ final class ClaimFields {
   }
 
   /**
-   * Describes why the next PVC cannot replace the old one, such as "1Gi instead of 500Gi"; empty if
-   * it can. More space and more access modes are accepted.
+   * Describes why the application could not work on the next PVC, such as "1Gi instead of 500Gi";
+   * empty if it can.
    */
-  static Optional<String> difference(JsonNode old, JsonNode next) {
+  static Optional<String> shortfall(JsonNode old, JsonNode next) {
     if (Quantities.isLess(size(next), size(old))) {
       return Optional.of("%s instead of %s".formatted(size(next), size(old)));
-    }
-    Optional<String> oldClass = storageClass(old);
-    Optional<String> nextClass = storageClass(next);
-    if (oldClass.isPresent() && nextClass.isPresent() && !nextClass.equals(oldClass)) {
-      return Optional.of(
-          "the StorageClass \"%s\" instead of \"%s\"".formatted(nextClass.get(), oldClass.get()));
     }
     if (!volumeMode(next).equals(volumeMode(old))) {
       return Optional.of(
           "the volumeMode %s instead of %s".formatted(volumeMode(next), volumeMode(old)));
     }
-    if (!accessModes(next).isEmpty() && !accessModes(next).containsAll(accessModes(old))) {
+    if (CAPABILITIES.stream().anyMatch(modes -> loses(modes, old, next))) {
       return Optional.of(
           "the accessModes %s instead of %s".formatted(accessModes(next), accessModes(old)));
     }
     return Optional.empty();
+  }
+
+  private static boolean loses(Set<String> modes, JsonNode old, JsonNode next) {
+    return !accessModes(next).isEmpty()
+        && Collections.disjoint(accessModes(next), modes)
+        && !Collections.disjoint(accessModes(old), modes);
+  }
+
+  /**
+   * Returns a sentence to append to a message if the next PVC differs without a {@link #shortfall}.
+   */
+  static String harmlessChanges(JsonNode old, JsonNode next) {
+    var changes = new ArrayList<String>();
+    String oldClass = storageClass(old).orElse("");
+    String nextClass = storageClass(next).orElse(oldClass);
+    if (!nextClass.equals(oldClass)) {
+      changes.add("the StorageClass \"%s\" instead of \"%s\"".formatted(nextClass, oldClass));
+    }
+    if (!attributesClass(next).equals(attributesClass(old))) {
+      changes.add(
+          "the volumeAttributesClassName \"%s\" instead of \"%s\""
+              .formatted(attributesClass(next), attributesClass(old)));
+    }
+    if (!accessModes(next).isEmpty()
+        && !Set.copyOf(accessModes(next)).equals(Set.copyOf(accessModes(old)))) {
+      changes.add(
+          "the accessModes %s instead of %s".formatted(accessModes(next), accessModes(old)));
+    }
+    if (Quantities.isLess(size(old), size(next))) {
+      changes.add("%s instead of %s".formatted(size(next), size(old)));
+    }
+    return changes.isEmpty() ? "" : ". The new PVC has " + String.join(", and ", changes);
+  }
+
+  private static String attributesClass(JsonNode claim) {
+    return claim.at("/spec/volumeAttributesClassName").asText("");
   }
 
   private static String size(JsonNode claim) {

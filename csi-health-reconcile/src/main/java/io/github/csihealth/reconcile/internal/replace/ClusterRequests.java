@@ -5,14 +5,20 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.net.UrlEscapers;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.queue.Request;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.reconcile.internal.safety.Owner;
 import io.github.csihealth.reconcile.internal.safety.WorkloadPod;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The requests of a replacement in one namespace. A method throws {@link Failure} if its request
@@ -20,6 +26,7 @@ import java.util.function.Predicate;
  */
 public record ClusterRequests(String namespace, Function<Request, Response> sender) {
   private static final String VOLUMES = "/api/v1/persistentvolumes";
+  private static final String STORAGE_CLASSES = "/apis/storage.k8s.io/v1/storageclasses";
   private static final String APPS = "/apis/apps/v1";
   private static final String EVICTION_PERMISSION = "create on pods/eviction";
 
@@ -49,6 +56,36 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
     }
   }
 
+  /**
+   * Runs the reads of checks that are skipped if RBAC forbids them, and collects the missing
+   * permissions.
+   */
+  static final class OptionalReads {
+    private final Set<String> missingPermissions = new TreeSet<>();
+
+    /** The result of the read, or empty if RBAC forbids it. */
+    <T> Optional<T> ifAllowed(Supplier<T> read) {
+      try {
+        return Optional.of(read.get());
+      } catch (Failure e) {
+        if (e.status != 403) {
+          throw e;
+        }
+        missingPermissions.add(e.permission);
+        return Optional.empty();
+      }
+    }
+
+    /** A sentence to append to the message of a step; empty if nothing was skipped. */
+    String skippedChecks() {
+      if (missingPermissions.isEmpty()) {
+        return "";
+      }
+      return ". A check was skipped; to enable it, allow "
+          + String.join(" and ", missingPermissions);
+    }
+  }
+
   /** Reads a PVC, and returns a missing node if it does not exist. */
   JsonNode claim(String name) {
     return get(
@@ -72,11 +109,8 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
         .toList();
   }
 
-  /** Whether a PV is waiting to be bound to the next PVC of this name. */
-  boolean hasVolumeReservedFor(String claim) {
-    Predicate<OldVolume> isReserved =
-        volume -> volume.isAbout(namespace, claim) && volume.isReserved();
-    return !list(VOLUMES, "list on persistentvolumes", json -> isReserved.test(new OldVolume(json)))
+  boolean hasVolume(Predicate<OldVolume> isWanted) {
+    return !list(VOLUMES, "list on persistentvolumes", json -> isWanted.test(new OldVolume(json)))
         .isEmpty();
   }
 
@@ -100,7 +134,21 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
 
   /** Reads a StorageClass, and returns a missing node if it does not exist. */
   JsonNode storageClass(String name) {
-    return get("/apis/storage.k8s.io/v1/storageclasses/" + escape(name), "get on storageclasses");
+    return get(STORAGE_CLASSES + "/" + escape(name), "get on storageclasses");
+  }
+
+  /** The name of the default StorageClass, or of the newest of several; empty if there is none. */
+  String defaultStorageClass() {
+    return list(STORAGE_CLASSES, "list on storageclasses", ClusterRequests::isDefault).stream()
+        .max(Comparator.comparing(ObjectFields::creationTime))
+        .map(found -> found.at("/metadata/name").asText())
+        .orElse("");
+  }
+
+  private static boolean isDefault(JsonNode storageClass) {
+    JsonNode annotations = storageClass.at("/metadata/annotations");
+    return annotations.path("storageclass.kubernetes.io/is-default-class").asBoolean()
+        || annotations.path("storageclass.beta.kubernetes.io/is-default-class").asBoolean();
   }
 
   /** Reads a VolumeSnapshot, and returns a missing node if it does not exist. */
@@ -123,14 +171,27 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
 
   /** Deletes exactly this version of a PVC. */
   void deleteClaim(JsonNode claim) {
-    JsonNode metadata = claim.path("metadata");
+    sendDeletion(claim, object("v1", "DeleteOptions"), "");
+  }
+
+  /**
+   * Checks that the deletion would succeed. If a request has a body, the API server reads the dry
+   * run only there.
+   */
+  void dryRunDeletion(JsonNode claim) {
     ObjectNode options = object("v1", "DeleteOptions");
+    options.putArray("dryRun").add("All");
+    sendDeletion(claim, options, "?dryRun=All");
+  }
+
+  private void sendDeletion(JsonNode claim, ObjectNode options, String query) {
+    JsonNode metadata = claim.path("metadata");
     options
         .putObject("preconditions")
         .put("resourceVersion", metadata.path("resourceVersion").asText())
         .put("uid", metadata.path("uid").asText());
     String path = inNamespace("persistentvolumeclaims/" + escape(metadata.path("name").asText()));
-    send("DELETE", path, options.toString(), "delete on persistentvolumeclaims");
+    send("DELETE", path + query, options.toString(), "delete on persistentvolumeclaims");
   }
 
   /** Evicts exactly this pod, with its own grace period. */

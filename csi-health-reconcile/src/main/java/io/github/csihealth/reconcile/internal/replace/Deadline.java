@@ -13,7 +13,7 @@ import java.util.Set;
 
 /** Gives each wait of a replacement its age, and reports one that lasts too long as BLOCKED. */
 record Deadline(StepContext context, OldVolume volume) {
-  static final Duration PATIENCE = Duration.ofMinutes(10);
+  static final Duration PROGRESS_DEADLINE = Duration.ofMinutes(10);
 
   private static final Set<Kind> WAITS = Set.of(Kind.WAITING, Kind.IN_PROGRESS, Kind.FAILED);
 
@@ -27,7 +27,8 @@ record Deadline(StepContext context, OldVolume volume) {
 
   /** The time until the deadline, which is zero once it has passed. */
   Duration remaining() {
-    return Comparators.max(Duration.between(context.now(), since().plus(PATIENCE)), Duration.ZERO);
+    return Comparators.max(
+        Duration.between(context.now(), since().plus(PROGRESS_DEADLINE)), Duration.ZERO);
   }
 
   ReplacementStep limit(ReplacementStep step) {
@@ -38,11 +39,11 @@ record Deadline(StepContext context, OldVolume volume) {
       return step;
     }
     if (!remaining().isZero()) {
-      Duration delay = Comparators.min(step.checkAgain().orElse(PATIENCE), remaining());
+      Duration delay = Comparators.min(step.checkAgain().orElse(PROGRESS_DEADLINE), remaining());
       return withAge(step, Optional.of(delay));
     }
     String message =
-        "No progress for %d minutes. %s".formatted(PATIENCE.toMinutes(), step.message());
+        "No progress for %d minutes. %s".formatted(PROGRESS_DEADLINE.toMinutes(), step.message());
     ReplacementStep blocked = Steps.about(step.claimUid(), stalled(message, volume));
     return withAge(blocked, blocked.checkAgain());
   }

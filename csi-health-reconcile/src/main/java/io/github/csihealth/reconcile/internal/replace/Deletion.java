@@ -12,6 +12,7 @@ import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests.Failure;
+import io.github.csihealth.reconcile.internal.replace.ClusterRequests.OptionalReads;
 import io.github.csihealth.reconcile.internal.replace.OldVolume.Stage;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import java.time.Duration;
@@ -62,16 +63,16 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
     }
     String workload = context.options().isOneAtATime() ? "" : pods.workload();
     OldVolume begun = volume.begun(claim, workload, context.now());
-    var reads = new OptionalReads();
+    var checks = PreflightChecks.of(context, claim, volume, pods, new OptionalReads());
     Optional<Decision> objection =
         begun
             .objectionUnlessKept()
-            .or(() -> turn(begun, unfinished, pods).objectionToBegin())
-            .or(() -> obstacle(pods, reads));
+            .or(() -> order(begun, unfinished, pods).objectionToBegin())
+            .or(() -> obstacle(checks));
     if (objection.isPresent()) {
       return waiting(objection.get(), volume);
     }
-    String message = announcement(Claim.fromTree(claim)) + reads.skippedChecks();
+    String message = announcement(Claim.fromTree(claim)) + checks.remarks();
     return context.take(Steps.retained(message, volume), () -> context.api().update(begun));
   }
 
@@ -91,9 +92,9 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
     } else if (!failed.nodeHealth().isEmpty()) {
       fault = "unhealthy on the nodes " + failed.nodeHealth().keySet();
     } else {
-      return "Volume %s is replaced, and kept with its data".formatted(volume.name());
+      return "Replacing volume %s; its PV and data are retained".formatted(volume.name());
     }
-    return "Volume %s does not recover: %s. It is replaced, and kept with its data"
+    return "Replacing volume %s; its PV and data are retained. It does not recover: %s"
         .formatted(volume.name(), fault);
   }
 
@@ -117,23 +118,31 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
       return waiting(notKept.get(), volume);
     }
     ClaimPods pods = context.pods();
-    Turn turn = turn(volume, context.api().unfinished(), pods);
+    ReplacementOrder order = order(volume, context.api().unfinished(), pods);
     Optional<Decision> objection =
-        turn.objectionToDelete().or(() -> obstacle(pods, new OptionalReads()));
+        order
+            .objectionToDelete()
+            .or(
+                () ->
+                    obstacle(
+                        PreflightChecks.of(context, claim, volume, pods, new OptionalReads())));
     if (objection.isPresent()) {
       return abandonIfNotDeleted(objection.get());
     }
-    return delete(turn.rivals());
+    return delete(order.conflicting());
   }
 
-  private ReplacementStep delete(List<OldVolume> rivals) {
+  private ReplacementStep delete(List<OldVolume> conflicting) {
     ReplacementStep step =
-        step(Kind.DELETING_CLAIM, "The PVC is deleted, to be created again", volume);
+        step(Kind.DELETING_CLAIM, "Deleting the PVC so that it can be recreated", volume);
     if (!context.options().approval().test(step)) {
       return declined(step);
     }
     ClusterRequests api = context.api();
-    rivals.forEach(rival -> api.update(rival.abandoned()));
+    if (volume.hasTriedDeletion()) {
+      api.dryRunDeletion(claim); // While it is rejected, each real attempt would write the PV.
+    }
+    conflicting.forEach(other -> api.update(other.abandoned()));
     OldVolume deleting = api.update(volume.deleting(claim, context.now()));
     Optional<Decision> notKept = deleting.objectionUnlessKept();
     if (notKept.isPresent()) {
@@ -172,16 +181,18 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
     return context.abandon(objection, volume);
   }
 
-  private Turn turn(OldVolume own, List<OldVolume> unfinished, ClaimPods pods) {
-    return new Turn(own, unfinished, pods, context.options().isOneAtATime(), context.now());
+  private ReplacementOrder order(OldVolume own, List<OldVolume> unfinished, ClaimPods pods) {
+    return new ReplacementOrder(
+        own, unfinished, pods, context.options().isOneAtATime(), context.now());
   }
 
   /** Why the replacement could not be finished once the PVC is deleted. */
-  private Optional<Decision> obstacle(ClaimPods pods, OptionalReads reads) {
-    return new Obstacles(context, claim, volume, pods, reads)
+  private Optional<Decision> obstacle(PreflightChecks checks) {
+    ClaimPods pods = checks.pods();
+    return checks
         .find()
-        .or(() -> new OtherClaims(context.api(), pods).objectionToPinning(context, reads))
-        .or(() -> new Release(context, claim, volume).objectionToEvictions(pods));
+        .or(() -> new OtherClaims(context.api(), pods).objectionToPinning(context, checks.reads()))
+        .or(() -> new PodEviction(context, claim, volume).objectionToEvictions(pods));
   }
 
   /** Whether a decision that names a version of the PVC names this one. */

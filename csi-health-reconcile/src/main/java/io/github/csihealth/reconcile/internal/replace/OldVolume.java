@@ -52,6 +52,12 @@ public record OldVolume(JsonNode json) {
    */
   private static final String EVICTIONS_LEFT = "csihealth.github.io/evictions-left";
 
+  /**
+   * The annotation that is set while a deletion is pending again, after an attempt was reverted.
+   */
+  private static final String DELETION_REJECTED = "csihealth.github.io/deletion-rejected";
+
+  private static final String REQUESTED = "requested-";
   private static final String PENDING = "pending";
 
   private static final String LABEL = "csihealth.github.io/replaced";
@@ -117,7 +123,24 @@ public record OldVolume(JsonNode json) {
 
   boolean wasProvisioned() {
     return annotations().has("pv.kubernetes.io/provisioned-by")
-        || name().equals("pvc-" + claimUid());
+        || name().equals("pvc-" + claimUid())
+        || name().matches("pvc-[-0-9a-f]{36}"); // For an earlier PVC, as after going back.
+  }
+
+  /** Whether a user paired this PV with the PVC, and no provisioner or pool supplied it. */
+  boolean wasHandPickedFor(JsonNode claim) {
+    boolean showsItsBinding =
+        claim.at("/metadata/annotations").has(ClaimCopy.BIND_COMPLETED)
+            || ClaimFields.storageClass(claim).equals(Optional.of(""));
+    return !wasProvisioned()
+        && showsItsBinding
+        && (ClaimFields.namedItsVolume(claim) || !annotations().has(ClaimCopy.BOUND_BY_CONTROLLER));
+  }
+
+  /** Whether an earlier step has tried to delete the PVC. */
+  boolean hasTriedDeletion() {
+    return annotations().has(DELETION_REJECTED)
+        || annotations().path(DELETION).asText().startsWith(REQUESTED);
   }
 
   /** Whether this PV is or was bound to the given PVC, and not to another of the same name. */
@@ -203,8 +226,9 @@ public record OldVolume(JsonNode json) {
    */
   OldVolume deleting(JsonNode claim, Instant now) {
     OldVolume deleting =
-        with(CLAIM, ClaimCopy.toRecord(claim).toString())
-            .with(DELETION, "requested-" + json.at("/metadata/resourceVersion").asText())
+        without(DELETION_REJECTED)
+            .with(CLAIM, ClaimCopy.toRecord(claim).toString())
+            .with(DELETION, REQUESTED + json.at("/metadata/resourceVersion").asText())
             .labeled(true);
     return stage() == Stage.PENDING ? deleting.progressed(now) : deleting;
   }
@@ -214,7 +238,10 @@ public record OldVolume(JsonNode json) {
    * the replacement.
    */
   OldVolume pendingAgain() {
-    return with(DELETION, PENDING).progressed(since()).labeled(false);
+    return with(DELETION, PENDING)
+        .with(DELETION_REJECTED, "true")
+        .progressed(since())
+        .labeled(false);
   }
 
   OldVolume evicted(int evictionsLeft, Instant now) {
@@ -238,7 +265,9 @@ public record OldVolume(JsonNode json) {
    * be about to delete the PVC.
    */
   OldVolume abandoned() {
-    return without(CLAIM, DELETION, WORKLOAD, SINCE, WAITING_SINCE, EVICTIONS_LEFT).labeled(false);
+    return without(
+            CLAIM, DELETION, DELETION_REJECTED, WORKLOAD, SINCE, WAITING_SINCE, EVICTIONS_LEFT)
+        .labeled(false);
   }
 
   private OldVolume progressed(Instant now) {

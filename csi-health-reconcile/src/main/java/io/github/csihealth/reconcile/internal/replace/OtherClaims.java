@@ -7,6 +7,7 @@ import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.internal.replace.ClusterRequests.OptionalReads;
 import io.github.csihealth.reconcile.internal.replace.OldVolume.Stage;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.FailureDomains;
@@ -69,7 +70,8 @@ record OtherClaims(ClusterRequests api, ClaimPods pods) {
           volumeOf(other)
               .filter(OtherClaims::isPinned)
               .flatMap(
-                  volume -> new Obstacles(ofOther, other, volume, ofOther.pods(), reads).find());
+                  volume ->
+                      PreflightChecks.of(ofOther, other, volume, ofOther.pods(), reads).find());
       if (obstacle.isPresent()) {
         return Optional.of(
             Decisions.of(

@@ -22,8 +22,8 @@ import java.util.Optional;
  * from the {@link OldVolume}, as the API server has them now. The PVC is always read before the PV,
  * so that a deletion is never seen without the record that announced it.
  *
- * <p>This class finds the stage. {@link Deletion}, {@link Release} and {@link Succession} take the
- * steps, in that order, and the {@link Deadline} limits each wait.
+ * <p>This class finds the stage. {@link Deletion}, {@link PodEviction} and {@link ClaimRecreation}
+ * take the steps, in that order, and the {@link Deadline} limits each wait.
  */
 public record Replacement(StepContext context) {
 
@@ -117,23 +117,23 @@ public record Replacement(StepContext context) {
   }
 
   private ReplacementStep proceed(JsonNode claim, OldVolume volume) {
-    var succession = new Succession(context, volume);
+    var recreation = new ClaimRecreation(context, volume);
     if (volume.stage() == Stage.AWAITING_READY) {
-      return succession.awaitReadyPod(claim, this::beginIfSafe);
+      return recreation.awaitReadyPod(claim, this::beginIfSafe);
     }
     if (volume.belongsTo(claim) && !isTerminating(claim)) {
       return new Deletion(context, claim, volume).deleteIfStillSafe();
     }
     if (volume.isReserved() && !claim.isMissingNode()) {
-      return succession.goBack(claim);
+      return recreation.goBack(claim);
     }
     if (volume.stage() == Stage.PENDING) {
       return context.abandon(
           Decisions.of(Reason.NO_CLAIM, "Someone else has deleted the PVC"), volume);
     }
     if (volume.belongsTo(claim)) {
-      return new Release(context, claim, volume).takeStep();
+      return new PodEviction(context, claim, volume).takeStep();
     }
-    return claim.isMissingNode() ? succession.recreate() : succession.accept(claim);
+    return claim.isMissingNode() ? recreation.recreate() : recreation.accept(claim);
   }
 }

@@ -38,7 +38,7 @@ final class Steps {
 
   static ReplacementStep abandoned(Decision why, OldVolume volume) {
     String message =
-        "The volume is not replaced after all. Its reclaim policy is %s now. %s"
+        "Abandoning the replacement. The PV's reclaim policy is %s now. %s"
             .formatted(volume.reclaimPolicy(), why.message());
     return of(volume, Kind.ABANDONED, why.reason(), message, why.checkAgain());
   }

@@ -2,6 +2,7 @@ package io.github.csihealth.examples.remediator;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.client.Config;
@@ -215,6 +216,15 @@ class RemediatorRealTest {
     String guide = Files.readString(Path.of("../../docs/acting-on-health.md"));
     assertThat(run(guide, "### Find", old, folder)).contains(old, "Released", "shop/data-db-1");
     String abandoned = database.claim("db-1").getSpec().getVolumeName();
+
+    var oldVolume = admin.persistentVolumes().withName(old);
+    String capacity = "{\"spec\": {\"capacity\": {\"storage\": \"%s\"}}}";
+    oldVolume.patch(capacity.formatted("900Mi"));
+    assertThatThrownBy(() -> run(guide, "### Go back", old, folder))
+        .hasMessageContaining("the next PVC needs 1Gi");
+    assertThat(isRunningOn(abandoned)).isTrue();
+    assertThat(oldVolume.get().getSpec().getClaimRef().getUid()).isNotNull();
+    oldVolume.patch(capacity.formatted("2G"));
 
     run(guide, "### Go back", old, folder);
     cluster.await(

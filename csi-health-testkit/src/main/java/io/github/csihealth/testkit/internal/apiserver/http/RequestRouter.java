@@ -81,7 +81,7 @@ public final class RequestRouter {
     String body = request.body();
     Query query = Query.parse(request.query());
     boolean isDryRun = !query.text("dryRun").isEmpty();
-    if (isDryRun && !request.subresource().equals(EVICTION)) {
+    if (isDryRun && !request.subresource().equals(EVICTION) && !request.verb().equals("delete")) {
       throw ApiException.badRequest("dryRun is not supported");
     }
     if (request.contentType().equals("application/vnd.kubernetes.protobuf")) {
@@ -109,7 +109,8 @@ public final class RequestRouter {
               : new Answer(201, writes.create(type, request.namespace(), Json.parse(body)));
       case "update" -> Answer.ok(writes.replace(target, Json.parse(body)));
       case "patch" -> patch(target, request.contentType(), body);
-      case "delete" -> Answer.ok(writes.delete(key, preconditions(body)));
+      case "delete" ->
+          Answer.ok(isDryRun ? store.require(key) : writes.delete(key, preconditions(body)));
       case "deletecollection" -> Answer.ok(deleteAll(key, query));
       default -> throw ApiException.methodNotAllowed();
     };

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Evicts the pods that keep a Terminating PVC from being deleted, and waits until it is gone. */
-record Release(StepContext context, JsonNode claim, OldVolume volume) {
+record PodEviction(StepContext context, JsonNode claim, OldVolume volume) {
 
   /**
    * The number of evictions allowed in addition to one per pod, for pods that were scheduled while
@@ -78,12 +78,12 @@ record Release(StepContext context, JsonNode claim, OldVolume volume) {
     int evictionsLeft = volume.evictionsLeft().orElse(pods.size() + SPARE_EVICTIONS);
     if (evictionsLeft <= 0) {
       return stalled(
-          "Each evicted pod is followed by one that has a node already, as with a nodeName in its template, and that holds the PVC. Stop the workload until the PVC is gone. "
+          "New pods keep the PVC in use, probably because their template sets nodeName. Stop the workload until the PVC is gone. "
               + DataLossWarnings.SCALING_DOWN,
           volume);
     }
     WorkloadPod pod = pods.get(0);
-    String message = "Pod %s uses the PVC, and is evicted".formatted(pod.name());
+    String message = "Evicting pod %s, which uses the PVC".formatted(pod.name());
     try {
       return context.take(
           step(Kind.EVICTING_POD, message, volume), () -> evict(pod, evictionsLeft));

@@ -15,44 +15,44 @@ import java.util.Optional;
  * record on its own PV, and then lists the others. So of two concurrent replacements, at least one
  * sees the other before it deletes anything.
  */
-final class Turn {
+final class ReplacementOrder {
   /** How long a replacement can block those in other namespaces. */
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration MAX_CROSS_NAMESPACE_WAIT = Duration.ofMinutes(10);
 
-  private static final Comparator<OldVolume> SENIORITY =
+  private static final Comparator<OldVolume> OLDEST_FIRST =
       Comparator.comparing(OldVolume::since).thenComparing(OldVolume::name);
 
   private final OldVolume own;
-  private final List<OldVolume> rivals;
+  private final List<OldVolume> conflicting;
 
   /**
-   * Finds the rivals of a replacement: the other replacements that it must not overlap with.
+   * Finds the other replacements that one must not overlap with.
    *
    * @param unfinished the PVs of all unfinished replacements. Before a deletion, they must have
    *     been listed after the record on {@code own} was stored
    * @param isOneAtATime whether recent replacements in other namespaces count too
    */
-  Turn(
+  ReplacementOrder(
       OldVolume own,
       List<OldVolume> unfinished,
       ClaimPods pods,
       boolean isOneAtATime,
       Instant now) {
     this.own = own;
-    rivals =
+    conflicting =
         unfinished.stream()
             .filter(other -> !other.name().equals(own.name()))
             .filter(
                 other ->
                     other.namespace().equals(own.namespace())
-                        ? isRivalInNamespace(own, other, pods)
+                        ? conflictsInNamespace(own, other, pods)
                         : isOneAtATime
                             && other.isInProgress()
-                            && other.since().isAfter(now.minus(PATIENCE)))
+                            && other.since().isAfter(now.minus(MAX_CROSS_NAMESPACE_WAIT)))
             .toList();
   }
 
-  private static boolean isRivalInNamespace(OldVolume own, OldVolume other, ClaimPods pods) {
+  private static boolean conflictsInNamespace(OldVolume own, OldVolume other, ClaimPods pods) {
     boolean mayBeSameWorkload =
         own.workload().isEmpty()
             || other.workload().isEmpty()
@@ -70,36 +70,39 @@ final class Turn {
 
   /** Why a new replacement must wait. */
   Optional<Decision> objectionToBegin() {
-    return rivals.stream().findFirst().map(Turn::waitFor);
+    return conflicting.stream().findFirst().map(ReplacementOrder::waitFor);
   }
 
   /** Why a replacement that has begun must give way. */
   Optional<Decision> objectionToDelete() {
-    return rivals.stream().filter(rival -> !outranks(rival)).findFirst().map(Turn::waitFor);
+    return conflicting.stream()
+        .filter(other -> !outranks(other))
+        .findFirst()
+        .map(ReplacementOrder::waitFor);
   }
 
   /**
    * Returns the PVs of the competing replacements. Remove their records before deleting the PVC:
    * the update conflicts if one of them has advanced since it was listed.
    */
-  List<OldVolume> rivals() {
-    return rivals;
+  List<OldVolume> conflicting() {
+    return conflicting;
   }
 
-  private boolean outranks(OldVolume rival) {
-    return rival.stage() == Stage.PENDING
-        && (own.stage() == Stage.DELETING || SENIORITY.compare(own, rival) < 0);
+  private boolean outranks(OldVolume other) {
+    return other.stage() == Stage.PENDING
+        && (own.stage() == Stage.DELETING || OLDEST_FIRST.compare(own, other) < 0);
   }
 
-  private static Decision waitFor(OldVolume rival) {
+  private static Decision waitFor(OldVolume other) {
     String message =
-        rival.isInProgress()
+        other.isInProgress()
             ? "PV %1$s is being replaced. If that cannot finish, remove its annotation "
                 + OldVolume.CLAIM
             : "PVC %2$s was replaced and has no Ready pod yet. To proceed anyway, remove the annotation "
                 + OldVolume.AWAITING_READY
                 + " from PV %1$s";
     return Decisions.of(
-        Reason.OTHER_REPLACEMENT, message.formatted(rival.name(), rival.claimName()));
+        Reason.OTHER_REPLACEMENT, message.formatted(other.name(), other.claimName()));
   }
 }

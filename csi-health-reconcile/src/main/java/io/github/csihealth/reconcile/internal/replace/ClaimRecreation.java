@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** The steps once the old PVC is gone: from a new PVC to a Ready pod. */
-record Succession(StepContext context, OldVolume volume) {
+record ClaimRecreation(StepContext context, OldVolume volume) {
 
   ReplacementStep recreate() {
     if (ClaimFields.isEphemeral(volume.recordedClaim())) {
@@ -28,14 +28,14 @@ record Succession(StepContext context, OldVolume volume) {
     }
     if (!context.options().recreatesClaims()) {
       return pause(
-          "Waiting for the PVC's owner to create it again. If none does, use VolumeReplacer.recreatingClaims",
+          "Waiting for the PVC's owner to create it again. Its Events say if that is rejected, as by a ResourceQuota. Only if the PVC has no owner, use VolumeReplacer.recreatingClaims",
           Duration.ofSeconds(2),
           volume);
     }
     ClaimCopy copy = ClaimCopy.toCreate(volume, context.api());
     try {
       return context.take(
-          step(Kind.CREATING_CLAIM, "The PVC is created again" + copy.remarks(), volume),
+          step(Kind.CREATING_CLAIM, "Recreating the PVC" + copy.remarks(), volume),
           () -> context.api().createClaim(copy.json().toString()));
     } catch (Failure e) {
       if (!e.isNamespaceDeleted) {
@@ -51,14 +51,17 @@ record Succession(StepContext context, OldVolume volume) {
     if (claim.at("/spec/volumeName").asText().equals(volume.name())) {
       return rejected(claim, "names the old PV, and cannot be bound. Create it with another PV");
     }
-    Optional<String> difference = ClaimFields.difference(volume.recordedClaim(), claim);
-    if (difference.isPresent()) {
+    Optional<String> shortfall = ClaimFields.shortfall(volume.recordedClaim(), claim);
+    if (shortfall.isPresent()) {
       return rejected(
           claim,
           "has %s. If it is too small, expand it. Deleting it destroys the data written to it, unless you first set its own PV to Retain"
-              .formatted(difference.get()));
+              .formatted(shortfall.get()));
     }
-    String message = "The PVC gets a new volume. The old data is on volume " + volume.name();
+    String message =
+        "The PVC gets a new volume. The old data is on volume "
+            + volume.name()
+            + ClaimFields.harmlessChanges(volume.recordedClaim(), claim);
     return context.take(
         Steps.about(claim, step(Kind.REPLACED, message, volume)),
         () -> context.api().update(volume.awaitingReady(context.now())));
@@ -91,7 +94,7 @@ record Succession(StepContext context, OldVolume volume) {
    */
   ReplacementStep awaitReadyPod(JsonNode claim, Function<Decision, ReplacementStep> beginIfSafe) {
     if (claim.isMissingNode() || context.pods().hasReadyPod(context.claimName())) {
-      return finish(Kind.FINISHED, "The replacement of volume %s is over".formatted(volume.name()));
+      return finish(Kind.FINISHED, "Finished replacing volume %s".formatted(volume.name()));
     }
     Decision decision = context.decider().get();
     if (decision.isSafe()) {

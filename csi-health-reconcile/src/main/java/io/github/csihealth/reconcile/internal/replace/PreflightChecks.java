@@ -1,0 +1,101 @@
+package io.github.csihealth.reconcile.internal.replace;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.internal.replace.ClusterRequests.OptionalReads;
+import io.github.csihealth.reconcile.internal.safety.Decisions;
+import io.github.csihealth.reconcile.internal.safety.Owner;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Checks, before a PVC is deleted, that the deletion can finish and that a usable PVC can follow.
+ * This class objects only to what is certain to fail; the {@link Deadline} catches the rest.
+ */
+record PreflightChecks(
+    StepContext context,
+    JsonNode claim,
+    OldVolume volume,
+    ClaimPods pods,
+    Optional<NextClaim> next,
+    OptionalReads reads) {
+
+  /**
+   * The finalizers that protect a PVC while it is copied, and the kind of each copy. A copy of a
+   * failed volume never completes, so its finalizer is never removed.
+   */
+  private static final Map<String, String> COPIES_BY_FINALIZER =
+      Map.of(
+          "snapshot.storage.kubernetes.io/pvc-as-source-protection", "VolumeSnapshot",
+          "provisioner.storage.kubernetes.io/cloning-protection", "clone");
+
+  static PreflightChecks of(
+      StepContext context, JsonNode claim, OldVolume volume, ClaimPods pods, OptionalReads reads) {
+    return new PreflightChecks(
+        context, claim, volume, pods, NextClaim.after(claim, pods, context, reads), reads);
+  }
+
+  /** Sentences to append to a step: how the next PVC differs, and which checks were skipped. */
+  String remarks() {
+    return next.map(known -> ClaimFields.harmlessChanges(claim, known.json())).orElse("")
+        + reads.skippedChecks();
+  }
+
+  Optional<Decision> find() {
+    Optional<String> obstacle = unfinishedCopy();
+    // An ephemeral volume is deleted with its pod, and the next pod gets a PVC from the same
+    // template.
+    if (obstacle.isEmpty() && !ClaimFields.isEphemeral(claim)) {
+      obstacle = successorWithNode().or(() -> next.flatMap(this::objectionTo));
+    }
+    return obstacle.map(message -> Decisions.of(Reason.CANNOT_FINISH, message));
+  }
+
+  private Optional<String> unfinishedCopy() {
+    return ClaimFields.finalizers(claim).stream()
+        .filter(COPIES_BY_FINALIZER::containsKey)
+        .findFirst()
+        .map(COPIES_BY_FINALIZER::get)
+        .map(
+            "An unfinished %1$s of the PVC would keep it Terminating. Wait until the %1$s is ready, or delete the %1$s, not this PVC"
+                ::formatted);
+  }
+
+  /**
+   * Objects if the workload creates its pods with a nodeName. The scheduler places no pod on a
+   * Terminating PVC, but such a pod bypasses the scheduler.
+   */
+  private Optional<String> successorWithNode() {
+    for (Owner owner : pods.owners()) {
+      Optional<JsonNode> workload = reads.ifAllowed(() -> context.api().replicaSet(owner));
+      if (workload.isPresent()
+          && !workload.get().at("/spec/template/spec/nodeName").asText().isEmpty()) {
+        return Optional.of(
+            "%s %s creates its pods with a nodeName, so each next pod would keep the PVC Terminating. Use a nodeSelector instead"
+                .formatted(owner.kind(), owner.name()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> objectionTo(NextClaim successor) {
+    Optional<String> shortfall = ClaimFields.shortfall(claim, successor.json());
+    if (shortfall.isPresent()) {
+      return Optional.of(
+          "%s would create the PVC with %s. %s"
+              .formatted(successor.creator(), shortfall.get(), successor.howToChange()));
+    }
+    Optional<String> missing = successor.missingVolume(claim, volume, context.api(), reads);
+    if (missing.isEmpty() || context.api().hasVolume(this::isReservedForTheClaim)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        missing.get()
+            + ". Create the next PV with a claimRef that has this PVC's namespace and name, and no uid");
+  }
+
+  private boolean isReservedForTheClaim(OldVolume other) {
+    return other.isReserved() && other.isAbout(context.api().namespace(), context.claimName());
+  }
+}
