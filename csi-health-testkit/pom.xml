@@ -299,7 +299,8 @@
                   <parseSurefireConfig>false</parseSurefireConfig>
                   <excludedGroups>none</excludedGroups>
                   <reportsDirectory>${project.build.directory}/pit-reports/recovery</reportsDirectory>
-                  <mutationThreshold>0</mutationThreshold>
+                  <!-- These mutants clear a fault early, or never. The others change timing, memory or callbacks, which the KEP leaves open. -->
+                  <mutationThreshold>16</mutationThreshold>
                 </configuration>
               </execution>
               <execution>
