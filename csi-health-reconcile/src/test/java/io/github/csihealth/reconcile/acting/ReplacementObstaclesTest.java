@@ -341,6 +341,7 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
 
     assertThat(expect(DATA, Kind.RETAINING_VOLUME).message()).contains(changes);
     expect(Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.CREATING_CLAIM);
+    assertThat(shop.get(CLAIMS, DATA).at("/spec/storageClassName").asText()).isEqualTo("gp3");
     shop.set(CLAIMS, DATA, "/spec", next);
     assertThat(expect(DATA, Kind.REPLACED).message()).contains(changes);
   }
@@ -379,11 +380,12 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
   }
 
   @Test
-  void aPvThatWasReservedInAPoolIsReplacedIfAnotherIsFree() {
+  void aReservedPvIsFollowedByAFreeOneOnlyIfItIsLocal() {
     bindInStatefulSet("{'storageClassName': 'local'}");
     shop.set(CLAIMS, DATA, "/metadata/annotations", "{%s}", BY_CONTROLLER);
-    expectRefusal("chosen by hand");
     addFreeVolume("local");
+    expectRefusal("chosen by hand");
+    shop.set(VOLUMES, volume, "/spec", "{'nodeAffinity': {}}");
     replace();
   }
 

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests.OptionalReads;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The PVC that a replacer creates in place of the old one.
@@ -27,6 +28,12 @@ record ClaimCopy(JsonNode json, String remarks) {
           HealthAnnotation.HEALTH,
           "volumehealth.storage.kubernetes.io/",
           "csiaddons.openshift.io/volumehealth.");
+
+  private static final List<String> ABOUT_STORAGE_CLASS =
+      List.of(
+          "volume.beta.kubernetes.io/storage-class",
+          "volume.beta.kubernetes.io/storage-provisioner",
+          "volume.kubernetes.io/storage-provisioner");
 
   private static final String VELERO = "velero.io/";
 
@@ -56,6 +63,7 @@ record ClaimCopy(JsonNode json, String remarks) {
     if (!(claim.path("spec") instanceof ObjectNode spec)) {
       return new ClaimCopy(claim, ""); // The API server will reject it with a reason.
     }
+    followTemplate(claim, api);
     String remarks = "";
     // Provisioners reject a selector, so on a provisioned volume it comes from a restore.
     if (spec.hasNonNull("selector")
@@ -67,6 +75,7 @@ record ClaimCopy(JsonNode json, String remarks) {
     if (!source.isObject()) {
       return new ClaimCopy(claim, remarks);
     }
+
     var reads = new OptionalReads();
     String name = source.path("kind").asText() + " " + source.path("name").asText();
     if (claim.at("/metadata/labels").has(VELERO + "restore-name")
@@ -79,6 +88,43 @@ record ClaimCopy(JsonNode json, String remarks) {
       remarks += ". It starts with the data of " + name;
     }
     return new ClaimCopy(claim, remarks + reads.skippedChecks());
+  }
+
+  /**
+   * Gives the copy the StorageClass of its claim template, so that it does not matter whether the
+   * replacer or the StatefulSet creates the PVC first.
+   */
+  private static void followTemplate(JsonNode claim, ClusterRequests api) {
+    var reads = new OptionalReads();
+    Optional<JsonNode> template =
+        reads.ifAllowed(api::statefulSets).flatMap(sets -> templateOf(claim, sets));
+    if (template.isEmpty()) {
+      return;
+    }
+    String storageClass =
+        ClaimFields.storageClass(template.get())
+            .or(() -> reads.ifAllowed(api::defaultStorageClass))
+            .orElse("");
+    if (!storageClass.isEmpty()
+        && !ClaimFields.storageClass(claim).equals(Optional.of(storageClass))) {
+      claim.withObject("/metadata/annotations").remove(ABOUT_STORAGE_CLASS);
+      claim.withObject("/spec").put("storageClassName", storageClass);
+    }
+  }
+
+  /** Finds a template by the PVC's name, because the pod that had an owner is gone. */
+  private static Optional<JsonNode> templateOf(JsonNode claim, List<JsonNode> statefulSets) {
+    String withoutOrdinal = claim.at("/metadata/name").asText().replaceFirst("[0-9]+$", "");
+    for (JsonNode set : statefulSets) {
+      for (JsonNode template : set.at("/spec/volumeClaimTemplates")) {
+        String prefix =
+            template.at("/metadata/name").asText() + "-" + set.at("/metadata/name").asText() + "-";
+        if (prefix.equals(withoutOrdinal)) {
+          return Optional.of(template);
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /**

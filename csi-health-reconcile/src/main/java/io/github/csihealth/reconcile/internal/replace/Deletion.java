@@ -119,13 +119,8 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
     }
     ClaimPods pods = context.pods();
     ReplacementOrder order = order(volume, context.api().unfinished(), pods);
-    Optional<Decision> objection =
-        order
-            .objectionToDelete()
-            .or(
-                () ->
-                    obstacle(
-                        PreflightChecks.of(context, claim, volume, pods, new OptionalReads())));
+    var checks = PreflightChecks.of(context, claim, volume, pods, new OptionalReads());
+    Optional<Decision> objection = order.objectionToDelete().or(() -> obstacle(checks));
     if (objection.isPresent()) {
       return abandonIfNotDeleted(objection.get());
     }

@@ -78,9 +78,10 @@ record NextClaim(JsonNode json, String creator, String howToChange) {
       return Optional.empty();
     }
     String nextClass = known.get();
-    // Beside a PV that the PVC named, or without a class, free PVs need not be a pool.
-    boolean isPool =
-        !nextClass.isEmpty() && (!nextClass.equals(oldClass) || !ClaimFields.namedItsVolume(old));
+    // Beside a PV that was chosen by hand, free ones may hold other data, unless they are local.
+    boolean isLocal =
+        volume.json().path("spec").has("nodeAffinity") && !ClaimFields.namedItsVolume(old);
+    boolean isPool = !nextClass.isEmpty() && (!nextClass.equals(oldClass) || isLocal);
     if (isPool && api.hasVolume(other -> isFree(other.json(), nextClass))) {
       return Optional.empty();
     }

@@ -95,10 +95,11 @@ record Events(KubernetesClient client, boolean isDryRun) {
             .build();
     try {
       client.resource(event).create();
-      LOG.info("{}/{} {}: {}", namespace, claim, reason, message);
+      LOG.info("{}/{} {}: {}", namespace, claim, reason, oneLine(message));
     } catch (KubernetesClientException e) {
       if (isNamespaceDeleted(e)) {
-        LOG.info("{}/{} {}, in a deleted namespace: {}", namespace, claim, reason, message);
+        LOG.info(
+            "{}/{} {}, in a deleted namespace: {}", namespace, claim, reason, oneLine(message));
       } else if (e.getCode() != 409) { // It exists.
         throw e;
       }
@@ -107,5 +108,10 @@ record Events(KubernetesClient client, boolean isDryRun) {
 
   private static boolean isNamespaceDeleted(KubernetesClientException e) {
     return e.getCode() == 404 || String.valueOf(e.getMessage()).contains("is being terminated");
+  }
+
+  /** A message can quote an annotation, which must not start a log line of its own. */
+  private static String oneLine(String message) {
+    return message.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]+", " ");
   }
 }
