@@ -273,4 +273,13 @@ class HealthServiceTest {
                 .putSecrets("user", "s3cret")
                 .build());
   }
+
+  @Test
+  void aLongDescriptionIsTruncated() {
+    assertFailure(
+        request -> {
+          throw Status.UNAVAILABLE.withDescription("x".repeat(20_000)).asException();
+        },
+        "UNAVAILABLE: " + "x".repeat(1997) + "...");
+  }
 }
