@@ -250,7 +250,7 @@ class HealthWatcherTest {
     clock.advance(Duration.ofHours(1)); // Any earlier, a stale volume would suggest an outage.
     monitor.failCalls("shop", "data-log-1");
     assertThat(decide.get().message())
-        .endsWith("in pod log-1, no heartbeat vouches for PVC data-log-1");
+        .endsWith("in pod log-1, no current heartbeat covers PVC data-log-1");
   }
 
   @ParameterizedTest
