@@ -18,7 +18,8 @@ checkInterval: 30s
 # Lets the agent read the mount table of each container. Without it, a mount that is replaced while the agent
 # is down goes unnoticed.
 hostPID: true
-# Adds list on events, to announce a repair that happened while the agent was down.
+# Adds list on events, to announce a repair that happened while the agent was down, and to
+# read why a pod waits for its volume.
 eventHistory: true
 # Stores health in a pod annotation. Adds patch on pods/status, and an admission policy to confine it.
 annotatePods: false

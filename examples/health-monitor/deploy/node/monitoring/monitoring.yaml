@@ -37,42 +37,36 @@ metadata:
 spec:
   # Prometheus rules for the node agent and the kubelet. The chart's PrometheusRule includes this file.
   # The recording rules drop the reason, so that a new one does not restart an alert, and
-  # keep_firing_for bridges a restart of the agent.
+  # keep_firing_for bridges a restart of the agent. inhibit-rules.yaml removes duplicates.
   groups:
     - name: node-volume-health
       rules:
-        # A sandbox's guest and a rotated subPath file are normal, and raise no alert.
-        # Without honorLabels, Prometheus renames the workload's namespace and pod to exported_*.
+        # Each pod's faults, without the reasons that are normal. Without honorLabels, the workload is
+        # in exported_*; exported_namespace stays because OpenShift overwrites namespace in each rule.
         - record: pod_volume:volume_health:max
           expr: >-
-            max by (node, namespace, pod, volume, persistentvolumeclaim, driver_name, status) (
+            max by (node, namespace, exported_namespace, pod, volume, persistentvolumeclaim, driver_name, status) (
               label_replace(
-                label_replace(csi_health_node_volume_status{reason!~"MountedInGuest|MountSourceReplaced"}, "namespace", "$1", "exported_namespace", "(.+)"),
+                label_replace(csi_health_node_volume_status{reason!~"MountedInGuest|MountSourceReplaced|VolumeInUse"}, "namespace", "$1", "exported_namespace", "(.+)"),
                 "pod", "$1", "exported_pod", "(.+)"
               )
             )
-        # The PVCs that have a status in any pod.
-        - record: claim:node_volume_health:max
-          expr: max by (namespace, persistentvolumeclaim, status) (pod_volume:volume_health:max{persistentvolumeclaim!=""})
-        # The alerts that are firing for a PVC, if none of their pods has the fault any more.
-        - record: pod_volume:earlier_alert:max
-          expr: >-
-            max by (node, namespace, pod, volume, persistentvolumeclaim, driver_name, status) (
-              ALERTS{alertstate="firing", alertname=~"NodeVolume(DataLoss|Inaccessible|Degraded|Unknown)", persistentvolumeclaim!=""}
-            )
-            unless on (namespace, persistentvolumeclaim, status) (
-              ALERTS{alertstate="firing", alertname=~"NodeVolume(DataLoss|Inaccessible|Degraded|Unknown)"}
-              and on (node, namespace, pod, volume, persistentvolumeclaim, driver_name, status) pod_volume:volume_health:max
-            )
-        # An alert follows its PVC: it goes on while a later pod has the fault, and that pod raises no other.
+        # Deprecated: the same series, for rules that were copied from an earlier release.
         - record: pod_volume:alerting:max
+          expr: pod_volume:volume_health:max
+        # The PVC has the fault in some pod.
+        - record: claim:node_volume_health:max
+          expr: max without (node, pod, volume, driver_name) (pod_volume:volume_health:max{persistentvolumeclaim!=""})
+        # The PVC has the fault again, after it ended twice in half an hour.
+        - record: claim:node_volume_health:recurring
           expr: >-
-            (
-              pod_volume:volume_health:max
-              unless on (namespace, persistentvolumeclaim, status) pod_volume:earlier_alert:max
-              unless on (namespace, persistentvolumeclaim, status) ALERTS{alertstate="firing", alertname=~"NodeClaim(Inaccessible|Degraded)"}
-            )
-            or (pod_volume:earlier_alert:max and on (namespace, persistentvolumeclaim, status) claim:node_volume_health:max)
+            claim:node_volume_health:max
+            and count_over_time((claim:node_volume_health:max offset 30s unless claim:node_volume_health:max)[30m:30s] offset 3m) >= 2
+        # The PVC still has the fault, after it ended in one pod in the last 20 minutes.
+        - record: claim:node_volume_health:moved
+          expr: >-
+            claim:node_volume_health:max
+            and ignoring (node, pod, volume, driver_name) (last_over_time(pod_volume:volume_health:max[20m]) unless pod_volume:volume_health:max)
         # From the agent or the kubelet. The kubelet's series has a node only if Prometheus adds it.
         - record: node_driver:storage_health:max
           expr: >-
@@ -82,87 +76,61 @@ spec:
               or label_replace(csi_node_storage_health_status{node=""}, "node", "$1", "instance", "(.+)")
             )
         - alert: NodeVolumeDataLoss
-          expr: pod_volume:alerting:max{status="DataLoss"} == 1
+          expr: pod_volume:volume_health:max{status="DataLoss"} == 1
           keep_firing_for: 5m
           labels:
             severity: critical
           annotations:
-            summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ $labels.namespace }}/{{ $labels.pod }} has lost data
+            summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.pod }} has lost data
             runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodevolumedataloss
         - alert: NodeVolumeInaccessible
-          expr: pod_volume:alerting:max{status="Inaccessible"} == 1
+          expr: pod_volume:volume_health:max{status="Inaccessible"} == 1
           for: 5m
           keep_firing_for: 5m
           labels:
             severity: critical
           annotations:
-            summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ $labels.namespace }}/{{ $labels.pod }} is inaccessible
+            summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.pod }} is inaccessible
             runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodevolumeinaccessible
         - alert: NodeVolumeDegraded
-          expr: pod_volume:alerting:max{status="Degraded"} == 1
+          expr: pod_volume:volume_health:max{status="Degraded"} == 1
           for: 15m
           keep_firing_for: 5m
           labels:
             severity: warning
           annotations:
-            summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ $labels.namespace }}/{{ $labels.pod }} is degraded
+            summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.pod }} is degraded
             runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodevolumedegraded
         - alert: NodeVolumeUnknown
-          expr: pod_volume:alerting:max{status="Unknown"} == 1
+          expr: pod_volume:volume_health:max{status="Unknown"} == 1
           for: 15m
           keep_firing_for: 5m
           labels:
             severity: warning
           annotations:
-            summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ $labels.namespace }}/{{ $labels.pod }} cannot be checked
+            summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.pod }} cannot be checked
             runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodevolumeunknown
         - alert: NodeClaimInaccessible
-          # The fault is older than the delay of NodeVolumeInaccessible, but no pod was seen with it for that long.
-          # It was in three pods in turn, or has been there most of the time, or this alert is firing already.
+          # The fault keeps coming back, or has lasted 7 of the last 15 minutes across a change of pods.
           expr: >-
-            claim:node_volume_health:max{status="Inaccessible"}
-            and on (namespace, persistentvolumeclaim, status) (
-              (
-                (last_over_time(pod_volume:volume_health:max[15m] offset 7m) unless pod_volume:volume_health:max)
-                and on (namespace, persistentvolumeclaim, status)
-                count by (namespace, persistentvolumeclaim, status) (last_over_time(pod_volume:volume_health:max[32m])) >= 3
-              )
-              or (
-                count_over_time(claim:node_volume_health:max[7m:1m]) > 3
-                and last_over_time(claim:node_volume_health:max[3m] offset 7m)
-              )
-              or ALERTS{alertstate="firing", alertname="NodeClaimInaccessible"}
-            )
-            unless on (namespace, persistentvolumeclaim, status) ALERTS{alertstate="firing", alertname="NodeVolumeInaccessible"}
-          keep_firing_for: 15m
+            last_over_time(claim:node_volume_health:recurring{status="Inaccessible"}[12m])
+            or (claim:node_volume_health:moved{status="Inaccessible"} and count_over_time(claim:node_volume_health:max[15m:1m]) >= 7)
+          keep_firing_for: 4m
           labels:
             severity: critical
           annotations:
-            summary: PVC {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} keeps being inaccessible in its pods
+            summary: PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} keeps being inaccessible in its pods
             runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodeclaiminaccessible
         - alert: NodeClaimDegraded
-          # The fault is older than the delay of NodeVolumeDegraded, but no pod was seen with it for that long.
-          # It was in three pods in turn, or has been there most of the time, or this alert is firing already.
+          # The fault keeps coming back, or has lasted 17 of the last 30 minutes across a change of pods.
           expr: >-
-            claim:node_volume_health:max{status="Degraded"}
-            and on (namespace, persistentvolumeclaim, status) (
-              (
-                (last_over_time(pod_volume:volume_health:max[15m] offset 17m) unless pod_volume:volume_health:max)
-                and on (namespace, persistentvolumeclaim, status)
-                count by (namespace, persistentvolumeclaim, status) (last_over_time(pod_volume:volume_health:max[32m])) >= 3
-              )
-              or (
-                count_over_time(claim:node_volume_health:max[17m:1m]) > 8
-                and last_over_time(claim:node_volume_health:max[3m] offset 17m)
-              )
-              or ALERTS{alertstate="firing", alertname="NodeClaimDegraded"}
-            )
-            unless on (namespace, persistentvolumeclaim, status) ALERTS{alertstate="firing", alertname="NodeVolumeDegraded"}
-          keep_firing_for: 15m
+            last_over_time(claim:node_volume_health:recurring{status="Degraded"}[12m])
+            or (claim:node_volume_health:moved{status="Degraded"} and count_over_time(claim:node_volume_health:max[30m:1m]) >= 17)
+          keep_firing_for: 4m
           labels:
             severity: warning
           annotations:
-            summary: PVC {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} keeps being degraded in its pods
+            summary: PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} keeps being degraded in its pods
             runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodeclaimdegraded
         - alert: NodeStorageUnreachable
           expr: node_driver:storage_health:max{status="StorageUnreachable"} == 1
@@ -185,14 +153,14 @@ spec:
         - alert: KubeletVolumeAbnormal
           # Kubelet v1.37 no longer has this metric.
           expr: >-
-            max by (namespace, persistentvolumeclaim) (
+            max by (namespace, exported_namespace, persistentvolumeclaim) (
               label_replace(kubelet_volume_stats_health_status_abnormal, "namespace", "$1", "exported_namespace", "(.+)")
             ) == 1
           for: 5m
           labels:
             severity: warning
           annotations:
-            summary: The kubelet reports PVC {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} as abnormal
+            summary: The kubelet reports PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} as abnormal
             runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#kubeletvolumeabnormal
     - name: node-volume-health-checks
       rules:

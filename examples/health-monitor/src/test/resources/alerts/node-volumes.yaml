@@ -18,7 +18,7 @@ tests:
             exp_annotations:
               summary: Volume data (PVC data-0) of pod shop/db has lost data
               runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodevolumedataloss
-          - exp_labels: {severity: critical, status: DataLoss, node: a, volume: data, namespace: bank, pod: web}
+          - exp_labels: {severity: critical, status: DataLoss, node: a, volume: data, namespace: bank, exported_namespace: bank, pod: web}
             exp_annotations:
               summary: Volume data of pod bank/web has lost data
               runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodevolumedataloss
@@ -31,6 +31,7 @@ tests:
       - {series: 'csi_health_node_volume_status{pod="db", status="Degraded"}', values: 1x20}
       - {series: 'csi_health_node_volume_status{pod="db", status="Unknown"}', values: 1x20}
       - {series: 'csi_health_node_volume_status{pod="tls", status="Degraded", reason="MountSourceReplaced"}', values: 1x20}
+      - {series: 'csi_health_node_volume_status{pod="next", status="Unknown", reason="VolumeInUse"}', values: 1x20}
       - {series: 'csi_health_node_volume_status{pod="kata", status="Unknown", reason="MountedInGuest"}', values: 1x20}
       - {series: 'csi_health_node_volume_status{pod="web", status="Inaccessible"}', values: 1x3 stale}
     promql_expr_test:

@@ -1,4 +1,4 @@
-package io.github.csihealth.examples.monitor;
+package io.github.csihealth.examples.monitor.alerts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,8 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AlertsRealTest {
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"claims", "monitors", "writes", "node-volumes", "node-claims", "node-agents"})
+  @ValueSource(strings = {"claims", "monitors", "writes", "node-volumes", "node-agents"})
   void alertsFireOnlyWhenTheirConditionHolds(String histories) throws Exception {
     assertPasses("src/test/resources/alerts/" + histories + ".yaml");
   }
@@ -143,7 +142,7 @@ class AlertsRealTest {
     assertPasses(Files.writeString(folder.resolve("test.yaml"), file.toString()).toString());
   }
 
-  private static void assertPasses(String file) throws Exception {
+  static void assertPasses(String file) throws Exception {
     var promtool =
         new ProcessBuilder(
                 Path.of(System.getenv(KubeApiServer.ASSETS), "promtool").toString(),

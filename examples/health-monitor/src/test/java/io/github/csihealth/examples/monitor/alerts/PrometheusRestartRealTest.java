@@ -1,0 +1,70 @@
+package io.github.csihealth.examples.monitor.alerts;
+
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.testkit.support.NeedsTools;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The chart's rules in a live Prometheus, on a clock that runs 100 times as fast. */
+@NeedsTools("prometheus")
+class PrometheusRestartRealTest {
+  private static final Map<String, Integer> MILLIS = Map.of("s", 10, "m", 600, "d", 864_000);
+
+  /**
+   * Stands in for the agent, since a scrape that times out on a busy machine would end the fault.
+   */
+  private static final String FAULT =
+      """
+      groups:
+        - name: agent
+          rules:
+            - record: csi_health_node_volume_status
+              expr: vector(1)
+              labels: {namespace: shop, pod: db, persistentvolumeclaim: data, status: Inaccessible}
+      """;
+
+  @Test
+  void aSteadyFaultKeepsItsOneAlert(@TempDir Path folder) throws IOException {
+    Files.writeString(folder.resolve("agent.yaml"), FAULT);
+    Files.writeString(
+        folder.resolve("rules.yaml"), faster(Files.readString(Path.of("chart/alerts.yaml"))));
+    Files.writeString(
+        folder.resolve("config.yaml"),
+        faster("{global: {evaluation_interval: 30s}, rule_files: [agent.yaml, rules.yaml]}"));
+    String firings =
+        "count_over_time(ALERTS{alertstate='firing', persistentvolumeclaim='data'}[1h])";
+
+    for (int evaluations : List.of(10, 20)) {
+      try (var prometheus = new ToolServer("prometheus", folder)) {
+        eventually(
+            "an alert has fired for a while",
+            () -> !query(prometheus, firings + " >= " + evaluations).isEmpty());
+        assertThat(query(prometheus, firings).findValuesAsText("alertname"))
+            .containsExactly("NodeVolumeInaccessible");
+      }
+    }
+  }
+
+  private static JsonNode query(ToolServer prometheus, String query) {
+    return prometheus
+        .get("/api/v1/query?query=" + URLEncoder.encode(query, UTF_8))
+        .at("/data/result");
+  }
+
+  private static String faster(String text) {
+    return Pattern.compile("\\b(\\d+)([smd])\\b")
+        .matcher(text)
+        .replaceAll(time -> Integer.parseInt(time.group(1)) * MILLIS.get(time.group(2)) + "ms");
+  }
+}

@@ -1,0 +1,80 @@
+package io.github.csihealth.examples.monitor.alerts;
+
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.github.csihealth.examples.monitor.Ports;
+import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A Prometheus or an Alertmanager that runs in a folder with its {@code config.yaml}. */
+final class ToolServer implements AutoCloseable {
+  private final HttpClient http = HttpClient.newHttpClient();
+  private final String address = "127.0.0.1:" + Ports.free();
+  private final Process process;
+
+  ToolServer(String tool, Path folder, String... flags) throws IOException {
+    var command =
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getenv(KubeApiServer.ASSETS), tool).toString(),
+                "--config.file=config.yaml",
+                "--web.listen-address=" + address));
+    command.addAll(List.of(flags));
+    process =
+        new ProcessBuilder(command)
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("log").toFile())
+            .start();
+    Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+    eventually(tool + " is ready", this::isReady);
+  }
+
+  private boolean isReady() {
+    try {
+      return send("GET", "/-/ready", "").statusCode() == 200;
+    } catch (UncheckedIOException e) {
+      return false;
+    }
+  }
+
+  JsonNode get(String path) {
+    try {
+      return new JsonMapper().readTree(send("GET", path, "").body());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  HttpResponse<String> send(String method, String path, String json) {
+    var request =
+        HttpRequest.newBuilder(URI.create("http://" + address + path))
+            .header("Content-Type", "application/json")
+            .method(method, BodyPublishers.ofString(json));
+    try {
+      return http.send(request.build(), BodyHandlers.ofString());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    process.destroy();
+    process.onExit().join();
+  }
+}
