@@ -89,10 +89,14 @@ device() { # <name> <image> [size]: a raw block volume
 format() { mkfs.ext4 -q "$(<"$1.loop")" && mount --mkdir "$(<"$1.loop")" "$2"; } # <device> <mount point>
 resize() { truncate --size="$3" "$2" && losetup --set-capacity "$(<"$1.loop")"; }
 
+exists() { # <path>: also if it is a dead mount, on which stat fails
+  [[ -e "$1" || "$(LC_ALL=C stat "$1" 2>&1)" == *"not connected" ]]
+}
+
 publish() { # <name> <target>
-  [[ ! -e "$2" ]] || return 0
+  ! exists "$2" || return 0
   if [[ -b "$1" ]]; then touch "$2"; else mkdir -p "$2"; fi
-  mount --bind "$1" "$2"
+  mount -c --bind "$1" "$2"
 }
 
 unpublish() { # <target>: neither lazy nor forced, and without a stat, which could hang

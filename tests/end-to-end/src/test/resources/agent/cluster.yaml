@@ -15,6 +15,7 @@ metadata:
   name: bind.example.com
 spec:
   attachRequired: false
+  fsGroupPolicy: File
   volumeLifecycleModes: [Persistent, Ephemeral]
 ---
 apiVersion: storage.k8s.io/v1

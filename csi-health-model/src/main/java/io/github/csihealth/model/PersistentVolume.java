@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The fields of a PersistentVolume (PV) that link a CSI driver's volume to its
  * PersistentVolumeClaim (PVC). A PV stores no health itself. Create one with {@link #parse}.
  *
- * @param driver the name of the CSI driver; empty if this is not a CSI volume
+ * @param driver the name of the CSI driver; empty if the PV has no {@code spec.csi}. For in-tree
+ *     PVs, see {@link #fromMigratedTree}
  * @param volumeHandle the driver's ID of the volume, from {@code spec.csi.volumeHandle}. Reports
  *     are keyed by it
  * @param claimUid the UID of the PVC that the PV is reserved for; empty if there is none
@@ -86,6 +88,34 @@ public record PersistentVolume(
   public static PersistentVolume fromTree(JsonNode json) {
     requireNonNull(json, "json");
     return read(OBJECTS.only(json));
+  }
+
+  /**
+   * Reads an in-tree PV that a CSI driver serves, such as one of EKS's {@code gp2}, with the driver
+   * from its annotation {@code pv.kubernetes.io/migrated-to}. Pass the result to {@link
+   * PodStorageHealth}, so that the conditions of that driver's backends apply to it. Do not pass it
+   * to a controller or a freshness check: it has no volume handle, so no health monitor polls it.
+   *
+   * @return empty for any other PV
+   */
+  public static Optional<PersistentVolume> fromMigratedTree(JsonNode json) {
+    requireNonNull(json, "json");
+    JsonNode annotations = json.path("metadata").path("annotations");
+    String driver = annotations.path("pv.kubernetes.io/migrated-to").asText("");
+    if (driver.isEmpty() || json.path("spec").hasNonNull("csi")) {
+      return Optional.empty();
+    }
+    PersistentVolume inTree = fromTree(json);
+    return Optional.of(
+        new PersistentVolume(
+            inTree.name,
+            driver,
+            "",
+            inTree.claimUid,
+            inTree.isBound,
+            inTree.accessModes,
+            inTree.volumeMode,
+            inTree.problems));
   }
 
   /**

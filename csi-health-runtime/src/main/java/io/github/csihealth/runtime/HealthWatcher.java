@@ -538,9 +538,10 @@ public class HealthWatcher implements AutoCloseable {
     }
 
     /**
-     * Excludes unmonitored volumes from a workload's health: all volumes without a CSI driver, such
-     * as NFS volumes, and those of the given drivers. By default, such volumes stay unknown
-     * forever. A fault that is reported for an excluded volume still counts.
+     * Excludes unmonitored volumes from a workload's health: all PVs without {@code spec.csi}, such
+     * as NFS volumes and in-tree PVs that a CSI driver serves, and those of the given drivers. By
+     * default, such volumes stay unknown forever. A fault that is reported for an excluded volume
+     * still counts.
      *
      * @param drivers the name of each unmonitored CSI driver, if there are any
      * @throws IllegalArgumentException if a name is invalid

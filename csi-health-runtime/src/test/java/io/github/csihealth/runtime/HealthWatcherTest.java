@@ -364,4 +364,31 @@ class HealthWatcherTest {
             ready);
     assertThat(Fabric8.withCondition(List.of(ready), "StorageHealthy", 2, health)).hasSize(2);
   }
+
+  @Test
+  void anInTreeVolumeIsUnmonitoredButHasTheFaultsOfItsDriversBackend() {
+    server.create(
+        """
+      {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "old"},
+       "spec": {"volumeName": "gp2"}, "status": {"phase": "Bound"}}
+      """);
+    server.create(
+        """
+      {"kind": "PersistentVolume", "metadata": {"name": "gp2", "annotations": {"pv.kubernetes.io/migrated-to": "disk.example.com"}},
+       "spec": {"awsElasticBlockStore": {"volumeID": "1"}, "claimRef": {"namespace": "shop", "name": "old", "uid": "%s"}}, "status": {"phase": "Bound"}}
+      """
+            .formatted(server.claim("shop", "old").uid()));
+    server.runPod("shop", "old", "old-node", "old");
+    server.patch("pods", "shop", "old", "{\"metadata\": {\"labels\": {\"app\": \"db\"}}}");
+    awaitCondition("Unknown", "NoHeartbeat");
+
+    server.setStorageHealth(
+        "old-node",
+        FakeCluster.DRIVER,
+        new StorageHealthCondition(
+            StorageHealthStatusType.STORAGE_UNREACHABLE, "NoRoute", "", null, null, null));
+    awaitCondition("False", "NoRoute");
+    clock.advance(Duration.ofMinutes(10));
+    assertThat(watcher.mayReplace("shop", "old", POLICY).isSafe()).isFalse();
+  }
 }

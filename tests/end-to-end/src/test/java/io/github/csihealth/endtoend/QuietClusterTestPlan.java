@@ -3,10 +3,12 @@ package io.github.csihealth.endtoend;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.csihealth.endtoend.alerts.MetricHistory;
+import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -122,7 +124,7 @@ class QuietClusterTestPlan {
 
   @Test
   @Order(4)
-  void thePodsOfACronJobOnAFullVolumeKeepOneAlertFiring() throws Exception {
+  void thePodsOfACronJobOnAFullVolumeKeepAnAlertFiring() throws Exception {
     cluster.disks.run("memory backups size=1m; fill backups");
     cluster.pods.bind("backups", BindDriver.NAME);
     var history = new MetricHistory(cluster.shell, this::scrapeAfterAWholeRound);
@@ -136,12 +138,12 @@ class QuietClusterTestPlan {
       cluster.pods.awaitRemoval(pod);
       history.record(9);
     }
-    history.assertOneAlertFrom(20, folder);
+    history.assertNoSilenceFrom(20, folder);
   }
 
   @Test
   @Order(5)
-  void aPodThatIsRecreatedDuringAnOutageKeepsOneAlertFiring() throws Exception {
+  void aPodThatIsRecreatedDuringAnOutageKeepsAnAlertFiring() throws Exception {
     cluster.disks.run("fuse ledger 0");
     cluster.pods.createWithShell("ledger", spec -> {});
     cluster.pods.awaitPhase("ledger", "Running");
@@ -159,9 +161,9 @@ class QuietClusterTestPlan {
         () -> cluster.pods.events("FailedMount").toString().contains("pv-ledger"));
     assertThat(reasons()).containsExactly("MountFailed");
     history.record(60);
-    history.assertOneAlertFrom(5, folder);
+    history.assertNoSilenceFrom(5, folder);
     assertThat(cluster.status(DOCUMENTED_FLAGS))
-        .containsPattern("ledger-next .*MountFailed")
+        .containsPattern("ledger-next .*MountFailed +agent +\\d+[sm] +MountVolume")
         .endsWith("exit 13\n");
 
     cluster.disks.run("memory ledger");
@@ -171,6 +173,37 @@ class QuietClusterTestPlan {
 
   @Test
   @Order(6)
+  void aDeadMountIsReportedWhileFsGroupKeepsItsPodFromStarting() throws Exception {
+    Consumer<PodSpec> withFsGroup =
+        spec -> spec.setSecurityContext(new PodSecurityContextBuilder().withFsGroup(1000L).build());
+    cluster.disks.run("fuse shared 0");
+    cluster.pods.createWithShell("shared", withFsGroup);
+    cluster.pods.awaitPhase("shared", "Running");
+    assertThat(reasons()).isEmpty();
+    cluster.disks.run("kill_daemon shared");
+    assertThat(reasons()).containsExactly("MountDisconnected");
+    var history = new MetricHistory(cluster.shell, this::scrapeAfterAWholeRound);
+    history.record(10);
+
+    cluster.pods.delete("shared");
+    cluster.pods.awaitRemoval("shared");
+    cluster.pods.createWithShell("shared-next", "shared", withFsGroup);
+    eventually(
+        "the kubelet fails",
+        () -> cluster.pods.events("FailedMount").toString().contains("applyFSGroup"));
+    assertThat(reasons()).containsExactly("MountDisconnected");
+    history.record(60);
+    history.assertNoSilenceFrom(5, folder);
+    assertThat(cluster.status(DOCUMENTED_FLAGS))
+        .containsPattern("shared-next .*MountDisconnected")
+        .endsWith("exit 13\n");
+
+    cluster.pods.delete("shared-next");
+    cluster.pods.awaitRemoval("shared-next");
+  }
+
+  @Test
+  @Order(7)
   void statusNamesTheSettingForAFuseMountThatDeniesTheAgent() {
     cluster.disks.run("fuse private 0 --no-allow-other");
     cluster.pods.createWithShell("private", spec -> {});

@@ -37,6 +37,7 @@ public final class ClaimDoubts {
       unknown("WatchDown", "the API server cannot be watched");
 
   private static final String PROVISIONER = "volume.kubernetes.io/storage-provisioner";
+  private static final String MIGRATED_TO = "pv.kubernetes.io/migrated-to";
 
   private final ObservedClaims claims;
   private final ViewOptions options;
@@ -167,7 +168,9 @@ public final class ClaimDoubts {
     if (provisioner == null) {
       return Optional.empty();
     }
-    String driver = provisioner.contains("/") ? "" : provisioner; // No CSI driver has a slash.
+    // No CSI driver has a slash in its name.
+    boolean isInTree = provisioner.contains("/") || claim.annotations().containsKey(MIGRATED_TO);
+    String driver = isInTree ? "" : provisioner;
     return Optional.of(
         new PersistentVolume(
             claim.volumeName(), driver, "", claim.uid(), true, Set.of(), VolumeMode.FILESYSTEM));

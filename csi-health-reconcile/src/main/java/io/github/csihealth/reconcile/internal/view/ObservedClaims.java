@@ -47,6 +47,11 @@ public final class ObservedClaims {
   private final Map<String, PersistentVolume> volumesByName = new HashMap<>();
   private final Map<String, String> nodeByVolume = new HashMap<>();
 
+  /**
+   * The in-tree PVs with their CSI drivers. These only match backends, since nothing polls them.
+   */
+  private final Map<String, PersistentVolume> migratedByName = new HashMap<>();
+
   /** By PV name, the driver of each bound PV whose PVC is outside of the watched namespaces. */
   private final Map<String, String> driverByHiddenVolume = new HashMap<>();
 
@@ -80,6 +85,8 @@ public final class ObservedClaims {
   public void put(PersistentVolume volume, JsonNode json) {
     removeVolume(volume.name());
     volumesByName.put(volume.name(), volume);
+    PersistentVolume.fromMigratedTree(json)
+        .ifPresent(migrated -> migratedByName.put(volume.name(), migrated));
     FailureDomains.pinnedNode(json).ifPresent(node -> nodeByVolume.put(volume.name(), node));
     if (volume.isBound() && !options.covers(json.at("/spec/claimRef/namespace").asText())) {
       driverByHiddenVolume.put(volume.name(), volume.driver());
@@ -88,6 +95,7 @@ public final class ObservedClaims {
 
   public void removeVolume(String name) {
     volumesByName.remove(name);
+    migratedByName.remove(name);
     nodeByVolume.remove(name);
     driverByHiddenVolume.remove(name);
   }
@@ -167,7 +175,10 @@ public final class ObservedClaims {
   public PodStorageHealth storageOf(Pod pod, @Nullable CsiNode node) {
     List<Claim> claims = of(pod);
     List<PersistentVolume> volumes =
-        claims.stream().flatMap(claim -> volumeOf(claim).stream()).toList();
+        claims.stream()
+            .flatMap(claim -> volumeOf(claim).stream())
+            .map(volume -> migratedByName.getOrDefault(volume.name(), volume))
+            .toList();
     return PodStorageHealth.of(pod, claims, volumes, node);
   }
 

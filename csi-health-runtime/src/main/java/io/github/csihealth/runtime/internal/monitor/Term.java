@@ -84,6 +84,16 @@ final class Term implements AutoCloseable {
     var volume = PersistentVolume.fromTree(json);
     poller.observeVolume(volume, json);
     controller.observe(volume);
+    PersistentVolume.fromMigratedTree(json).ifPresent(this::warnIfOwn);
+  }
+
+  private void warnIfOwn(PersistentVolume migrated) {
+    if (migrated.driver().equals(settings.driver())) {
+      settings
+          .log()
+          .warnRarely(
+              "the driver serves in-tree PVs, which are not polled because they have no spec.csi.volumeHandle. Run the node agent to check their mounts; health-monitor status lists those that it does not check");
+    }
   }
 
   private void forgetVolume(String name) {

@@ -124,7 +124,7 @@ public final class NodeAgent implements AutoCloseable {
     var discovery =
         new VolumeDiscovery(
             controller, api, mounts, settings.kubeletDirectory, settings.exclusions);
-    checks = new VolumeChecks(controller, discovery, settings);
+    checks = new VolumeChecks(controller, discovery, new FailedMounts(api), settings);
     publisher =
         lease.map(place -> new ReportPublisher(api, place, settings.node, settings.interval));
     metrics = new NodeMetrics(settings.node, controller, checks::drivers, () -> readiness().isOk());
@@ -163,7 +163,7 @@ public final class NodeAgent implements AutoCloseable {
     var results = new RoundResults(controller, reminder);
     checks.run(results);
     List<NodeMetrics.Volume> volumes = results.monitored();
-    metrics.failedToMount(results.unmounted());
+    metrics.awaited(results.ofWaitingPods());
     metrics.checked(volumes);
     LOG.debug("checked {} volumes", volumes.size());
     ProbeResult next = stateAfterRound();

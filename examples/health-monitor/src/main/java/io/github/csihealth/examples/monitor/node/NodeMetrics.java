@@ -29,7 +29,7 @@ public final class NodeMetrics implements MultiCollector {
    * A monitored volume.
    *
    * @param findings what its health in the controller lacks: why its last checks were inconclusive,
-   *     or that it could not be mounted
+   *     or all its conditions while its pod waits to start
    */
   public record Volume(
       Pod pod, Pod.Volume spec, String driver, List<VolumeHealthCondition> findings) {}
@@ -40,7 +40,7 @@ public final class NodeMetrics implements MultiCollector {
   private final BooleanSupplier isReady;
   private final AtomicLong rounds = new AtomicLong();
   private volatile List<Volume> volumes = List.of();
-  private volatile List<Volume> unmounted = List.of();
+  private volatile List<Volume> ofWaitingPods = List.of();
 
   public NodeMetrics(
       String node,
@@ -60,9 +60,9 @@ public final class NodeMetrics implements MultiCollector {
     return registry;
   }
 
-  /** Sets the volumes that keep their pods from starting. */
-  void failedToMount(List<Volume> failed) {
-    unmounted = List.copyOf(failed);
+  /** Sets the volumes of the pods that wait to start. */
+  void awaited(List<Volume> withFindings) {
+    ofWaitingPods = List.copyOf(withFindings);
   }
 
   /** Records the end of a round. */
@@ -89,7 +89,7 @@ public final class NodeMetrics implements MultiCollector {
         conditions(
             "csi_health_node_volume_status",
             "1 while a volume of a pod has this condition.",
-            Stream.concat(current.stream(), unmounted.stream()).flatMap(this::ofVolume)),
+            Stream.concat(current.stream(), ofWaitingPods.stream()).flatMap(this::ofVolume)),
         conditions(
             "csi_health_node_storage_status",
             "1 while a storage backend has this condition.",

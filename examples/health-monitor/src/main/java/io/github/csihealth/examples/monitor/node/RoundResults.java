@@ -24,7 +24,7 @@ final class RoundResults implements VolumeDiscovery.Listener {
   private final NodeHealthController controller;
   private final LogThrottle reminder;
   private final List<NodeMetrics.Volume> monitored = new ArrayList<>();
-  private final List<NodeMetrics.Volume> unmounted = new ArrayList<>();
+  private final List<NodeMetrics.Volume> ofWaitingPods = new ArrayList<>();
   private final NodeReport.Builder report = new NodeReport.Builder();
 
   RoundResults(NodeHealthController controller, LogThrottle reminder) {
@@ -58,15 +58,15 @@ final class RoundResults implements VolumeDiscovery.Listener {
     }
   }
 
-  /** Records a volume that keeps its pod from starting. The kubelet emits the Events for that. */
-  void failedToMount(NodeMetrics.Volume volume) {
-    unmounted.add(volume);
+  /** Records the conditions of a volume whose pod has no sandbox. The kubelet emits its Events. */
+  void awaited(NodeMetrics.Volume volume) {
+    ofWaitingPods.add(volume);
     report.add(volume.pod(), volume.spec().name(), volume.findings());
     String what =
         "volume %s of Pod %s/%s"
             .formatted(volume.spec().name(), volume.pod().namespace(), volume.pod().name());
-    if (reminder.isDue(what)) {
-      LOG.info("the kubelet has not mounted {}", what);
+    if (reminder.isDue(what + volume.findings().get(0).reason())) {
+      LOG.info("{}, which waits to start, has {}", what, volume.findings());
     }
   }
 
@@ -87,8 +87,8 @@ final class RoundResults implements VolumeDiscovery.Listener {
     return monitored;
   }
 
-  List<NodeMetrics.Volume> unmounted() {
-    return unmounted;
+  List<NodeMetrics.Volume> ofWaitingPods() {
+    return ofWaitingPods;
   }
 
   NodeReport report() {

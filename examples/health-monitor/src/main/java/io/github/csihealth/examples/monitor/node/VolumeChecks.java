@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Runs the rounds of checks: each checks the node's volumes and reports to the controller. */
 final class VolumeChecks implements AutoCloseable {
@@ -46,12 +47,16 @@ final class VolumeChecks implements AutoCloseable {
   private final HeldMounts held;
   private final Map<String, NodePlugin> plugins;
   private final Duration wait;
-  private final FailedMounts failedMounts = new FailedMounts();
+  private final FailedMounts failedMounts;
 
   VolumeChecks(
-      NodeHealthController controller, VolumeDiscovery discovery, NodeAgent.Settings settings) {
+      NodeHealthController controller,
+      VolumeDiscovery discovery,
+      FailedMounts failedMounts,
+      NodeAgent.Settings settings) {
     this.controller = controller;
     this.discovery = discovery;
+    this.failedMounts = failedMounts;
     held = new HeldMounts(Path.of("/proc"), settings.kubeletDirectory());
     wait = Comparators.min(MAX_WAIT, settings.interval().dividedBy(4));
     mounts = new MountChecks(settings.mounts(), wait);
@@ -74,7 +79,9 @@ final class VolumeChecks implements AutoCloseable {
                     .toArray(CompletableFuture<?>[]::new))
             .thenApply(done -> true)
             .completeOnTimeout(false, wait.toNanos(), TimeUnit.NANOSECONDS);
-    Map<Path, VolumeHealthReport> reports = checkMounts(volumes);
+    WaitingVolumes waiting = findWaiting(results);
+    Map<Path, VolumeHealthReport> reports =
+        checkMounts(Stream.concat(volumes.stream(), waiting.mounted().stream()).toList());
     polls.get(); // A slower poll counts in the next round.
     Instant now = Instant.now();
     plugins.forEach(
@@ -97,19 +104,17 @@ final class VolumeChecks implements AutoCloseable {
       failedMounts.rememberFault(
           volume, controller.health(volume.pod().uid(), volume.spec().name()), now);
     }
-    reportFailedMounts(now, results);
+    waiting.report(reports, failedMounts, now);
   }
 
-  private void reportFailedMounts(Instant now, RoundResults results) throws InterruptedException {
-    failedMounts.forgetOldFaults(now);
+  private WaitingVolumes findWaiting(RoundResults results) throws InterruptedException {
+    var waiting = new WaitingVolumes(discovery, results);
     List<AwaitedVolume> volumes = discovery.awaited();
-    HostMounts host = hostMountsFor(volumes).orElse(null);
-    if (host == null) {
-      return;
+    Optional<HostMounts> host = hostMountsFor(volumes);
+    if (host.isPresent()) {
+      waiting.addAll(volumes, host.get());
     }
-    for (AwaitedVolume volume : volumes) {
-      failedMounts.judge(volume, host, now).ifPresent(results::failedToMount);
-    }
+    return waiting;
   }
 
   /**

@@ -4,21 +4,13 @@ import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.examples.monitor.Program;
-import io.github.csihealth.examples.monitor.node.lease.ReportPublisher;
-import io.github.csihealth.model.Pod;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.DataPointSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -27,50 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the metrics and {@code status} say about pods that start, or cannot. */
 @EnabledOnOs(OS.LINUX)
-class PodLifecycleTest extends AgentFixture {
-
-  private static final String MOUNTS_DATA =
-      "\"volumeMounts\": [{\"name\": \"data\", \"mountPath\": \"/data\"}]";
-
-  private Path kubeconfig;
-
-  @BeforeEach
-  void create() throws IOException {
-    kubeconfig = Files.writeString(kubelet.resolve("kubeconfig"), server.kubeconfig());
-    link(publish("other", "plain"), "/proc");
-  }
-
-  private void startAgent(Duration interval) {
-    var lease = new ReportPublisher.Place("storage", "agent", "1");
-    agent = new NodeAgent(connection, settings(interval, false), Optional.of(lease));
-    start();
-    eventually("it is published", () -> !server.list("leases").isEmpty());
-  }
-
-  /** Creates a pod with the PVC "orders", and returns its UID. */
-  private String createPod(
-      String name, boolean hasSandbox, int ageSeconds, String container, String spec) {
-    server.create(
-        """
-        {"kind": "Pod", "metadata": {"namespace": "shop", "name": "%s"},
-         "spec": {"nodeName": "node", "containers": [{%s}], %s
-           "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]},
-         "status": {"phase": "%s", "conditions": [
-           {"type": "PodReadyToStartContainers", "status": "%s", "lastTransitionTime": "%s"}]}}
-        """
-            .formatted(
-                name,
-                container,
-                spec,
-                hasSandbox ? "Running" : "Pending",
-                hasSandbox ? "True" : "False",
-                Instant.now().minusSeconds(ageSeconds)));
-    return Pod.parse(server.get("pods", "shop", name).orElseThrow()).uid();
-  }
-
-  private String createClaim(String driverName) {
-    return server.boundClaim("shop", "orders", driverName, "orders").volumeName();
-  }
+class PodLifecycleTest extends WaitingPodFixture {
 
   @Test
   void aPodThatCannotMountIsReportedAndSoIsItsSuccessor() {
@@ -138,8 +87,7 @@ class PodLifecycleTest extends AgentFixture {
     eventually("it is checked", () -> status().out().contains("All volumes are healthy"));
     server.delete("pods", "shop", "new");
     createPod("third", false, 0, MOUNTS_DATA, "");
-    double before = rounds();
-    eventually("two rounds", () -> rounds() > before + 2);
+    awaitRounds();
     assertThat(series()).isEmpty();
   }
 
@@ -167,35 +115,33 @@ class PodLifecycleTest extends AgentFixture {
     assertThat(status().out()).contains("[not-mounted]").doesNotContain("next round");
   }
 
-  private List<String> series() {
-    return points("csi_health_node_volume_status")
-        .map(DataPointSnapshot::getLabels)
-        .map(
-            labels ->
-                String.join(
-                    " ",
-                    labels.get("pod"),
-                    labels.get("status"),
-                    labels.get("reason"),
-                    labels.get("driver_name")))
-        .toList();
+  @Test
+  void aFailedMountHasTheAgeOfTheWaitAndTheMessageAboutItsVolume() {
+    String volume = createClaim("plain");
+    String uid = createPod("db", false, 4 * 3600, MOUNTS_DATA, "");
+    startAgent(Duration.ofMillis(100));
+    assertThat(status().out()).containsPattern("MountFailed +agent +4h +the pod waits");
+
+    emit(uid, "Attach failed for volume \"" + volume + "\" : no such disk");
+    emit(uid, "SetUp failed for volume \"config\" : not found");
+    assertThat(status("-o", "wide").out()).containsPattern("MountFailed +agent +4h .*no such disk");
   }
 
-  private double rounds() {
-    return points("csi_health_node_rounds")
-        .mapToDouble(point -> ((CounterDataPointSnapshot) point).getValue())
-        .sum();
-  }
+  @Test
+  void aMountIsCheckedBeforeItsPodHasASandbox() throws IOException {
+    Path mount =
+        mountIn(
+            createPod("db", false, 3600, MOUNTS_DATA, ""), createClaim("plain"), "plain", "orders");
+    link(mount, "invisible");
+    startAgent(Duration.ofMillis(100));
+    assertThat(series()).containsExactly("db Unknown MountCheckFailed plain");
 
-  private Stream<DataPointSnapshot> points(String name) {
-    return agent.registry().scrape().stream()
-        .filter(metric -> metric.getMetadata().getName().startsWith(name))
-        .flatMap(metric -> metric.getDataPoints().stream());
-  }
+    link(mount, "/proc");
+    eventually("it works", () -> series().isEmpty());
 
-  private Program status(String... flags) {
-    return Program.run(
-        Stream.concat(Stream.of("status", "--kubeconfig=" + kubeconfig), Stream.of(flags))
-            .toArray(String[]::new));
+    Files.delete(mount.resolveSibling("vol_data.json"));
+    eventually(
+        "the kubelet has given it up",
+        () -> series().equals(List.of("db Inaccessible MountFailed plain")));
   }
 }

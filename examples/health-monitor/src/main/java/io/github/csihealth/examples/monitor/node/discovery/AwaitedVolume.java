@@ -2,6 +2,8 @@ package io.github.csihealth.examples.monitor.node.discovery;
 
 import io.github.csihealth.model.Pod;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -9,7 +11,19 @@ import java.util.List;
  *
  * @param name the name of the PV, or of an inline volume
  * @param driver empty if it is not known to be a CSI volume
+ * @param isForOneNode whether it is a PV that cannot be attached to two nodes
  * @param paths where it would be mounted on the host
  */
 public record AwaitedVolume(
-    Pod pod, Pod.Volume spec, PodMounts mounts, String name, String driver, List<Path> paths) {}
+    Pod pod,
+    Pod.Volume spec,
+    PodMounts mounts,
+    String name,
+    String driver,
+    boolean isForOneNode,
+    List<Path> paths) {
+
+  public boolean hasWaited(Duration time, Instant now) {
+    return mounts.waitingSince().orElseThrow().plus(time).isBefore(now);
+  }
+}

@@ -1,15 +1,13 @@
 package io.github.csihealth.examples.monitor.node.discovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Streams;
 import io.github.csihealth.csi.mount.VolumeAccess;
 import io.github.csihealth.examples.monitor.base.Loggers;
-import io.github.csihealth.model.KubernetesJson;
+import io.github.csihealth.model.AccessMode;
+import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
-import io.github.csihealth.reconcile.ApiAnswer;
-import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.KubernetesApi;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,14 +25,10 @@ import org.slf4j.Logger;
  */
 final class ClaimCache {
 
-  /** The time limit for reads in one round. After it, the round continues with the cached PVCs. */
-  private static final Duration TIME_PER_ROUND = Duration.ofSeconds(10);
-
   private static final Duration LABEL_AGE = Duration.ofMinutes(5);
   private static final Pattern READ_ONLY_OPTION =
       Pattern.compile("(^|[, ])-*(ro|read[-_]?only)(=true)?($|,)");
   private static final Logger LOG = Loggers.forNodeAgent(ClaimCache.class);
-  private static final ObjectMapper JSON = KubernetesJson.newMapper();
 
   /** The delay before reading PVs again after a 403, as with the RBAC of earlier releases. */
   private static final Duration AFTER_REJECTION = Duration.ofMinutes(5);
@@ -49,27 +43,23 @@ final class ClaimCache {
   /**
    * A cached PV.
    *
-   * @param driver empty if it is no CSI volume, or could not be read
+   * @param driver empty if no CSI driver serves it, or it could not be read
+   * @param isForOneNode whether its access modes keep it from being attached to two nodes
    */
-  private record Volume(VolumeAccess access, String driver) {
-    static final Volume UNKNOWN = new Volume(VolumeAccess.AS_MOUNTED, "");
-  }
+  record Volume(VolumeAccess access, String driver, boolean isForOneNode) {
+    static final Volume UNKNOWN = new Volume(VolumeAccess.AS_MOUNTED, "", false);
 
-  /**
-   * A rejected read. The message omits the object's name, so that each cause is logged and
-   * published only once.
-   */
-  private static final class RejectedException extends IOException {
-    private static final long serialVersionUID = 1L;
-    final int status;
-
-    RejectedException(String what, int status) {
-      super("get on the " + what + " returned " + status);
-      this.status = status;
+    static Volume of(JsonNode json) {
+      PersistentVolume volume =
+          PersistentVolume.fromMigratedTree(json).orElseGet(() -> PersistentVolume.fromTree(json));
+      boolean isShared =
+          volume.accessModes().contains(AccessMode.READ_WRITE_MANY)
+              || volume.accessModes().contains(AccessMode.READ_ONLY_MANY);
+      return new Volume(accessOf(json.path("spec")), volume.driver(), !isShared);
     }
   }
 
-  private final KubernetesApi api;
+  private final ApiReads api;
 
   /** The PVCs by pod UID and PVC name, because a new pod may have a new PVC with the old name. */
   private final Map<String, Map<String, Entry>> entries = new HashMap<>();
@@ -78,10 +68,9 @@ final class ClaimCache {
   private final Map<String, Volume> volumes = new HashMap<>();
 
   private final Stopwatch sinceRejection = Stopwatch.createUnstarted();
-  private final Stopwatch round = Stopwatch.createUnstarted();
 
   ClaimCache(KubernetesApi api) {
-    this.api = api;
+    this.api = new ApiReads(api);
   }
 
   void startRound(List<Pod> pods) {
@@ -93,7 +82,7 @@ final class ClaimCache {
                 .flatMap(ofPod -> ofPod.values().stream())
                 .map(Entry::volumeName)
                 .collect(Collectors.toSet()));
-    round.reset().start();
+    api.startRound();
   }
 
   /**
@@ -127,20 +116,15 @@ final class ClaimCache {
     return claim.isReadOnly ? VolumeAccess.READ_ONLY : volumeOf(claim).access;
   }
 
-  /** Returns the CSI driver of a PVC's PV; empty if it has none, or the PV cannot be read. */
-  String driverOf(Entry claim) throws InterruptedException {
-    return volumeOf(claim).driver;
-  }
-
-  private Volume volumeOf(Entry claim) throws InterruptedException {
+  Volume volumeOf(Entry claim) throws InterruptedException {
     if (!volumes.containsKey(claim.volumeName)
         && (!sinceRejection.isRunning()
             || sinceRejection.elapsed().compareTo(AFTER_REJECTION) > 0)) {
       try {
-        JsonNode spec = get("PV", "persistentvolumes/" + claim.volumeName).path("spec");
-        volumes.put(claim.volumeName, new Volume(accessOf(spec), spec.at("/csi/driver").asText()));
+        volumes.put(
+            claim.volumeName, Volume.of(api.get("PV", "persistentvolumes/" + claim.volumeName)));
       } catch (IOException e) {
-        int status = e instanceof RejectedException rejected ? rejected.status : 0;
+        int status = e instanceof ApiReads.RejectedException rejected ? rejected.status : 0;
         if (status == 404) {
           volumes.put(claim.volumeName, Volume.UNKNOWN);
         } else if (status == 403) {
@@ -157,7 +141,7 @@ final class ClaimCache {
 
   private static VolumeAccess accessOf(JsonNode volume) {
     boolean isReadOnly =
-        volume.at("/csi/readOnly").asBoolean()
+        Streams.stream(volume).anyMatch(source -> source.path("readOnly").asBoolean())
             || onlyReads(volume)
             || Streams.stream(volume.path("mountOptions"))
                 .anyMatch(option -> READ_ONLY_OPTION.matcher(option.asText()).find());
@@ -169,25 +153,8 @@ final class ClaimCache {
     return modes.size() == 1 && modes.path(0).asText().equals("ReadOnlyMany");
   }
 
-  private JsonNode get(String what, String path) throws IOException, InterruptedException {
-    if (round.elapsed().compareTo(TIME_PER_ROUND) > 0) {
-      throw new IOException(
-          "the API server is slow; reading the " + what + " is retried in a later round");
-    }
-    ApiAnswer response;
-    try {
-      response = api.send("GET", "/api/v1/" + path, "", "");
-    } catch (IOException | RuntimeException e) {
-      throw new IOException("cannot get the " + what + ": " + ApiException.of(e).getMessage());
-    }
-    if (response.status() != 200) {
-      throw new RejectedException(what, response.status());
-    }
-    return JSON.readTree(response.body());
-  }
-
   private Entry read(String namespace, String name) throws IOException, InterruptedException {
-    JsonNode claim = get("PVC", "namespaces/" + namespace + "/persistentvolumeclaims/" + name);
+    JsonNode claim = api.get("PVC", "namespaces/" + namespace + "/persistentvolumeclaims/" + name);
     String volume = claim.at("/spec/volumeName").asText();
     if (volume.isEmpty()) {
       throw new IOException("the PVC is not bound");

@@ -98,6 +98,7 @@ public final class VolumeDiscovery {
       throws InterruptedException {
     String name = volume.name();
     String driver = volume.inlineDriver();
+    boolean isForOneNode = false;
     if (!volume.claimName().isEmpty()) {
       ClaimCache.Entry claim;
       try {
@@ -109,13 +110,17 @@ public final class VolumeDiscovery {
         return Optional.empty();
       }
       name = claim.volumeName();
-      driver = claims.driverOf(claim);
+      ClaimCache.Volume bound = claims.volumeOf(claim);
+      driver = bound.driver();
+      isForOneNode = bound.isForOneNode();
     }
     return Optional.of(
-        new AwaitedVolume(pod, volume, mounts, name, driver, kubelet.publishPaths(pod, name)));
+        new AwaitedVolume(
+            pod, volume, mounts, name, driver, isForOneNode, kubelet.publishPaths(pod, name)));
   }
 
-  private Optional<NodeVolume> find(Pod pod, Pod.Volume volume, Listener listener)
+  /** Locates a volume that the kubelet has published; empty if it is excluded, or no CSI volume. */
+  public Optional<NodeVolume> find(Pod pod, Pod.Volume volume, Listener listener)
       throws IOException, InterruptedException {
     PodMounts mounts = mountsByUid.get(pod.uid());
     if (mounts == null || !kubelet.mayHaveCsiVolumes(pod)) {

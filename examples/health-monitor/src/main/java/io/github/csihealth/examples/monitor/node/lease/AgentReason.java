@@ -17,6 +17,8 @@ public enum AgentReason {
   UNMOUNT_STUCK("UnmountStuck"),
   /** The pod cannot start, because the kubelet has not been able to mount the volume. */
   MOUNT_FAILED("MountFailed"),
+  /** The pod waits for another pod or node to release the volume. */
+  IN_USE("VolumeInUse"),
   /** A flag excludes the volume. */
   EXCLUDED("Excluded");
 

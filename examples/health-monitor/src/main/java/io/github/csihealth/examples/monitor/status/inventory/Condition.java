@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param place status, annotation, vsphere, csi-addons, event, or agent for a node agent's Lease
  * @param node the reporting node, for csi-addons; otherwise empty
  * @param time the {@code lastTransitionTime}, or when an Event was last seen
- * @param since the {@code lastTransitionTime}, or since when Events have shown the condition
+ * @param since the {@code lastTransitionTime}, or since when Events have shown the condition, or
+ *     its pod has waited
  */
 public record Condition(
     Kind kind,
@@ -224,7 +225,7 @@ public record Condition(
           .ifPresent(mode -> fields.put("volumeMode", mode.value()));
     }
     fields.put(isEvent() ? "lastSeen" : "lastTransitionTime", Objects.toString(time, ""));
-    fields.put("firstSeen", isEvent() ? Objects.toString(since, "") : "");
+    fields.put("firstSeen", isEvent() || time == null ? Objects.toString(since, "") : "");
     fields.put("nextStep", NextSteps.of(value.reason()));
     fields.values().removeIf(String::isEmpty);
     return fields;

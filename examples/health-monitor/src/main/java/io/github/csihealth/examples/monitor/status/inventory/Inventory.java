@@ -53,6 +53,10 @@ public final class Inventory {
         .max(Comparator.comparing(volume -> volume.isBoundTo(claim)));
   }
 
+  public boolean hasMigratedVolume(Claim claim) {
+    return volumes.named("", claim.volumeName()).anyMatch(VolumeEntry::isMigrated);
+  }
+
   public Stream<ClaimEntry> claimsOf(Pod pod, Pod.Volume volume) {
     return claims
         .named(pod.namespace(), volume.claimName())

@@ -20,6 +20,9 @@ public record Scope(
     Set<Cause> acceptedCauses) {
 
   public boolean accepts(Gap gap) {
+    if (gap.cause() == Cause.IN_TREE && acceptedCauses.contains(Cause.NOT_CSI)) {
+      return true; // Scripts for earlier releases accept these PVs under that cause.
+    }
     return gap.cause() == Cause.JUST_STARTED || acceptedCauses.contains(gap.cause());
   }
 

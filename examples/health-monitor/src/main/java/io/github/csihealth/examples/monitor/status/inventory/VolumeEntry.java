@@ -4,8 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.PersistentVolume;
 import java.util.Optional;
 
-/** The part of a PersistentVolume that {@code status} keeps. */
-public record VolumeEntry(PersistentVolume volume, Optional<Kept> kept) {
+/**
+ * The part of a PersistentVolume that {@code status} keeps.
+ *
+ * @param isMigrated whether it is an in-tree PV that its CSI driver serves, which no sidecar polls
+ */
+public record VolumeEntry(PersistentVolume volume, boolean isMigrated, Optional<Kept> kept) {
 
   /**
    * An old volume that a replacement has kept.
@@ -17,10 +21,11 @@ public record VolumeEntry(PersistentVolume volume, Optional<Kept> kept) {
       String volume, String capacity, String phase, String namespace, String pvc, String since) {}
 
   static VolumeEntry of(JsonNode json) {
-    var volume = PersistentVolume.fromTree(json);
+    Optional<PersistentVolume> migrated = PersistentVolume.fromMigratedTree(json);
+    PersistentVolume volume = migrated.orElseGet(() -> PersistentVolume.fromTree(json));
     JsonNode metadata = json.path("metadata");
     if (!metadata.path("labels").path("csihealth.github.io/replaced").asText().equals("true")) {
-      return new VolumeEntry(volume, Optional.empty());
+      return new VolumeEntry(volume, migrated.isPresent(), Optional.empty());
     }
     var kept =
         new Kept(
@@ -30,6 +35,6 @@ public record VolumeEntry(PersistentVolume volume, Optional<Kept> kept) {
             json.at("/spec/claimRef/namespace").asText(),
             json.at("/spec/claimRef/name").asText(),
             metadata.path("annotations").path("csihealth.github.io/replaced-since").asText());
-    return new VolumeEntry(volume, Optional.of(kept));
+    return new VolumeEntry(volume, migrated.isPresent(), Optional.of(kept));
   }
 }

@@ -3,10 +3,13 @@ package io.github.csihealth.examples.monitor.status.report;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Multimaps;
+import io.github.csihealth.examples.monitor.base.MountFailure;
 import io.github.csihealth.examples.monitor.status.inventory.Condition;
 import io.github.csihealth.examples.monitor.status.inventory.EventEntry;
 import io.github.csihealth.examples.monitor.status.inventory.EventEntry.OfHealth;
+import io.github.csihealth.examples.monitor.status.inventory.Inventory;
 import io.github.csihealth.examples.monitor.status.inventory.Kind;
+import io.github.csihealth.examples.monitor.status.inventory.PodEntry;
 import io.github.csihealth.examples.monitor.status.inventory.Scope;
 import io.github.csihealth.examples.monitor.status.inventory.Snapshot;
 import io.github.csihealth.model.Claim;
@@ -19,6 +22,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Looks up the conditions of an object in all places that record them: the object itself, Events,
@@ -40,6 +44,8 @@ final class ConditionIndex {
   private final Scope scope;
   private final NodeAgents agents;
   private final Backends backends;
+  private final Inventory objects;
+  private final MountFailures mountFailures;
   private final ImmutableListMultimap<ObjectName, OfHealth> events;
 
   /** The conditions in Events about objects that were not read, and so may still exist. */
@@ -51,6 +57,8 @@ final class ConditionIndex {
   ConditionIndex(Snapshot snapshot, Scope scope, NodeAgents agents) {
     this.scope = scope;
     this.agents = agents;
+    objects = snapshot.objects();
+    mountFailures = new MountFailures(objects);
     List<OfHealth> latest = LatestEvents.in(snapshot.objects());
     backends = new Backends(snapshot.objects(), agents, latest);
     events = Multimaps.index(latest, ObjectName::of);
@@ -144,11 +152,34 @@ final class ConditionIndex {
     for (Pod.Volume volume : pod.volumes()) {
       for (VolumeHealthCondition value : agents.conditionsOf(pod, volume.name())) {
         if (value.isKnown()) {
-          faults.add(Condition.reportedByAgent(pod, volume.name(), value));
+          faults.add(withDetailsOfWait(pod, volume, value));
         }
       }
     }
     return faults;
+  }
+
+  /**
+   * Returns a fault from a Lease, which has neither its age nor its message. If the pod waits to
+   * start, these come from that wait and from the kubelet's Event.
+   */
+  private Condition withDetailsOfWait(Pod pod, Pod.Volume volume, VolumeHealthCondition value) {
+    Optional<PodEntry> waiting =
+        objects
+            .pods
+            .named(pod.namespace(), pod.name())
+            .filter(entry -> entry.pod().uid().equals(pod.uid()) && entry.isWaiting())
+            .findFirst();
+    if (waiting.isEmpty()) {
+      return Condition.reportedByAgent(pod, volume.name(), value);
+    }
+    String message =
+        mountFailures
+            .latestOf(pod, volume)
+            .map(MountFailure::message)
+            .orElse("the pod waits to start, and no Event names this volume");
+    return Condition.reportedByAgent(pod, volume.name(), value.with(value.reason(), message))
+        .withSince(waiting.get().started());
   }
 
   private List<OfHealth> eventsOf(Kind kind, String namespace, String name, String uid) {

@@ -89,7 +89,8 @@ final class Coverage {
     int fresh = 0;
     int checked = 0;
     for (ClaimEntry entry : claims) {
-      boolean isFresh = isFresh(entry.claim(), sidecars);
+      boolean isMigrated = objects.hasMigratedVolume(entry.claim());
+      boolean isFresh = !isMigrated && isFresh(entry.claim(), sidecars);
       if (isFresh) {
         fresh++;
       }
@@ -97,8 +98,12 @@ final class Coverage {
       if (ofAgents.isEmpty()) {
         checked++;
       }
-      whyUnverified(isFresh, sidecars, ofDriver, ofAgents)
-          .ifPresent(why -> unverified.add(entry, why));
+      if (isMigrated) {
+        ofAgents.ifPresent(why -> unverified.add(entry, forMigratedVolume(why)));
+      } else {
+        whyUnverified(isFresh, sidecars, ofDriver, ofAgents)
+            .ifPresent(why -> unverified.add(entry, why));
+      }
       storedIn.addAll(placesOf(entry));
     }
     allUnverified.addAll(unverified);
@@ -140,6 +145,17 @@ final class Coverage {
       return Optional.empty();
     }
     return ofDriver.or(() -> ofAgents);
+  }
+
+  /**
+   * Returns why an in-tree PV is unverified, given why no agent checks it. A sidecar would not
+   * help.
+   */
+  private static Unverified forMigratedVolume(Unverified ofAgents) {
+    if (ofAgents.cause().isAgentFailure() || ofAgents.cause() == Cause.JUST_STARTED) {
+      return ofAgents;
+    }
+    return Unverified.because(Cause.IN_TREE);
   }
 
   /** Returns why no sidecar verifies a PVC of this driver; empty if the node agents decide. */

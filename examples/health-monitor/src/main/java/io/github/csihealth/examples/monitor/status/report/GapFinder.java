@@ -40,11 +40,12 @@ final class GapFinder {
   }
 
   /** Returns all gaps, including the accepted ones. Call it once. */
-  List<Gap> findAll(Coverage coverage, List<Condition> items, List<AffectedPod> affected) {
+  List<Gap> findAll(
+      Coverage coverage, NodeAgents agents, List<Condition> items, List<AffectedPod> affected) {
     snapshot.errors().forEach(error -> gaps.add(Gap.of(Cause.ERROR, error)));
     gaps.addAll(snapshot.gaps());
     coverage.gapsOfClaims().forEach(this::addUnverifiedClaims);
-    gaps.addAll(WaitingPods.findGaps(selection, snapshot));
+    gaps.addAll(WaitingPods.findGaps(selection, snapshot, agents));
     gaps.addAll(coverage.gapsOfInlineVolumes());
     addConditionsOnlyInEvents(items);
     addUnlistedBackends(affected);

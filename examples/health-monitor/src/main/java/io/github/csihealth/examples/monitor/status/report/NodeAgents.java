@@ -121,7 +121,7 @@ final class NodeAgents {
     if (AgentReason.EXCLUDED.isOf(unknown)) {
       return Cause.EXCLUDED;
     }
-    if (AgentReason.STARTING.isOf(unknown)) {
+    if (AgentReason.STARTING.isOf(unknown) || AgentReason.IN_USE.isOf(unknown)) {
       return Cause.NOT_MOUNTED_YET;
     }
     return AgentReason.IN_GUEST.isOf(unknown) ? Cause.NOT_CHECKABLE : Cause.CHECK_FAILED;

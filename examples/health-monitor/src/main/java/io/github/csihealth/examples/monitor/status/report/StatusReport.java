@@ -43,7 +43,8 @@ public record StatusReport(
     List<Condition> items = conditions.allOf(selection);
     List<AffectedPod> affected = AffectedPod.findAll(selection, conditions, objects);
     List<Gap> gaps =
-        new GapFinder(snapshot, scope, selection, conditions).findAll(coverage, items, affected);
+        new GapFinder(snapshot, scope, selection, conditions)
+            .findAll(coverage, agents, items, affected);
     return new StatusReport(
         items,
         affected,

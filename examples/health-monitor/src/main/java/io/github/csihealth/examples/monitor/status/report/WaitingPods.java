@@ -1,17 +1,16 @@
 package io.github.csihealth.examples.monitor.status.report;
 
 import com.google.common.base.Ascii;
-import com.google.common.collect.ImmutableListMultimap;
-import com.google.common.collect.Multimaps;
+import io.github.csihealth.examples.monitor.base.MountFailure;
+import io.github.csihealth.examples.monitor.node.lease.AgentReason;
 import io.github.csihealth.examples.monitor.status.inventory.Cause;
-import io.github.csihealth.examples.monitor.status.inventory.EventEntry;
-import io.github.csihealth.examples.monitor.status.inventory.EventEntry.MountFailure;
 import io.github.csihealth.examples.monitor.status.inventory.Gap;
 import io.github.csihealth.examples.monitor.status.inventory.Gap.Subject;
 import io.github.csihealth.examples.monitor.status.inventory.Inventory;
 import io.github.csihealth.examples.monitor.status.inventory.PodEntry;
 import io.github.csihealth.examples.monitor.status.inventory.Snapshot;
 import io.github.csihealth.model.Pod;
+import io.github.csihealth.model.VolumeHealthCondition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,17 +25,19 @@ final class WaitingPods {
   /**
    * Without an Event, a pod that has waited less than this is considered to be starting normally.
    */
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration STARTUP_GRACE = Duration.ofMinutes(5);
 
   private static final int MAX_MESSAGE = 400;
+  private static final String IN_USE =
+      "Another pod or node has not released the volume, which is no storage fault. A Deployment with a ReadWriteOnce volume needs the strategy Recreate. ";
 
   private WaitingPods() {}
 
-  static List<Gap> findGaps(Selection selection, Snapshot snapshot) {
+  static List<Gap> findGaps(Selection selection, Snapshot snapshot, NodeAgents agents) {
     List<PodEntry> pods =
         selection.unfinishedPods().filter(entry -> !entry.pod().volumes().isEmpty()).toList();
-    Instant overdue = snapshot.time().minus(PATIENCE);
-    List<Subject> starting = waitingToStart(pods, snapshot.objects(), overdue);
+    Instant overdue = snapshot.time().minus(STARTUP_GRACE);
+    List<Subject> starting = waitingToStart(pods, snapshot.objects(), agents, overdue);
 
     var gaps = new ArrayList<Gap>();
     starting.stream().limit(Gap.MAX_NAMES).map(WaitingPods::gapWithMessage).forEach(gaps::add);
@@ -51,32 +52,38 @@ final class WaitingPods {
 
   /** Returns the pods that wait for a volume to be mounted, each with the reason. */
   private static List<Subject> waitingToStart(
-      List<PodEntry> pods, Inventory objects, Instant overdue) {
-    ImmutableListMultimap<String, MountFailure> failuresByPod =
-        Multimaps.index(
-            objects.events(MountFailure.class).iterator(),
-            failure -> failure.namespace() + "/" + failure.pod());
+      List<PodEntry> pods, Inventory objects, NodeAgents agents, Instant overdue) {
+    var failures = new MountFailures(objects);
     var waiting = new ArrayList<Subject>();
     for (PodEntry entry : pods) {
       if (entry.isWaiting()) {
         Pod pod = entry.pod();
-        failureMessage(pod, failuresByPod.get(pod.namespace() + "/" + pod.name()))
+        Optional<String> message = failureMessage(failures.of(pod));
+        if (waitsOnlyForRelease(pod, agents)) {
+          message = Optional.of((IN_USE + message.orElse("")).strip());
+        }
+        message
             .or(() -> overdueMessage(entry, overdue))
-            .ifPresent(message -> waiting.add(Subject.of(pod).withMessage(message)));
+            .ifPresent(text -> waiting.add(Subject.of(pod).withMessage(text)));
       }
     }
     return waiting;
   }
 
+  private static boolean waitsOnlyForRelease(Pod pod, NodeAgents agents) {
+    List<VolumeHealthCondition> found =
+        pod.volumes().stream()
+            .flatMap(volume -> agents.conditionsOf(pod, volume.name()).stream())
+            .toList();
+    return !found.isEmpty() && found.stream().allMatch(AgentReason.IN_USE::isOf);
+  }
+
   /** Returns the message of the latest Event, and prefers one that names the cause. */
-  private static Optional<String> failureMessage(Pod pod, List<MountFailure> failures) {
+  private static Optional<String> failureMessage(List<MountFailure> failures) {
     Comparator<MountFailure> relevance =
         Comparator.comparing((MountFailure failure) -> !failure.isSummary())
             .thenComparingLong(MountFailure::version);
-    return failures.stream()
-        .filter(failure -> EventEntry.matchesUid(failure.uid(), pod.uid()))
-        .max(relevance)
-        .map(MountFailure::message);
+    return failures.stream().max(relevance).map(MountFailure::message);
   }
 
   private static Optional<String> overdueMessage(PodEntry entry, Instant overdue) {

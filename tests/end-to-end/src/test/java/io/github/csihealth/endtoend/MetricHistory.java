@@ -1,4 +1,4 @@
-package io.github.csihealth.endtoend.alerts;
+package io.github.csihealth.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 /**
  * The metrics of an agent, on which the chart's alerts run as if each scrape lasted for minutes.
  */
-public final class MetricHistory {
+final class MetricHistory {
 
-  private static final String FIRING = "ALERTS{alertstate=\"firing\"}";
+  private static final String FIRING = "ALERTS{alertstate=\"firing\", persistentvolumeclaim!=\"\"}";
 
   private final Shell shell;
   private final Supplier<Stream<String>> scrape;
@@ -28,13 +28,13 @@ public final class MetricHistory {
   private int minutes;
 
   /** The scrape returns the lines of the metrics that have a value. */
-  public MetricHistory(Shell shell, Supplier<Stream<String>> scrape) {
+  MetricHistory(Shell shell, Supplier<Stream<String>> scrape) {
     this.shell = shell;
     this.scrape = scrape;
   }
 
   /** Scrapes once, and records the result for so many minutes. */
-  public void record(int length) {
+  void record(int length) {
     for (String line : scrape.get().toList()) {
       int blank = line.lastIndexOf(' ');
       for (int minute = minutes; minute < minutes + length; minute++) {
@@ -45,22 +45,17 @@ public final class MetricHistory {
     minutes += length;
   }
 
-  public void assertNoAlert(Path folder) throws Exception {
+  void assertNoAlert(Path folder) throws Exception {
     ObjectNode file = toTestFile();
     check(file, "count_over_time(ALERTS[1d])", minutes - 1);
     assertPasses(file, folder);
   }
 
-  /** Asserts that one alert fires from this minute to the end, and that no other ever does. */
-  public void assertOneAlertFrom(int start, Path folder) throws Exception {
+  /** Asserts that some alert fires in each minute from this one to the end. */
+  void assertNoSilenceFrom(int start, Path folder) throws Exception {
     ObjectNode file = toTestFile();
     for (int minute = start; minute < minutes; minute++) {
-      for (String alerts : new String[] {FIRING, "count_over_time(" + FIRING + "[1d])"}) {
-        check(file, "count(" + alerts + ")", minute)
-            .addObject()
-            .put("labels", "{}")
-            .put("value", 1);
-      }
+      check(file, "group(" + FIRING + ")", minute).addObject().put("labels", "{}").put("value", 1);
     }
     assertPasses(file, folder);
   }

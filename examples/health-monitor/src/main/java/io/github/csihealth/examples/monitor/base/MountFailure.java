@@ -1,0 +1,56 @@
+package io.github.csihealth.examples.monitor.base;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** An Event in which the kubelet or the attach controller could not provide a volume of a pod. */
+public record MountFailure(String namespace, String pod, String uid, String message, long version) {
+  private static final Set<String> REASONS =
+      Set.of("FailedMount", "FailedAttachVolume", "FailedMapVolume");
+
+  /** Reads a mount failure; empty for any other Event. */
+  public static Optional<MountFailure> fromEvent(JsonNode event) {
+    JsonNode object = event.path(event.has("regarding") ? "regarding" : "involvedObject");
+    if (!REASONS.contains(event.path("reason").asText())
+        || !object.path("kind").asText().equals("Pod")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new MountFailure(
+            event.at("/metadata/namespace").asText(),
+            object.path("name").asText(),
+            object.path("uid").asText(""),
+            event.path(event.hasNonNull("note") ? "note" : "message").asText(""),
+            JsonFields.resourceVersionOf(event)));
+  }
+
+  /** Returns the latest failure that names this PV or inline volume. */
+  public static Optional<MountFailure> latestOf(String volume, List<MountFailure> failures) {
+    return failures.stream()
+        .filter(failure -> failure.message.contains("for volume \"" + volume + "\""))
+        .max(Comparator.comparingLong(MountFailure::version));
+  }
+
+  /** Whether it only says that the kubelet has waited, while another Event names the cause. */
+  public boolean isSummary() {
+    return message.startsWith("Unable to attach or mount volumes");
+  }
+
+  /**
+   * Whether another pod has the volume. Only the message shows that, and its start differs between
+   * versions of Kubernetes: "Multi-Attach error" or "Waiting for detach".
+   */
+  public boolean isUsedByAnotherPod() {
+    return message.contains("\" Volume is already used by ")
+        || message.contains("ReadWriteOncePod access mode and is already in use");
+  }
+
+  /** Whether the volume is attached to another node, but for no pod of this namespace. */
+  public boolean isAwaitingDetach() {
+    return message.contains("\" Volume is already exclusively attached")
+        || message.endsWith(" pod(s) in different namespaces");
+  }
+}

@@ -1,0 +1,109 @@
+package io.github.csihealth.examples.monitor.node;
+
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.Fault;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A pod that waits for another to release its volume. */
+@EnabledOnOs(OS.LINUX)
+class HandoverTest extends WaitingPodFixture {
+  private static final List<String> IN_USE = List.of("db Unknown VolumeInUse plain");
+  private static final List<String> FAILED = List.of("db Inaccessible MountFailed plain");
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      true  | other | 600  | Multi-Attach error for volume "PV" Volume is already used by pod(s) old
+      true  | other | 9000 | Waiting for detach for volume "PV" Volume is already used by pod(s) old
+      true  | other | 9000 | SetUp failed for volume "config" : the Event about the wait has expired
+      true  | node  | 600  | SetUp failed for volume "PV" : volume uses the ReadWriteOncePod access mode and is already in use by another pod
+      true  |       | 600  | Waiting for detach for volume "PV" Volume is already exclusively attached to one node
+      true  |       | 600  | Waiting for detach for volume "PV" Volume is already used by 1 pod(s) in different namespaces
+      false |       | 1000 | Waiting for detach for volume "PV" Volume is already exclusively attached to one node
+      false |       | 600  | Waiting for detach for volume "PV" Volume is already used by pod(s) old
+      false | node  | 600  | SetUp failed for volume "config" : not found
+      false | other | 600  | SetUp failed for volume "PV" : connection refused
+      """)
+  void theEventAndTheOldPodDecide(boolean isHandover, String oldNode, int age, String event)
+      throws IOException {
+    String volume = createClaim("plain");
+    if (oldNode != null) {
+      link(
+          mountIn(server.runPod("shop", "old", oldNode, "orders").uid(), volume, "plain", "orders"),
+          "/proc");
+    }
+    emit(createPod("db", false, age, MOUNTS_DATA, ""), event.replace("PV", volume));
+    startAgent(Duration.ofMillis(100));
+    assertThat(series()).isEqualTo(isHandover ? IN_USE : FAILED);
+  }
+
+  @Test
+  void itLastsUntilAnAttachFailsAndThenCostsNoRequest() {
+    String volume = createClaim("plain");
+    String uid = startRollingUpdate();
+    Program status = status("--fail-on=Inaccessible");
+    assertThat(status.out()).contains("no storage fault").doesNotContain("repair the backend");
+    assertThat(status.code()).isZero();
+
+    server.delete("pods", "shop", "old");
+    awaitRounds();
+    assertThat(series()).as("while the volume moves").isEqualTo(IN_USE);
+
+    emit(uid, "Attach failed for volume \"" + volume + "\" : no such disk");
+    eventually("it fails", () -> series().equals(FAILED));
+    long lists = server.requestCount("list", "events", "");
+    awaitRounds();
+    assertThat(server.requestCount("list", "events", "")).isEqualTo(lists);
+  }
+
+  @Test
+  void itNeedsNoPermissionForEventsAndOutlastsErrors() {
+    createClaim("plain");
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("list", "events", ""),
+        Fault.status(403, "Forbidden"));
+    startRollingUpdate();
+    assertThat(series()).isEqualTo(IN_USE);
+
+    server.failNext(
+        Integer.MAX_VALUE, ApiRequest.matching("list", "pods", ""), Fault.status(403, "Forbidden"));
+    awaitRounds();
+    assertThat(series()).isEqualTo(IN_USE);
+  }
+
+  @Test
+  void aSharedVolumeNeedsNoRelease() {
+    server.patch(
+        "persistentvolumes",
+        "",
+        createClaim("plain"),
+        "{\"spec\": {\"accessModes\": [\"ReadWriteMany\"]}}");
+    startRollingUpdate();
+    assertThat(series()).isEqualTo(FAILED);
+  }
+
+  /** Returns the UID of the new pod. The old one is not on the first page of the list. */
+  private String startRollingUpdate() {
+    for (int other = 0; other < 60; other++) {
+      server.runPod("shop", "app-" + other, "other");
+    }
+    server.runPod("shop", "old", "other", "orders");
+    String uid = createPod("db", false, 600, MOUNTS_DATA, "");
+    startAgent(Duration.ofMillis(100));
+    return uid;
+  }
+}
