@@ -140,7 +140,7 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
     if (findings.isEmpty()) {
       return state() == HealthState.REPORTED_HEALTHY
           ? "All volumes are healthy"
-          : pods.isEmpty() ? "No pod has a volume with health" : "Nothing reports on some volumes";
+          : pods.isEmpty() ? "No pod has a monitored volume" : "Nothing reports on some volumes";
     }
     int more = findings.size() - MAX_FINDINGS_IN_MESSAGE;
     return findings.stream()

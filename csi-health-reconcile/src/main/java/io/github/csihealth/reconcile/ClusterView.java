@@ -22,7 +22,7 @@ import io.github.csihealth.reconcile.internal.replace.ViewOfClaim;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.Owner;
-import io.github.csihealth.reconcile.internal.view.ClaimDoubts;
+import io.github.csihealth.reconcile.internal.view.ClaimFreshness;
 import io.github.csihealth.reconcile.internal.view.ObservedClaims;
 import io.github.csihealth.reconcile.internal.view.ObservedPods;
 import io.github.csihealth.reconcile.internal.view.OwnedPod;
@@ -67,7 +67,7 @@ public final class ClusterView {
   private final Duration settleTime;
   private final ObservedFailures failures;
   private final ObservedClaims claims;
-  private final ClaimDoubts doubts;
+  private final ClaimFreshness freshness;
   private final ObservedPods pods;
   private final ObservedRecords records = new ObservedRecords();
   private final PollStarts pollStarts = new PollStarts();
@@ -97,8 +97,8 @@ public final class ClusterView {
     options = new ViewOptions(trustedNamespaces);
     claims = new ObservedClaims(options);
     failures = new ObservedFailures(settleTime);
-    doubts = new ClaimDoubts(claims, options);
-    pods = new ObservedPods(claims, doubts);
+    freshness = new ClaimFreshness(claims, options);
+    pods = new ObservedPods(claims, freshness);
   }
 
   /**
@@ -207,10 +207,9 @@ public final class ClusterView {
     requireNonNull(resource, "resource");
     requireNonNull(object, "object");
     requireNonNull(now, "now");
-    JsonNode metadata = object.path("metadata");
-    String namespace = metadata.path("namespace").asText();
+    String namespace = ObjectFields.namespace(object);
     boolean isListed = includes(listing, resource, namespace);
-    String name = metadata.path("name").asText();
+    String name = ObjectFields.name(object);
     switch (resource) {
       case CLAIMS -> observe(Claim.fromTree(object), object, isListed, now);
       case VOLUMES -> {
@@ -235,7 +234,7 @@ public final class ClusterView {
       }
       case CSI_NODES -> pods.putNode(name, CsiNode.parse(object.toString()), isListed, now);
       case HEARTBEATS ->
-          doubts.putHeartbeat(ObservedClaims.key(namespace, name), Heartbeat.fromTree(object));
+          freshness.putHeartbeat(ObservedClaims.key(namespace, name), Heartbeat.fromTree(object));
       case STATEFUL_SETS, DISRUPTION_BUDGETS -> {}
     }
   }
@@ -247,7 +246,7 @@ public final class ClusterView {
       pods.claimHealthChanged(key);
     }
     if (claims.get(key).filter(last -> !last.uid().equals(claim.uid())).isPresent()) {
-      doubts.forget(key);
+      freshness.forget(key);
     }
     claims.put(claim, json);
     if (claims.isTerminating(claim)) {
@@ -289,7 +288,7 @@ public final class ClusterView {
       case CLAIMS -> {
         claims.remove(key).ifPresent(claim -> forgetFailure(claim, now));
         earlierRenewals.remove(key);
-        doubts.forget(key);
+        freshness.forget(key);
         pods.claimDeleted(key);
         pods.claimChanged(key, false, now);
       }
@@ -299,7 +298,7 @@ public final class ClusterView {
       }
       case PODS -> pods.remove(namespace, name);
       case CSI_NODES -> pods.putNode(name, null, false, now);
-      case HEARTBEATS -> doubts.putHeartbeat(key, Optional.empty());
+      case HEARTBEATS -> freshness.putHeartbeat(key, Optional.empty());
       case STATEFUL_SETS, DISRUPTION_BUDGETS -> {}
     }
   }
@@ -309,7 +308,7 @@ public final class ClusterView {
    * PVCs counts as unknown instead of healthy.
    */
   public synchronized void setWatched(boolean isWatched) {
-    doubts.setWatched(isWatched);
+    freshness.setWatched(isWatched);
   }
 
   /** Returns the last observed version of a PVC, or empty if the view does not have it. */

@@ -22,6 +22,7 @@ import io.github.csihealth.reconcile.internal.node.NodeContext;
 import io.github.csihealth.reconcile.internal.node.NodeObject;
 import io.github.csihealth.reconcile.internal.node.TrackedPod;
 import io.github.csihealth.reconcile.internal.node.TrackedStorage;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.queue.RateLimit;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 import java.lang.System.Logger.Level;
@@ -112,8 +113,8 @@ public final class NodeHealthController extends HealthController {
   public synchronized void observePod(JsonNode pod) {
     requireNonNull(pod, "pod");
     requireStored(pod);
-    String uid = pod.at("/metadata/uid").asText();
-    String name = pod.at("/metadata/namespace").asText() + "/" + pod.at("/metadata/name").asText();
+    String uid = ObjectFields.uid(pod);
+    String name = ObjectFields.namespace(pod) + "/" + ObjectFields.name(pod);
     String predecessor = uidByName.getOrDefault(name, uid);
     if (!predecessor.equals(uid)) {
       forgetPod(predecessor);
@@ -145,8 +146,7 @@ public final class NodeHealthController extends HealthController {
   public synchronized void observeCsiNode(JsonNode csiNode) {
     requireNonNull(csiNode, "csiNode");
     requireStored(csiNode);
-    if (context.place() == HealthPlace.STATUS
-        && csiNode.at("/metadata/name").asText().equals(node)) {
+    if (context.place() == HealthPlace.STATUS && ObjectFields.name(csiNode).equals(node)) {
       storage.observe(csiNode);
     }
   }

@@ -18,6 +18,7 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementPolicy.Waiver;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.safety.Copies;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.DisruptionBudgets;
@@ -356,7 +357,7 @@ final class ReplacementRule {
 
   private @Nullable CsiNode csiNode(Pod pod) {
     return list(CSI_NODES).stream()
-        .filter(node -> node.at("/metadata/name").asText().equals(pod.nodeName()))
+        .filter(node -> ObjectFields.name(node).equals(pod.nodeName()))
         .findFirst()
         .map(CsiNode::fromTree)
         .orElse(null);

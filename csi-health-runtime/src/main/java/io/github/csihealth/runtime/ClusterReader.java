@@ -66,7 +66,7 @@ record ClusterReader(
         if (e.status() != 403 || ++forbidden >= scopes.size()) {
           throw e;
         }
-        supervisor.log.warnRarely(
+        supervisor.log.warnThrottled(
             "no permission to list Leases in " + scope + ", which counts as no heartbeat");
       }
     }

@@ -261,7 +261,7 @@ public class HealthMonitor implements AutoCloseable {
     private @Nullable Consumer<MonitorException> onFailure;
     private System.Logger logger = System.getLogger(HealthMonitor.class.getName());
 
-    private Duration patience = Supervisor.DEFAULT_PATIENCE;
+    private Duration stallTimeout = Supervisor.DEFAULT_STALL_TIMEOUT;
 
     private Builder(KubernetesApi api, String driver) {
       this.api = api;
@@ -424,8 +424,8 @@ public class HealthMonitor implements AutoCloseable {
       return this;
     }
 
-    Builder patience(Duration patience) {
-      this.patience = patience;
+    Builder stallTimeout(Duration stallTimeout) {
+      this.stallTimeout = stallTimeout;
       return this;
     }
 
@@ -445,7 +445,7 @@ public class HealthMonitor implements AutoCloseable {
           Optional.ofNullable(heartbeatNamespace)
               .or(() -> leaderElection.map(ElectionSettings::namespace))
               .filter(namespace -> hasHeartbeat);
-      var supervisor = new Supervisor(logger, patience);
+      var supervisor = new Supervisor(logger, stallTimeout);
       var settings =
           new Settings(
               ApiCallers.supervised(api, supervisor),

@@ -102,7 +102,7 @@ public class HealthWatcher implements AutoCloseable {
 
   // Not private, and the class is not final, so that Spring can proxy it.
   HealthWatcher(Builder options) {
-    supervisor = new Supervisor(options.logger, options.patience);
+    supervisor = new Supervisor(options.logger, options.stallTimeout);
     log = supervisor.log;
     api = ApiCallers.supervised(options.api, supervisor);
     clock = options.clock;
@@ -460,14 +460,14 @@ public class HealthWatcher implements AutoCloseable {
       if (e.status() != 403 || !mayBeOptional) {
         throw e;
       }
-      log.warnRarely("no permission to list " + resource + ": " + e.getMessage());
+      log.warnThrottled("no permission to list " + resource + ": " + e.getMessage());
       return snapshot.withForbidden(resource);
     }
   }
 
   /** The cause of a failed connection varies from call to call, so it goes only to the log. */
   private Decision unreadable(Decision incomplete, Resource resource, ApiException error) {
-    log.warnRarely("cannot list " + resource + ": " + error.getMessage());
+    log.warnThrottled("cannot list " + resource + ": " + error.getMessage());
     String cause = error.status() == 0 ? "the API server does not respond" : error.getMessage();
     String remedy = error.status() == 403 ? ". Grant the permission to list them" : "";
     return new Decision(
@@ -496,7 +496,7 @@ public class HealthWatcher implements AutoCloseable {
     private final Set<String> namespaces = new HashSet<>();
     private final Set<String> driversWithoutHeartbeat = new HashSet<>();
     private final Set<String> unmonitoredDrivers = new HashSet<>();
-    private Duration patience = Supervisor.DEFAULT_PATIENCE;
+    private Duration stallTimeout = Supervisor.DEFAULT_STALL_TIMEOUT;
     private Duration settleTime = ActionGuard.DEFAULT_SETTLE_TIME;
     private String podSelector = "";
     private boolean watchesPods = true;
@@ -582,8 +582,8 @@ public class HealthWatcher implements AutoCloseable {
       return this;
     }
 
-    Builder patience(Duration patience) {
-      this.patience = patience;
+    Builder stallTimeout(Duration stallTimeout) {
+      this.stallTimeout = stallTimeout;
       return this;
     }
 

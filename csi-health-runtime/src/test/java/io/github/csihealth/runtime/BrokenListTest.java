@@ -88,7 +88,7 @@ class BrokenListTest {
     try (var informer =
         Informer.builder(api, ApiCaller.VOLUMES)
             .timing(Duration.ofMillis(20), Duration.ofMinutes(5))
-            .supervisor(new Supervisor(new RecordingLogger(), Supervisor.DEFAULT_PATIENCE))
+            .supervisor(new Supervisor(new RecordingLogger(), Supervisor.DEFAULT_STALL_TIMEOUT))
             .onChange(seen::add)
             .onDelete(seen::add)
             .build()) {

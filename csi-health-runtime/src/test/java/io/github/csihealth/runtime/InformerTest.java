@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import io.github.csihealth.runtime.testing.RecordingLogger;
@@ -16,7 +15,6 @@ import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.support.Relay;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -63,7 +61,7 @@ class InformerTest {
 
   private Informer.Builder informer(KubernetesApi api, String path) {
     return Informer.builder(api, path)
-        .supervisor(new Supervisor(logger, Supervisor.DEFAULT_PATIENCE))
+        .supervisor(new Supervisor(logger, Supervisor.DEFAULT_STALL_TIMEOUT))
         .onChange(this::changed);
   }
 
@@ -256,27 +254,5 @@ class InformerTest {
         .filteredOn(ApiRequest.matching("watch", "persistentvolumes", ""))
         .singleElement()
         .matches(watch -> watch.query().matches(".*timeoutSeconds=[345]\\d\\d"));
-  }
-
-  private interface Streams {
-    KubernetesApi.StreamingResponse open(String path) throws IOException, InterruptedException;
-  }
-
-  private record StreamInterceptor(KubernetesApi api, Streams streams) implements KubernetesApi {
-    @Override
-    public String server() {
-      return api.server();
-    }
-
-    @Override
-    public ApiAnswer send(String method, String path, String type, String body)
-        throws IOException, InterruptedException {
-      return api.send(method, path, type, body);
-    }
-
-    @Override
-    public StreamingResponse stream(String path) throws IOException, InterruptedException {
-      return streams.open(path);
-    }
   }
 }

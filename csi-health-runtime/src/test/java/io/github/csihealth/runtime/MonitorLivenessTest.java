@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class MonitorLivenessTest {
   private static final String DRIVER = "csi.vendor.com";
-  private static final Duration SHORT_PATIENCE = Duration.ofSeconds(1);
+  private static final Duration SHORT_STALL_TIMEOUT = Duration.ofSeconds(1);
 
   /** No test waits for this Lease to expire, so a handover shows that it was released. */
   private static final LeaderElection LONG_LEASE =
@@ -164,7 +164,7 @@ class MonitorLivenessTest {
   })
   void aLeaderWhoseUserCodeHangsYieldsUntilItReturns(String place, String thread, String cause) {
     HealthMonitor leader =
-        startLeader(faulty().patience(SHORT_PATIENCE).timeout(Duration.ofMillis(100)));
+        startLeader(faulty().stallTimeout(SHORT_STALL_TIMEOUT).timeout(Duration.ofMillis(100)));
     faults.inject(place, thread, Kind.HANG);
     provoke(thread);
     eventually("it says so", () -> leader.liveness().message().contains(cause));
@@ -182,7 +182,7 @@ class MonitorLivenessTest {
 
   @Test
   void aTermThatWasLeftBehindWritesNothingWhenItWakesUp() {
-    HealthMonitor leader = startLeader(faulty().patience(SHORT_PATIENCE));
+    HealthMonitor leader = startLeader(faulty().stallTimeout(SHORT_STALL_TIMEOUT));
     faults.inject("logger", "dispatcher", Kind.HANG);
     provoke("dispatcher");
     HealthMonitor standby = startStandby(LONG_LEASE);
@@ -241,7 +241,7 @@ class MonitorLivenessTest {
   @ValueSource(strings = {WATCH_ERROR, "{\"type\": \"ERROR\", \"object\": {\"code\": 410}}", ""})
   void aLeaderWhoseWatchesOpenOnlyToFailYields(String content) {
     faults.watchContent = content;
-    HealthMonitor leader = startLeader(faulty().patience(Duration.ofSeconds(2)));
+    HealthMonitor leader = startLeader(faulty().stallTimeout(Duration.ofSeconds(2)));
     HealthMonitor standby = startStandby(LONG_LEASE);
     eventually("the standby leads", standby::isLeader);
     assertThat(leader.liveness().message()).contains("cannot be watched");
@@ -257,7 +257,7 @@ class MonitorLivenessTest {
                 .source(MonitorLivenessTest::degraded)
                 .interval(Duration.ofMillis(20))
                 .logger(faults.logger())
-                .patience(SHORT_PATIENCE));
+                .stallTimeout(SHORT_STALL_TIMEOUT));
     eventually("it says so", () -> monitor.liveness().message().endsWith("500 cannot convert"));
     faults.repair();
     awaitStored(addFailedVolume());

@@ -13,7 +13,6 @@ import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
 import io.github.csihealth.testkit.apiserver.FakeMonitor;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -100,7 +99,6 @@ final class SimulatedCluster implements AutoCloseable {
   boolean isMonitorRunning = true;
   boolean hasHeartbeat = true;
 
-  private final KubernetesApi api = Clients.plain(server.url());
   private final FakeCluster cluster = FakeCluster.on(server);
   private final FakeMonitor monitor = cluster.monitor();
   private final Map<String, String> shown = new HashMap<>();
@@ -167,7 +165,7 @@ final class SimulatedCluster implements AutoCloseable {
   }
 
   void recreateEmpty(int index) {
-    setFinalizers("persistentvolumeclaims/" + claim(index), "null");
+    setFinalizers(CLAIMS, claim(index), "null");
     server.delete(CLAIMS, "shop", claim(index));
     server.boundClaim("shop", claim(index), FakeCluster.DRIVER, UUID.randomUUID().toString());
     var empty = new Replica();
@@ -223,14 +221,13 @@ final class SimulatedCluster implements AutoCloseable {
   }
 
   private void showReplica(int i, Replica replica) {
-    String path = "persistentvolumeclaims/" + claim(i);
     boolean wasTerminating =
         server.get(CLAIMS, "shop", claim(i)).orElseThrow().contains("deletionTimestamp");
     if (replica.isClaimTerminating && !wasTerminating) {
-      setFinalizers(path, "[\"example.com/in-use\"]");
+      setFinalizers(CLAIMS, claim(i), "[\"example.com/in-use\"]");
       server.delete(CLAIMS, "shop", claim(i));
     } else if (wasTerminating && !replica.isClaimTerminating) {
-      setFinalizers(path, "null");
+      setFinalizers(CLAIMS, claim(i), "null");
       server.boundClaim("shop", claim(i), FakeCluster.DRIVER, UUID.randomUUID().toString());
     }
     report("shop", claim(i), replica);
@@ -290,7 +287,7 @@ final class SimulatedCluster implements AutoCloseable {
       return;
     }
     if (server.get(resource, "shop", name).orElse("").contains("finalizers")) {
-      setFinalizers("pods/" + name, "null");
+      setFinalizers("pods", name, "null");
     }
     server.delete(resource, "shop", name);
     if (!json.isEmpty()) {
@@ -298,13 +295,9 @@ final class SimulatedCluster implements AutoCloseable {
     }
   }
 
-  private void setFinalizers(String path, String json) {
+  private void setFinalizers(String resource, String name, String json) {
     String patch = "{\"metadata\": {\"finalizers\": " + json + "}}";
-    try {
-      api.send("PATCH", "/api/v1/namespaces/shop/" + path, "application/merge-patch+json", patch);
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(e);
-    }
+    server.patch(resource, "shop", name, patch);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.github.csihealth.runtime;
 
-import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -8,12 +7,11 @@ import java.io.InterruptedIOException;
 import java.util.concurrent.CountDownLatch;
 
 /** Lets a test stall the watch of PVCs silently, as a dead connection does. */
-final class StallingApi implements KubernetesApi {
-  private final KubernetesApi api;
+final class StallingApi extends StreamInterceptor {
   private volatile CountDownLatch stall = new CountDownLatch(0);
 
   StallingApi(KubernetesApi api) {
-    this.api = api;
+    super(api, api::stream);
   }
 
   synchronized void setStalled(boolean isStalled) {
@@ -29,19 +27,8 @@ final class StallingApi implements KubernetesApi {
   }
 
   @Override
-  public String server() {
-    return api.server();
-  }
-
-  @Override
-  public ApiAnswer send(String method, String path, String type, String body)
-      throws IOException, InterruptedException {
-    return api.send(method, path, type, body);
-  }
-
-  @Override
   public StreamingResponse stream(String path) throws IOException, InterruptedException {
-    StreamingResponse response = api.stream(path);
+    StreamingResponse response = super.stream(path);
     if (!path.startsWith(ApiCaller.CLAIMS) || !path.contains("allowWatchBookmarks")) {
       return response;
     }

@@ -423,7 +423,7 @@ class WatcherScopeTest {
   void aListenerThatThrowsStopsNothingAndOneThatHangsFailsTheProbes(String listener, String thread)
       throws Exception {
     replica("db-0");
-    startWithMonitor(builder -> builder.patience(Duration.ofSeconds(1)));
+    startWithMonitor(builder -> builder.stallTimeout(Duration.ofSeconds(1)));
     watcher.onChange(pod -> faults.reach("pod"));
     watcher.onOwnerChange(owner -> faults.reach("owner"));
     watcher.onClaimChange(claim -> faults.reach("claim"));
@@ -445,7 +445,7 @@ class WatcherScopeTest {
   @Test
   void watchesThatOpenOnlyToFailEndTheLiveness() throws Exception {
     faults.watchContent = "{\"type\": \"ERROR\", \"object\": {\"code\": 500, \"message\": \"no\"}}";
-    start(builder -> builder.patience(Duration.ofSeconds(1)));
+    start(builder -> builder.stallTimeout(Duration.ofSeconds(1)));
     eventually("it says so", () -> watcher.liveness().message().endsWith("watched: 500 no"));
   }
 }

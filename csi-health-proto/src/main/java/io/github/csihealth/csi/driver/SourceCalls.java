@@ -188,24 +188,26 @@ final class SourceCalls<T> {
     UnaryOperator<String> redacted = RedactedText.withoutValues(request.secrets());
     String thrown = Throwables.getStackTraceAsString(error);
     String safe = redacted.apply(thrown);
-    Status told = told(error);
+    Status status = toStatus(error);
     // Not the message of any other exception, which may hold anything.
     String description =
-        told.getDescription() == null
+        status.getDescription() == null
             ? "the driver failed with " + error.getClass().getName()
-            : Ascii.truncate(redacted.apply(told.getDescription()), MAX_DESCRIPTION_LENGTH, "...");
+            : Ascii.truncate(
+                redacted.apply(status.getDescription()), MAX_DESCRIPTION_LENGTH, "...");
     log.add(
         request.volumeId(),
         redacted.apply(error.toString()),
-        told.getDescription() == null ? safe : told.getCode() + ": " + description);
+        status.getDescription() == null ? safe : status.getCode() + ": " + description);
     // The cause stays in this process, but interceptors of the server may log it.
-    return told.withDescription(description)
+    return status
+        .withDescription(description)
         .withCause(safe.equals(thrown) ? error : null)
         .asRuntimeException();
   }
 
   /** The status for the caller. It has no description if the exception is none of gRPC. */
-  private static Status told(Throwable error) {
+  private static Status toStatus(Throwable error) {
     if (error instanceof TimeoutException) {
       return Status.DEADLINE_EXCEEDED.withDescription("the driver's health check timed out");
     }

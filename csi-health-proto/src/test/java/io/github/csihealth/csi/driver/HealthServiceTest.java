@@ -78,7 +78,7 @@ class HealthServiceTest {
   }
 
   @Test
-  void ofAnyOtherExceptionOnlyTheClassIsTold() {
+  void otherExceptionsRevealOnlyTheirClass() {
     assertFailure(
         request -> {
           throw new IOException("password=s3cret");

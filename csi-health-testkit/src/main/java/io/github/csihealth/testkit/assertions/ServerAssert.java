@@ -22,9 +22,9 @@ import org.assertj.core.api.AbstractAssert;
  */
 public final class ServerAssert extends AbstractAssert<ServerAssert, InMemoryApiServer> {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  private Duration patience = Duration.ZERO;
+  private Duration timeout = Duration.ZERO;
 
   ServerAssert(InMemoryApiServer actual) {
     super(actual, ServerAssert.class);
@@ -35,7 +35,7 @@ public final class ServerAssert extends AbstractAssert<ServerAssert, InMemoryApi
    * already holds returns immediately, so this does not prove that something never happens.
    */
   public ServerAssert eventually() {
-    patience = PATIENCE;
+    timeout = TIMEOUT;
     return this;
   }
 
@@ -132,7 +132,7 @@ public final class ServerAssert extends AbstractAssert<ServerAssert, InMemoryApi
     isNotNull();
     var time = Stopwatch.createStarted();
     while (!isSo.getAsBoolean()) {
-      if (Duration.ofNanos(time.elapsed(NANOSECONDS)).compareTo(patience) >= 0
+      if (Duration.ofNanos(time.elapsed(NANOSECONDS)).compareTo(timeout) >= 0
           || Thread.currentThread().isInterrupted()) {
         throw failure(
             "%nExpecting the API server to have %s%nbut it has these %s", expected, found.get());

@@ -123,7 +123,7 @@ record History(List<Step> steps) {
 
   /** This history without the disturbance of its last step. */
   History withUndisturbedEnd() {
-    return new History(splice(steps, steps.size() - 1, Iterables.getLast(steps).undisturbed()));
+    return new History(splice(steps, steps.size() - 1, Iterables.getLast(steps).withoutFault()));
   }
 
   private History with(int index, Step step) {

@@ -193,7 +193,7 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
       return this == RESTART || this == GET_ONLY || this == GATE;
     }
 
-    private Kind undisturbed() {
+    private Kind withoutFault() {
       return switch (this) {
         case BROKEN_LIST, EXPIRED_TOKEN -> PAGED;
         case GAP_NOT_FOUND -> GAP;
@@ -256,8 +256,8 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
   }
 
   /** The steps that ask the same of the controller, without what this step's rule is about. */
-  List<Step> undisturbed() {
-    var simpler = new Step(kind.undisturbed(), pvc, report);
+  List<Step> withoutFault() {
+    var simpler = new Step(kind.withoutFault(), pvc, report);
     if (kind == Kind.OUTDATED) {
       return List.of(simpler, new Step(Kind.REPORT, pvc, List.of()));
     }

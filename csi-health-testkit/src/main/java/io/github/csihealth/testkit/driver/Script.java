@@ -18,8 +18,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * What one method of a fake driver answers, and what it was asked. What is meant for the next calls
- * comes first, the oldest first; then what was set last for all calls; then the normal answer.
+ * The scripted responses of one RPC of a fake driver, and the requests that it has received. A call
+ * uses the oldest matching one-time rule, or else the newest matching permanent rule, or else the
+ * default response.
  */
 final class Script<Q, R> {
 
@@ -38,12 +39,12 @@ final class Script<Q, R> {
     this.method = method;
   }
 
-  /** Sets the normal answer; without one the method is UNIMPLEMENTED. */
+  /** Sets the default response. Without one, the RPC fails with UNIMPLEMENTED. */
   synchronized void normally(Function<Q, R> answer) {
     normal = answer(answer);
   }
 
-  /** An answer by a function; it may throw a StatusRuntimeException. */
+  /** Returns a reaction that sends the function's result, or fails the RPC if it throws. */
   BiConsumer<Q, Reply> answer(Function<Q, R> function) {
     return (request, reply) -> {
       R answer;
@@ -53,7 +54,7 @@ final class Script<Q, R> {
         reply.fail(e);
         return;
       } catch (RuntimeException | AssertionError e) {
-        // Without its message, which may hold the request with its secrets.
+        // Omit the message, because it may contain the request with its secrets.
         String description = "the scripted response threw " + e.getClass().getName();
         reply.fail(Status.INTERNAL.withDescription(description).withCause(e).asException());
         return;

@@ -24,12 +24,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Asks the node part of a driver, and reads its answers as a kubelet does: with fewer checks than
- * {@link HealthMapping}. An empty result changes nothing that is stored.
+ * Calls a driver's node plugin, and reads its responses as the kubelet does, which validates less
+ * than {@link HealthMapping}. An empty result means that the stored health must not change.
  */
 record NodeCalls(Channel driver, Duration timeout) {
 
-  /** Its name; empty if it does not tell. */
+  /** Returns the driver's name; empty if GetPluginInfo fails or returns none. */
   Optional<String> driverName() {
     try {
       var info =
@@ -42,7 +42,7 @@ record NodeCalls(Channel driver, Duration timeout) {
     }
   }
 
-  /** What the kubelet concludes about a volume. */
+  /** Returns the conditions that the kubelet would store for a volume. */
   Optional<List<VolumeHealthCondition>> volumeHealth(
       NodeGetVolumeHealthRequest request, KubernetesVersion version, Consumer<String> problems) {
     VolumeHealth health;
@@ -69,7 +69,7 @@ record NodeCalls(Channel driver, Duration timeout) {
         new KubeletMapping(version, problems).volume(health.getHealthStatusesList()));
   }
 
-  /** What the kubelet concludes about the storage. */
+  /** Returns the conditions that the kubelet would store for the storage backends. */
   Optional<List<StorageHealthCondition>> storageHealth(
       KubernetesVersion version, Consumer<String> problems) {
     List<StorageBackendHealth> entries;
@@ -94,7 +94,7 @@ record NodeCalls(Channel driver, Duration timeout) {
     return "%s failed, so nothing changes: %s%s".formatted(call, status.getCode(), description);
   }
 
-  /** A kubelet finds this out before each call. */
+  /** Whether the driver has a capability. The kubelet checks this before each health call. */
   private boolean offers(NodeServiceCapability.RPC.Type type) {
     return node()
         .nodeGetCapabilities(NodeGetCapabilitiesRequest.getDefaultInstance())

@@ -238,7 +238,7 @@ class FakeKubeletTest {
   }
 
   @Test
-  void aClosedFeatureGateIsTold() {
+  void aDisabledFeatureGateIsReported() {
     server.setVolumeHealthEnabled(false);
     driver.setHealth("vol-1", SLOW);
     assertThat(kubelet.poll())

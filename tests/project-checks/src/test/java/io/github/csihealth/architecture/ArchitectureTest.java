@@ -199,7 +199,7 @@ class ArchitectureTest {
   void noPackageHasMoreThanTwentyFilesBesidesThePublicApi() throws IOException {
     Multiset<Path> filesByFolder = HashMultiset.create();
     for (Path file : ProjectFiles.under(ProjectFiles.ROOT)) {
-      if (file.toString().endsWith(".java") && !isPublicApi(file)) {
+      if (file.toString().matches(".*/src/main/.*\\.java") && !isPublicApi(file)) {
         filesByFolder.add(file.getParent());
       }
     }

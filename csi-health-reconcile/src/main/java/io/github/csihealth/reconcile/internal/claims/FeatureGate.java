@@ -27,7 +27,7 @@ final class FeatureGate {
   /**
    * How long other PVCs wait for the response to a trial write, and for the PVC whose turn it is.
    */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TRIAL_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration DURING_TRIAL = Duration.ofSeconds(1);
 
@@ -209,14 +209,14 @@ final class FeatureGate {
         return DURING_TRIAL;
       }
       onTrial = uid;
-      trialEnds = time.after(PATIENCE);
+      trialEnds = time.after(TRIAL_TIMEOUT);
       firstInLine = null;
       reservedUntil = null;
       return Duration.ZERO;
     }
 
     private boolean isReserved() {
-      reservedUntil = Objects.requireNonNullElse(reservedUntil, time.after(PATIENCE));
+      reservedUntil = Objects.requireNonNullElse(reservedUntil, time.after(TRIAL_TIMEOUT));
       return !time.hasReached(reservedUntil);
     }
 

@@ -11,6 +11,7 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.BaseEncoding;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -60,8 +61,8 @@ public record HeartbeatLease(
 
   public static HeartbeatLease read(JsonNode lease) {
     JsonNode annotations = lease.at("/metadata/annotations");
-    String namespace = lease.at("/metadata/namespace").asText();
-    String name = lease.at("/metadata/name").asText();
+    String namespace = ObjectFields.namespace(lease);
+    String name = ObjectFields.name(lease);
     String driver = annotations.path(DRIVER).asText();
     var contact = BackendContact.read(lease, Instant.EPOCH);
     try {
@@ -93,16 +94,26 @@ public record HeartbeatLease(
   public boolean covers(Claim claim) {
     return !claim.resourceVersion().isEmpty()
         && !ResourceVersions.isOlder(upToVersion, claim.resourceVersion())
-        && !isExcepted(claim, claim.health().isHealthy());
+        && !isExcepted(claim, FilterHalf.of(claim));
   }
 
   /** Whether this heartbeat covers the PVC, and no check of the PVC's volume has failed. */
   public boolean coversAllChecks(Claim claim) {
-    return covers(claim) && !isExcepted(claim, true);
+    return covers(claim) && !isExcepted(claim, FilterHalf.HEALTHY);
   }
 
-  private boolean isExcepted(Claim claim, boolean asHealthy) {
-    return IntStream.of(filterBits(hash(claim.uid()), asHealthy)).allMatch(exceptions::get);
+  /** A half of the Bloom filter; see {@link #filterBits}. */
+  enum FilterHalf {
+    HEALTHY,
+    UNHEALTHY;
+
+    static FilterHalf of(Claim claim) {
+      return claim.health().isHealthy() ? HEALTHY : UNHEALTHY;
+    }
+  }
+
+  private boolean isExcepted(Claim claim, FilterHalf half) {
+    return IntStream.of(filterBits(hash(claim.uid()), half)).allMatch(exceptions::get);
   }
 
   static long hash(String uid) {
@@ -115,11 +126,11 @@ public record HeartbeatLease(
    * with a fresh fault, of which another check has failed, is an exception only in the half for
    * healthy PVCs.
    */
-  static int[] filterBits(long hash, boolean isHealthy) {
-    int half = FILTER_BITS / 2;
+  static int[] filterBits(long hash, FilterHalf half) {
+    int size = FILTER_BITS / 2;
     int[] bits = new int[3];
     for (int i = 0; i < bits.length; i++) {
-      bits[i] = Math.floorMod(hash >>> (16 * i), half) + (isHealthy ? half : 0);
+      bits[i] = Math.floorMod(hash >>> (16 * i), size) + (half == FilterHalf.HEALTHY ? size : 0);
     }
     return bits;
   }

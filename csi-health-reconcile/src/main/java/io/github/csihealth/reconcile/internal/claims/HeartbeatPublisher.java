@@ -5,6 +5,8 @@ import static java.util.stream.Collectors.toSet;
 import com.google.common.base.Strings;
 import com.google.common.collect.Comparators;
 import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.reconcile.internal.claims.HeartbeatLease.FilterHalf;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
 import io.github.csihealth.reconcile.internal.queue.Priority;
 import io.github.csihealth.reconcile.internal.queue.Request;
@@ -16,8 +18,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -47,7 +49,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   private final Timeline time;
   private final Retry retry;
 
-  private final Map<String, List<Boolean>> halvesByUid = new HashMap<>();
+  private final Map<String, Set<FilterHalf>> halvesByUid = new HashMap<>();
   private final int[] claimsPerBit = new int[HeartbeatLease.FILTER_BITS];
   private final BitSet exceptions = new BitSet();
   private String upToVersion = "";
@@ -144,8 +146,8 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     if (raiseVersion(claim) && claim.isMonitored()) {
       sendWithin(EXTENSION);
     }
-    List<Boolean> halves = exceptedAs(claim);
-    List<Boolean> before = halvesByUid.getOrDefault(claim.uid(), List.of());
+    Set<FilterHalf> halves = exceptedAs(claim);
+    Set<FilterHalf> before = halvesByUid.getOrDefault(claim.uid(), Set.of());
     if (!halves.equals(before)) {
       halvesByUid.compute(claim.uid(), (uid, old) -> halves.isEmpty() ? null : halves);
       long hash = HeartbeatLease.hash(claim.uid());
@@ -154,10 +156,10 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     }
   }
 
-  private void count(long hash, List<Boolean> halves, int change) {
+  private void count(long hash, Set<FilterHalf> halves, int change) {
     boolean hasFlipped = false;
-    for (boolean isHealthy : halves) {
-      for (int bit : HeartbeatLease.filterBits(hash, isHealthy)) {
+    for (FilterHalf half : halves) {
+      for (int bit : HeartbeatLease.filterBits(hash, half)) {
         claimsPerBit[bit] += change;
         hasFlipped |= exceptions.get(bit) != (claimsPerBit[bit] > 0);
         exceptions.set(bit, claimsPerBit[bit] > 0);
@@ -168,22 +170,17 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     }
   }
 
-  /**
-   * Returns the halves of the Bloom filter that must hold the PVC: true stands for the half for
-   * healthy PVCs, false for the other.
-   */
-  private static List<Boolean> exceptedAs(TrackedClaim claim) {
+  /** Returns the halves of the Bloom filter that must hold the PVC. */
+  private static Set<FilterHalf> exceptedAs(TrackedClaim claim) {
     return switch (claim.binding()) {
       case MONITORED, BROKEN -> {
         if (claim.isCurrent()) {
-          yield claim.isUnknown() ? List.of(true) : List.of();
+          yield claim.isUnknown() ? Set.of(FilterHalf.HEALTHY) : Set.of();
         }
-        yield claim.observed().isBound()
-            ? List.of(claim.observed().health().isHealthy())
-            : List.of();
+        yield claim.observed().isBound() ? Set.of(FilterHalf.of(claim.observed())) : Set.of();
       }
-      case UNOBSERVED -> List.of(true, false);
-      case FOREIGN, GONE -> List.of();
+      case UNOBSERVED -> EnumSet.allOf(FilterHalf.class);
+      case FOREIGN, GONE -> Set.of();
     };
   }
 
@@ -227,8 +224,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
 
   private void completed(Response response) {
     boolean wasRead = resourceVersion == null;
-    String version =
-        response.isSuccess() ? response.json().at("/metadata/resourceVersion").asText() : "";
+    String version = response.isSuccess() ? ObjectFields.resourceVersion(response.json()) : "";
     if (!version.isEmpty() || (wasRead && response.status() == 404)) {
       resourceVersion = version;
       if (wasRead) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Comparators;
 import com.google.common.net.UrlEscapers;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
 import io.github.csihealth.reconcile.internal.queue.Priority;
 import io.github.csihealth.reconcile.internal.queue.Request;
@@ -185,16 +186,13 @@ public final class EventHistory implements RequestQueue.Task {
     }
     var occurrence =
         new EventOccurrence(
-            event,
-            metadata.path("name").asText(),
-            Math.max(1, json.path("count").asInt()),
-            sentAt(json));
+            event, ObjectFields.name(json), Math.max(1, json.path("count").asInt()), sentAt(json));
     latest.merge(
         EventSubject.ofEvent(json),
         new Listed(
             occurrence,
             metadata.path("annotations").path(HealthEvent.CONDITIONS).asText(),
-            metadata.path("resourceVersion").asText()),
+            ObjectFields.resourceVersion(json)),
         (one, other) ->
             ResourceVersions.isOlder(one.resourceVersion, other.resourceVersion) ? other : one);
   }

@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile.internal.events;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 
 /** The object that an Event is about, or with a {@code fieldPath} one part of it. */
 public record EventSubject(
@@ -30,7 +31,7 @@ public record EventSubject(
     String kind = object.path("kind").asText();
     return new EventSubject(
         kind,
-        kind.equals(NODE) ? "" : event.at("/metadata/namespace").asText(),
+        kind.equals(NODE) ? "" : ObjectFields.namespace(event),
         object.path("name").asText(),
         object.path("uid").asText(),
         object.path("fieldPath").asText());

@@ -2,6 +2,7 @@ package io.github.csihealth.reconcile.internal.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.reconcile.HealthChange;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.queue.ControllerLog;
 import io.github.csihealth.reconcile.internal.write.ObjectWriter;
 import io.github.csihealth.reconcile.internal.write.WriteTask;
@@ -21,8 +22,7 @@ public abstract class NodeObject<T> extends ObjectWriter<T, NodePatch> {
   }
 
   public void observe(JsonNode json) {
-    JsonNode metadata = json.path("metadata");
-    observe(metadata.path("uid").asText(), metadata.path("resourceVersion").asText(), read(json));
+    observe(ObjectFields.uid(json), ObjectFields.resourceVersion(json), read(json));
     refresh();
   }
 

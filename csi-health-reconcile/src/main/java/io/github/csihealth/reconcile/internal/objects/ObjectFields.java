@@ -8,11 +8,31 @@ import java.util.Set;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Reads the owner, creation, deletion and phase from the JSON of a Kubernetes object. */
+/** Reads the identity, owner, creation, deletion and phase from the JSON of a Kubernetes object. */
 public final class ObjectFields {
   private static final Set<String> FINAL_POD_PHASES = Set.of("Succeeded", "Failed");
 
   private ObjectFields() {}
+
+  /** Returns {@code metadata.name}; empty if it is missing. */
+  public static String name(JsonNode object) {
+    return object.path("metadata").path("name").asText();
+  }
+
+  /** Returns {@code metadata.namespace}; empty if it is missing. */
+  public static String namespace(JsonNode object) {
+    return object.path("metadata").path("namespace").asText();
+  }
+
+  /** Returns {@code metadata.uid}; empty if it is missing. */
+  public static String uid(JsonNode object) {
+    return object.path("metadata").path("uid").asText();
+  }
+
+  /** Returns {@code metadata.resourceVersion}; empty if it is missing. */
+  public static String resourceVersion(JsonNode object) {
+    return object.path("metadata").path("resourceVersion").asText();
+  }
 
   /**
    * The owner reference with {@code controller: true}, or else the first one; a missing node if the

@@ -12,6 +12,8 @@ import java.util.function.Supplier;
 /** Passes messages to the caller's log. */
 public final class ControllerLog {
   private static final Duration THROTTLE = Duration.ofMinutes(10);
+  private static final CharMatcher LINE_BREAKS =
+      CharMatcher.javaIsoControl().or(CharMatcher.inRange('\u2028', '\u2029'));
 
   private final BiConsumer<Level, Supplier<String>> log;
   private final Timeline time;
@@ -59,7 +61,7 @@ public final class ControllerLog {
   private void log(Level level, Supplier<String> message) {
     try {
       // A driver's message must not start a log line of its own.
-      log.accept(level, () -> CharMatcher.javaIsoControl().replaceFrom(message.get(), ' '));
+      log.accept(level, () -> LINE_BREAKS.replaceFrom(message.get(), ' '));
     } catch (RuntimeException e) {
       // A broken log must not leave a state change half done, and there is nowhere to report it.
     }

@@ -34,7 +34,7 @@ public enum Priority {
   /**
    * How many requests may overtake this priority before it gets a turn, so that it does not starve.
    */
-  int patience() {
+  int maxOvertakes() {
     return this == OPTIONAL ? 100 : 10;
   }
 }

@@ -61,7 +61,7 @@ final class WorkQueue<T> {
     }
     Priority turn = null;
     for (Priority waiting : ready.keySet()) {
-      if (turn == null || overtaken.add(waiting, 1) >= waiting.patience()) {
+      if (turn == null || overtaken.add(waiting, 1) >= waiting.maxOvertakes()) {
         turn = waiting;
       }
     }

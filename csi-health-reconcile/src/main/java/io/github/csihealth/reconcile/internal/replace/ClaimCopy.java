@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.HealthAnnotation;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests.OptionalReads;
 import java.util.List;
 import java.util.Optional;
@@ -114,11 +115,10 @@ record ClaimCopy(JsonNode json, String remarks) {
 
   /** Finds a template by the PVC's name, because the pod that had an owner is gone. */
   private static Optional<JsonNode> templateOf(JsonNode claim, List<JsonNode> statefulSets) {
-    String withoutOrdinal = claim.at("/metadata/name").asText().replaceFirst("[0-9]+$", "");
+    String withoutOrdinal = ObjectFields.name(claim).replaceFirst("[0-9]+$", "");
     for (JsonNode set : statefulSets) {
       for (JsonNode template : set.at("/spec/volumeClaimTemplates")) {
-        String prefix =
-            template.at("/metadata/name").asText() + "-" + set.at("/metadata/name").asText() + "-";
+        String prefix = ObjectFields.name(template) + "-" + ObjectFields.name(set) + "-";
         if (prefix.equals(withoutOrdinal)) {
           return Optional.of(template);
         }

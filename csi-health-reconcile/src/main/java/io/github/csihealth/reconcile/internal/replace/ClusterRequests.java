@@ -141,7 +141,7 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
   String defaultStorageClass() {
     return list(STORAGE_CLASSES, "list on storageclasses", ClusterRequests::isDefault).stream()
         .max(Comparator.comparing(ObjectFields::creationTime))
-        .map(found -> found.at("/metadata/name").asText())
+        .map(ObjectFields::name)
         .orElse("");
   }
 
@@ -185,12 +185,11 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
   }
 
   private void sendDeletion(JsonNode claim, ObjectNode options, String query) {
-    JsonNode metadata = claim.path("metadata");
     options
         .putObject("preconditions")
-        .put("resourceVersion", metadata.path("resourceVersion").asText())
-        .put("uid", metadata.path("uid").asText());
-    String path = inNamespace("persistentvolumeclaims/" + escape(metadata.path("name").asText()));
+        .put("resourceVersion", ObjectFields.resourceVersion(claim))
+        .put("uid", ObjectFields.uid(claim));
+    String path = inNamespace("persistentvolumeclaims/" + escape(ObjectFields.name(claim)));
     send("DELETE", path + query, options.toString(), "delete on persistentvolumeclaims");
   }
 

@@ -11,6 +11,7 @@ import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests.Failure;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests.OptionalReads;
 import io.github.csihealth.reconcile.internal.replace.OldVolume.Stage;
@@ -193,6 +194,6 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
   /** Whether a decision that names a version of the PVC names this one. */
   private boolean isAboutThisVersion(Decision decision) {
     return decision.claimVersion().isEmpty()
-        || decision.claimVersion().equals(claim.at("/metadata/resourceVersion").asText());
+        || decision.claimVersion().equals(ObjectFields.resourceVersion(claim));
   }
 }

@@ -53,9 +53,9 @@ record NextClaim(JsonNode json, String creator, String howToChange) {
       return Optional.empty();
     }
     return reads.ifAllowed(api::statefulSets).orElse(List.of()).stream()
-        .filter(set -> set.at("/metadata/uid").asText().equals(owner.uid()))
+        .filter(set -> ObjectFields.uid(set).equals(owner.uid()))
         .flatMap(set -> elements(set.at("/spec/volumeClaimTemplates")))
-        .filter(template -> pods.isClaimOfTemplate(template.at("/metadata/name").asText()))
+        .filter(template -> pods.isClaimOfTemplate(ObjectFields.name(template)))
         .findFirst();
   }
 

@@ -96,7 +96,7 @@ public record OldVolume(JsonNode json) {
   }
 
   String name() {
-    return json.at("/metadata/name").asText();
+    return ObjectFields.name(json);
   }
 
   String namespace() {
@@ -228,7 +228,7 @@ public record OldVolume(JsonNode json) {
     OldVolume deleting =
         without(DELETION_REJECTED)
             .with(CLAIM, ClaimCopy.toRecord(claim).toString())
-            .with(DELETION, REQUESTED + json.at("/metadata/resourceVersion").asText())
+            .with(DELETION, REQUESTED + ObjectFields.resourceVersion(json))
             .labeled(true);
     return stage() == Stage.PENDING ? deleting.progressed(now) : deleting;
   }

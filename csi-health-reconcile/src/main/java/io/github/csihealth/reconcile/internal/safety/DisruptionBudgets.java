@@ -8,6 +8,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,7 +77,7 @@ public final class DisruptionBudgets {
   }
 
   private static String name(JsonNode budget) {
-    return budget.at("/metadata/name").asText();
+    return ObjectFields.name(budget);
   }
 
   /**

@@ -24,15 +24,12 @@ record StatefulSet(
     boolean isOrdered) {
 
   static StatefulSet read(JsonNode json) {
-    JsonNode metadata = json.path("metadata");
     return new StatefulSet(
-        metadata.path("name").asText(),
-        metadata.path("uid").asText(),
+        ObjectFields.name(json),
+        ObjectFields.uid(json),
         json.at("/spec/ordinals/start").asLong(0),
         ObjectFields.isTerminating(json) ? 0 : json.at("/spec/replicas").asLong(1),
-        elements(json.at("/spec/volumeClaimTemplates"))
-            .map(template -> template.at("/metadata/name").asText())
-            .toList(),
+        elements(json.at("/spec/volumeClaimTemplates")).map(ObjectFields::name).toList(),
         !json.at("/spec/podManagementPolicy").asText().equals("Parallel"));
   }
 

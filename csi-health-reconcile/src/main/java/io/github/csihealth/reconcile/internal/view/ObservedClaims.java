@@ -187,10 +187,9 @@ public final class ObservedClaims {
     var unlisted = new HashMap<>(claimsByKey);
     String newest = "";
     for (JsonNode object : listed) {
-      JsonNode metadata = object.path("metadata");
-      String version = metadata.path("resourceVersion").asText();
+      String version = ObjectFields.resourceVersion(object);
       Claim observed =
-          unlisted.remove(key(metadata.path("namespace").asText(), metadata.path("name").asText()));
+          unlisted.remove(key(ObjectFields.namespace(object), ObjectFields.name(object)));
       if (observed == null || ResourceVersions.isOlder(observed.resourceVersion(), version)) {
         return false;
       }

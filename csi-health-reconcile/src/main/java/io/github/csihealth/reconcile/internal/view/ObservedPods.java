@@ -42,7 +42,7 @@ public final class ObservedPods {
   }
 
   private final ObservedClaims claims;
-  private final ClaimDoubts doubts;
+  private final ClaimFreshness freshness;
   private final FormerPods formerPods;
   private final PodStorageAges ages = new PodStorageAges();
   private final Table<String, String, Entry> byNamespaceAndName = HashBasedTable.create();
@@ -51,9 +51,9 @@ public final class ObservedPods {
   private final Map<String, CsiNode> nodes = new HashMap<>();
   private final Map<String, OwnedPod> changedByUid = new LinkedHashMap<>();
 
-  public ObservedPods(ObservedClaims claims, ClaimDoubts doubts) {
+  public ObservedPods(ObservedClaims claims, ClaimFreshness freshness) {
     this.claims = claims;
-    this.doubts = doubts;
+    this.freshness = freshness;
     formerPods = new FormerPods(claims);
   }
 
@@ -138,7 +138,7 @@ public final class ObservedPods {
 
   private PodStorageHealth show(Entry entry, Instant now) {
     updateGracePeriods(entry.pod, now);
-    PodStorageHealth health = withDoubts(entry.pod, entry.reported, now);
+    PodStorageHealth health = withFreshness(entry.pod, entry.reported, now);
     if (!health.equals(entry.shown)) {
       entry.shown = health;
       changed(new OwnedPod(entry.pod, entry.owner));
@@ -147,19 +147,19 @@ public final class ObservedPods {
   }
 
   void updateGracePeriods(Pod pod, Instant now) {
-    claims.of(pod).forEach(claim -> doubts.updateGracePeriod(claim, now));
+    claims.of(pod).forEach(claim -> freshness.updateGracePeriod(claim, now));
   }
 
   /**
    * Returns the reported health, plus an unknown finding for each PVC whose health may be outdated.
    * Inline volumes count only if they have findings. Call {@link #updateGracePeriods} first.
    */
-  PodStorageHealth withDoubts(Pod pod, PodStorageHealth reported, Instant now) {
+  PodStorageHealth withFreshness(Pod pod, PodStorageHealth reported, Instant now) {
     var findings = new ArrayList<>(reported.findings());
     for (Pod.Volume volume : pod.volumes()) {
       claims
           .get(key(pod.namespace(), volume.claimName()))
-          .flatMap(claim -> doubts.about(claim, now))
+          .flatMap(claim -> freshness.unknownCondition(claim, now))
           .ifPresent(doubt -> findings.add(finding(volume, doubt)));
     }
     boolean isHealthy = reported.isReportedHealthy() || hasMonitored(pod, name -> true);
@@ -173,7 +173,7 @@ public final class ObservedPods {
 
   private boolean hasMonitored(Pod pod, Predicate<String> claimNames) {
     return claims.of(pod).stream()
-        .anyMatch(claim -> claimNames.test(claim.name()) && !doubts.isUnmonitored(claim));
+        .anyMatch(claim -> claimNames.test(claim.name()) && !freshness.isUnmonitored(claim));
   }
 
   /** The health of a pod from {@link #in} or {@link #usersOf}. */
@@ -204,7 +204,7 @@ public final class ObservedPods {
   }
 
   public void refresh(Instant now) {
-    doubts.refresh(byClaim.keySet(), now); // show() refreshes the PVCs that have a pod.
+    freshness.refresh(byClaim.keySet(), now); // show() refreshes the PVCs that have a pod.
     byNamespaceAndName.values().forEach(entry -> show(entry, now));
   }
 

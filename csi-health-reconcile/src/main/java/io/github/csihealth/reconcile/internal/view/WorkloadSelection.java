@@ -93,7 +93,7 @@ public final class WorkloadSelection {
       if (users.isEmpty()) {
         Pod standIn = standIn(claim);
         pods.updateGracePeriods(standIn, now);
-        add(nameOf(claim), pods.withDoubts(standIn, reportedOn(claim), now));
+        add(nameOf(claim), pods.withFreshness(standIn, reportedOn(claim), now));
       }
     }
     return new WorkloadHealth(found, now);

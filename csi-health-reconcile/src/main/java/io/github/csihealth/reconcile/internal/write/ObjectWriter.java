@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Comparators;
 import io.github.csihealth.reconcile.HealthChange;
 import io.github.csihealth.reconcile.Plan.Reason;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.queue.Priority;
 import io.github.csihealth.reconcile.internal.queue.RateLimit;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
@@ -204,12 +205,12 @@ public abstract class ObjectWriter<T, W extends Write> {
     release(write);
     hasConflict = response.status() == 409;
     JsonNode json = response.json();
-    if (!response.isSuccess() || !json.at("/metadata/uid").asText().equals(uid)) {
+    if (!response.isSuccess() || !ObjectFields.uid(json).equals(uid)) {
       Reason reason = id().reasonOf(response);
       isGone = reason == Reason.GONE;
       return failed(write, reason, response);
     }
-    var copy = new Copy<>(json.at("/metadata/resourceVersion").asText(), read(json));
+    var copy = new Copy<>(ObjectFields.resourceVersion(json), read(json));
     if (isLatest || isOlder(newest.version, copy.version)) {
       useNewerOf(copy);
       respondedAt = time.now();

@@ -181,7 +181,7 @@ public final class DispatchLoop implements AutoCloseable {
     Uninterruptibles.joinUninterruptibly(thread);
     senders.shutdown();
     if (!Uninterruptibles.awaitTerminationUninterruptibly(
-        senders, supervisor.patience.toNanos(), NANOSECONDS)) {
+        senders, supervisor.stallTimeout.toNanos(), NANOSECONDS)) {
       senders.shutdownNow();
     }
     passOutcomes();

@@ -209,7 +209,7 @@ public final class ListWatcher implements AutoCloseable {
     boolean isRetried = listed.isDone() || retriesRejections || startup.shouldRetry(error);
     if (isRetried) {
       lastError = String.valueOf(error.getMessage());
-      log.warnRarely(resource + " cannot be watched: " + lastError);
+      log.warnThrottled(resource + " cannot be watched: " + lastError);
     }
     return isRetried;
   }
@@ -410,7 +410,7 @@ public final class ListWatcher implements AutoCloseable {
             || retryAfter.compareTo(MAX_THROTTLED_WAIT) > 0) {
           throw e;
         }
-        log.warnRarely(
+        log.warnThrottled(
             "the API server throttles requests for " + resource + "; retrying: " + e.getMessage());
         Thread.sleep(Comparators.max(firstRetry, retryAfter).toMillis());
       }
@@ -441,7 +441,7 @@ public final class ListWatcher implements AutoCloseable {
 
   /** Fails if the supervisor has found a problem, or no watch has worked for too long. */
   public ProbeResult liveness() {
-    return ProbeResults.of(supervisor.problem().or(() -> blindness(false)));
+    return ProbeResults.of(supervisor.problem().or(() -> watchProblem(false)));
   }
 
   /**
@@ -449,9 +449,10 @@ public final class ListWatcher implements AutoCloseable {
    *
    * @param isServerUp whether the API server is known to respond to other requests
    */
-  public Optional<String> blindness(boolean isServerUp) {
-    boolean mayBeOutage = !isServerUp && !watches.areWatchesFruitless();
-    return task != null && watches.isBlindFor(mayBeOutage ? LONGEST_OUTAGE : supervisor.patience)
+  public Optional<String> watchProblem(boolean isServerUp) {
+    boolean mayBeOutage = !isServerUp && !watches.areAcceptedWatchesFailing();
+    return task != null
+            && watches.isOutOfSyncFor(mayBeOutage ? LONGEST_OUTAGE : supervisor.stallTimeout)
         ? Optional.of(resource + " cannot be watched: " + lastError)
         : Optional.empty();
   }

@@ -38,7 +38,7 @@ public record SupervisedApi(KubernetesApi api, Supervisor supervisor) implements
     try (var unused = supervisor.begin("a request of the Kubernetes client")) {
       return request.send();
     } catch (Error e) {
-      supervisor.log.errorRarely("the Kubernetes client failed", e);
+      supervisor.log.errorThrottled("the Kubernetes client failed", e);
       throw new IllegalStateException(e);
     }
   }

@@ -5,22 +5,26 @@ import com.google.common.collect.Comparators;
 import java.time.Duration;
 
 /**
- * Whether the watches of a {@link ListWatcher} work. An open watch may be silent, and so counts.
- * But after one that failed without delivering anything, the next must deliver an event or a
- * bookmark, or last twice as long. This class is thread-safe.
+ * Tracks whether the watches of a {@link ListWatcher} work. An open watch counts as working even if
+ * it has delivered no event. But after a watch has failed without any event, the next counts only
+ * once it delivers an event or a bookmark, or has been open twice as long. This class is
+ * thread-safe.
  */
 final class WatchState {
-  /** After this many in a row, lists no longer make up for watches. */
-  private static final int MAX_FRUITLESS = 3;
+  /**
+   * After this many consecutive failed watches, a successful list no longer counts as being in
+   * sync.
+   */
+  private static final int MAX_FAILURES = 3;
 
   private final Ticker ticker;
 
-  /** A watch that ends sooner has failed, even without an error. */
+  /** A watch that ends sooner than this without an event has failed, even if there was no error. */
   private final Duration shortest;
 
   private final Duration longestProbation;
 
-  // By the ticker.
+  // These three times are readings of the ticker.
   private long openedAt;
   private long workedAt;
   private long listedAt;
@@ -28,9 +32,9 @@ final class WatchState {
   private boolean isOpen;
   private boolean hasDelivered;
   private boolean isRefused;
-  private int fruitlessInARow;
+  private int consecutiveFailures;
 
-  /** How long a silent watch must be open until it counts. */
+  /** How long a watch without events must stay open to count as working. */
   private Duration probation = Duration.ZERO;
 
   WatchState(Ticker ticker, Duration shortest, Duration longestProbation) {
@@ -41,16 +45,16 @@ final class WatchState {
     listedAt = workedAt;
   }
 
-  /** Records that a list has ended, or has brought news. */
+  /** Records that a list has completed, or has delivered a change. */
   synchronized void listed() {
     if (!keepFailing()) {
       listedAt = ticker.read();
     }
   }
 
-  /** Whether watches end without an event again and again, even after a list. */
+  /** Whether watches repeatedly fail without an event, even after a relist. */
   synchronized boolean keepFailing() {
-    return fruitlessInARow >= MAX_FRUITLESS;
+    return consecutiveFailures >= MAX_FAILURES;
   }
 
   /** Records the end of the first list, before which no watch was due. */
@@ -58,7 +62,7 @@ final class WatchState {
     workedAt = ticker.read();
   }
 
-  /** Records that a list or a watch did not begin, as when the API server is down. */
+  /** Records that a list or a watch could not be started, as when the API server is down. */
   synchronized void refused() {
     isRefused = true;
   }
@@ -77,38 +81,39 @@ final class WatchState {
   /**
    * Records the end of the open watch.
    *
-   * @param wasRejected whether its content was an error, unlike when its connection broke
+   * @param wasRejected true if the stream delivered an error; false if it ended or its connection
+   *     broke
    */
   synchronized void ended(boolean wasRejected) {
     Duration time = since(openedAt);
-    boolean isFruitless = !hasDelivered && (wasRejected || time.compareTo(shortest) < 0);
-    if (!isFruitless || fruitlessInARow == 0) {
+    boolean hasFailed = !hasDelivered && (wasRejected || time.compareTo(shortest) < 0);
+    if (!hasFailed || consecutiveFailures == 0) {
       workedAt = ticker.read();
     }
-    if (isFruitless) {
-      fruitlessInARow = Math.min(fruitlessInARow + 1, MAX_FRUITLESS);
+    if (hasFailed) {
+      consecutiveFailures = Math.min(consecutiveFailures + 1, MAX_FAILURES);
       probation = Comparators.min(time.multipliedBy(2).plus(shortest), longestProbation);
     } else {
-      fruitlessInARow = 0;
+      consecutiveFailures = 0;
       probation = Duration.ZERO;
     }
     isOpen = false;
   }
 
-  /** Whether a watch works now, or did less than this time ago. */
+  /** Whether a watch works now, or has worked within the grace period. */
   synchronized boolean isWatched(Duration grace) {
     boolean works = isOpen && (hasDelivered || since(openedAt).compareTo(probation) >= 0);
     return works || since(workedAt).compareTo(grace) < 0;
   }
 
   /** Whether neither a watch nor a list has worked for this long. */
-  synchronized boolean isBlindFor(Duration time) {
+  synchronized boolean isOutOfSyncFor(Duration time) {
     return !isWatched(time) && since(listedAt).compareTo(time) >= 0;
   }
 
-  /** Whether the API server accepts watches, and the last one was of no use. */
-  synchronized boolean areWatchesFruitless() {
-    return fruitlessInARow > 0 && !isRefused;
+  /** Whether the API server accepts watches, but the last one failed without an event. */
+  synchronized boolean areAcceptedWatchesFailing() {
+    return consecutiveFailures > 0 && !isRefused;
   }
 
   private Duration since(long time) {

@@ -135,7 +135,7 @@ public final class LeaderElector implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       warn(e);
     }
-    log.warnRarely(
+    log.warnThrottled(
         "%s is updated, but the responses are lost or late; leaving it to another replica. Check the network to the API server"
             .formatted(election.describeLease()));
     return election.leaseDuration().plus(election.retryPeriod().multipliedBy(2));
@@ -305,7 +305,7 @@ public final class LeaderElector implements AutoCloseable {
   }
 
   private void warn(Exception error) {
-    log.warnRarely(problem(ApiException.of(error)));
+    log.warnThrottled(problem(ApiException.of(error)));
   }
 
   private String problem(ApiException error) {

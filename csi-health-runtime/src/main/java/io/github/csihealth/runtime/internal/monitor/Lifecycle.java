@@ -41,14 +41,14 @@ public final class Lifecycle {
   private static final String DRIVER_LOST =
       "waiting for the driver: it stopped responding, so this replica cannot be leader";
 
-  /** For how many times the supervisor's patience a blind term fails the probes after its end. */
-  private static final int BLINDNESS_MEMORY = 3;
+  /** For how many stall timeouts the probes fail after a watch problem has ended a term. */
+  private static final int WATCH_PROBLEM_MEMORY = 3;
 
   /** How long the Lease waits for a stalled term, which can at most withdraw its heartbeat. */
   private static final Duration STALLED_TERM_WAIT = Duration.ofSeconds(3);
 
   /** Why a leader yielded, and the time since. */
-  private record Blindness(String cause, Stopwatch time) {}
+  private record WatchProblem(String cause, Stopwatch time) {}
 
   private final Settings settings;
   private final ClaimHealthController.Builder options;
@@ -67,7 +67,7 @@ public final class Lifecycle {
   private volatile boolean isDriverLost;
 
   /** A standby watches nothing, so only this shows that the replica could not. */
-  private volatile @Nullable Blindness lastBlindness;
+  private volatile @Nullable WatchProblem lastWatchProblem;
 
   public Lifecycle(Settings settings, MetricStore metrics) {
     this.settings = settings;
@@ -106,7 +106,7 @@ public final class Lifecycle {
   }
 
   public ProbeResult liveness() {
-    return ProbeResults.of(stall().or(this::blindness).or(this::recentBlindness));
+    return ProbeResults.of(stall().or(this::watchProblem).or(this::recentWatchProblem));
   }
 
   /** Why this process cannot work, whether it leads or not. */
@@ -114,15 +114,15 @@ public final class Lifecycle {
     return settings.supervisor().problem().or(settings.source()::blockage);
   }
 
-  private Optional<String> blindness() {
-    return term().flatMap(Term::blindness);
+  private Optional<String> watchProblem() {
+    return term().flatMap(Term::watchProblem);
   }
 
-  private Optional<String> recentBlindness() {
-    Duration memory = settings.supervisor().patience.multipliedBy(BLINDNESS_MEMORY);
-    return Optional.ofNullable(lastBlindness)
+  private Optional<String> recentWatchProblem() {
+    Duration memory = settings.supervisor().stallTimeout.multipliedBy(WATCH_PROBLEM_MEMORY);
+    return Optional.ofNullable(lastWatchProblem)
         .filter(last -> Duration.ofNanos(last.time.elapsed(NANOSECONDS)).compareTo(memory) < 0)
-        .map(Blindness::cause);
+        .map(WatchProblem::cause);
   }
 
   /** Works until its thread is interrupted. */
@@ -182,7 +182,7 @@ public final class Lifecycle {
         }
         String message = "waiting for the API server: " + failure.getMessage();
         waiting = () -> ProbeResults.failing(message);
-        log.warnRarely(message);
+        log.warnThrottled(message);
         Thread.sleep(Comparators.max(pause, settings.api().retryAfter(e)).toMillis());
       }
     }
@@ -274,9 +274,10 @@ public final class Lifecycle {
 
   /** Why the leader must yield. */
   private Optional<String> obstacle(ElectionSettings election) throws InterruptedException {
-    Optional<String> blindness = blindness();
-    blindness.ifPresent(cause -> lastBlindness = new Blindness(cause, Stopwatch.createStarted()));
-    Optional<String> problem = stall().or(() -> blindness);
+    Optional<String> watchProblem = watchProblem();
+    watchProblem.ifPresent(
+        cause -> lastWatchProblem = new WatchProblem(cause, Stopwatch.createStarted()));
+    Optional<String> problem = stall().or(() -> watchProblem);
     if (problem.isPresent() || driverResponds(election)) {
       return problem;
     }

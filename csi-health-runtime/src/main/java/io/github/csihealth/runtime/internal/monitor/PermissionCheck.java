@@ -89,7 +89,8 @@ record PermissionCheck(ApiCaller api) {
   }
 
   private ListWatcher informer(ListWatcher.Builder options) {
-    var supervisor = new Supervisor(System.getLogger(INFORMER_LOGGER), Supervisor.DEFAULT_PATIENCE);
+    var supervisor =
+        new Supervisor(System.getLogger(INFORMER_LOGGER), Supervisor.DEFAULT_STALL_TIMEOUT);
     return options.build(api, supervisor);
   }
 

@@ -91,7 +91,7 @@ final class Term implements AutoCloseable {
     if (migrated.driver().equals(settings.driver())) {
       settings
           .log()
-          .warnRarely(
+          .warnThrottled(
               "the driver serves in-tree PVs, which are not polled because they have no spec.csi.volumeHandle. Run the node agent to check their mounts; health-monitor status lists those that it does not check");
     }
   }
@@ -167,8 +167,8 @@ final class Term implements AutoCloseable {
     problem
         .cause()
         .ifPresentOrElse(
-            cause -> settings.log().warnRarely(message, cause),
-            () -> settings.log().warnRarely(message));
+            cause -> settings.log().warnThrottled(message, cause),
+            () -> settings.log().warnThrottled(message));
   }
 
   private void logRecovery() {
@@ -201,9 +201,9 @@ final class Term implements AutoCloseable {
   }
 
   /** Why it sees no changes. A leader knows from its Lease that the API server is up. */
-  Optional<String> blindness() {
+  Optional<String> watchProblem() {
     boolean isServerUp = settings.election().isPresent();
-    return volumes.blindness(isServerUp).or(() -> claims.blindness(isServerUp));
+    return volumes.watchProblem(isServerUp).or(() -> claims.watchProblem(isServerUp));
   }
 
   /** Ends its watches and its sending, and waits for nothing. Any thread may call it. */

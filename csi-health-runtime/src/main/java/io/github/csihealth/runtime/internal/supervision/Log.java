@@ -47,26 +47,26 @@ public final class Log {
   }
 
   /** Logs the same message at most every 10 minutes. */
-  public void warnRarely(String message) {
+  public void warnThrottled(String message) {
     if (isDue(message)) {
       warn(message);
     }
   }
 
-  /** Like {@link #warnRarely(String)}, with a stack trace. */
-  public void warnRarely(String message, Throwable cause) {
+  /** Like {@link #warnThrottled(String)}, with a stack trace. */
+  public void warnThrottled(String message, Throwable cause) {
     if (isDue(message)) {
       logger.log(Level.WARNING, oneLine(message), cause);
     }
   }
 
   /** Logs the same message and error at most every 10 minutes, with a stack trace. */
-  public void errorRarely(String message, Throwable cause) {
-    errorRarely(message, "", cause);
+  public void errorThrottled(String message, Throwable cause) {
+    errorThrottled(message, "", cause);
   }
 
   /** Logs the same message and error at most every 10 minutes, whatever the appended detail. */
-  public void errorRarely(String message, String detail, Throwable cause) {
+  public void errorThrottled(String message, String detail, Throwable cause) {
     if (isDue(message + cause)) {
       error(message + detail, cause);
     }

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 public final class Supervisor {
 
   /** Far longer than a request, or a pause for garbage collection. */
-  public static final Duration DEFAULT_PATIENCE = Duration.ofMinutes(2);
+  public static final Duration DEFAULT_STALL_TIMEOUT = Duration.ofMinutes(2);
 
   /** Keeps nanoseconds from overflowing. */
   private static final Duration FOREVER = Duration.ofDays(36_500);
@@ -41,7 +41,8 @@ public final class Supervisor {
 
     /** Reports progress, after which the task may be idle for this long. */
     public void mayWait(Duration time) {
-      deadline = System.nanoTime() + Comparators.min(time, FOREVER).toNanos() + patience.toNanos();
+      deadline =
+          System.nanoTime() + Comparators.min(time, FOREVER).toNanos() + stallTimeout.toNanos();
     }
 
     public boolean isStalled() {
@@ -57,18 +58,18 @@ public final class Supervisor {
   public final Log log;
 
   /** How long a task may be late. */
-  public final Duration patience;
+  public final Duration stallTimeout;
 
   private final Set<Task> tasks = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Throwable> crash = new CompletableFuture<>();
 
-  public Supervisor(System.Logger logger, Duration patience) {
-    this.patience = patience;
+  public Supervisor(System.Logger logger, Duration stallTimeout) {
+    this.stallTimeout = stallTimeout;
     log = new Log(new SupervisedLogger(logger, this));
   }
 
   public static Supervisor of(Class<?> source) {
-    return new Supervisor(System.getLogger(source.getName()), DEFAULT_PATIENCE);
+    return new Supervisor(System.getLogger(source.getName()), DEFAULT_STALL_TIMEOUT);
   }
 
   /** Begins a task, whose name is the subject of a sentence, such as "the poll loop". */
@@ -89,7 +90,7 @@ public final class Supervisor {
     try (Task unused = begin(name)) {
       callback.run();
     } catch (Throwable e) {
-      log.errorRarely(name + " failed", detail.get(), e);
+      log.errorThrottled(name + " failed", detail.get(), e);
     }
   }
 
@@ -141,6 +142,6 @@ public final class Supervisor {
       return Optional.empty();
     }
     return Optional.of(
-        "stalled for over %ds: %s".formatted(patience.toSeconds(), String.join(", ", stalled)));
+        "stalled for over %ds: %s".formatted(stallTimeout.toSeconds(), String.join(", ", stalled)));
   }
 }

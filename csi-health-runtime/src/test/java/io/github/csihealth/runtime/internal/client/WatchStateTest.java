@@ -34,7 +34,7 @@ class WatchStateTest {
       watch(20, true);
     }
     state.opened();
-    assertThat(state.isBlindFor(MINUTE)).isTrue();
+    assertThat(state.isOutOfSyncFor(MINUTE)).isTrue();
     ticker.advance(Duration.ofSeconds(40));
     assertThat(state.isWatched(MINUTE)).isFalse();
     ticker.advance(Duration.ofSeconds(1));
@@ -50,24 +50,24 @@ class WatchStateTest {
     assertThat(state.isWatched(Duration.ZERO)).isTrue();
     ticker.advance(MINUTE);
     state.ended(true);
-    assertThat(state.areWatchesFruitless()).isFalse();
+    assertThat(state.areAcceptedWatchesFailing()).isFalse();
     assertThat(state.isWatched(Duration.ofSeconds(1))).isTrue();
   }
 
   @Test
   void aServerThatEndsAWatchAtOnceAndThenStopsIsAnOutage() {
     watch(0, false);
-    assertThat(state.areWatchesFruitless()).isTrue();
+    assertThat(state.areAcceptedWatchesFailing()).isTrue();
     state.refused();
-    assertThat(state.areWatchesFruitless()).isFalse();
+    assertThat(state.areAcceptedWatchesFailing()).isFalse();
   }
 
   @Test
-  void aListThatMakesProgressIsNotBlind() {
+  void aListThatMakesProgressIsInSync() {
     ticker.advance(MINUTE);
-    assertThat(state.isBlindFor(MINUTE)).isTrue();
+    assertThat(state.isOutOfSyncFor(MINUTE)).isTrue();
     state.listed();
-    assertThat(state.isBlindFor(MINUTE)).isFalse();
+    assertThat(state.isOutOfSyncFor(MINUTE)).isFalse();
     assertThat(state.isWatched(MINUTE)).isFalse();
   }
 }

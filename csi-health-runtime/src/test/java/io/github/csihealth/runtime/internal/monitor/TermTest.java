@@ -71,7 +71,7 @@ class TermTest {
             controller,
             Clients.plain(rig.server.url()),
             () -> asked.incrementAndGet() <= before,
-            new Supervisor(new RecordingLogger(), Supervisor.DEFAULT_PATIENCE))) {
+            new Supervisor(new RecordingLogger(), Supervisor.DEFAULT_STALL_TIMEOUT))) {
       dispatcher.start();
       eventually("all claims were tried", () -> asked.get() >= CLAIMS_TO_WRITE);
     }

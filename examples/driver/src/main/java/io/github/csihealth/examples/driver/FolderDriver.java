@@ -15,7 +15,7 @@ import java.util.concurrent.Executors;
 public final class FolderDriver {
 
   /** How long in-flight calls get at shutdown. Kubernetes kills the driver after 30 seconds. */
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(20);
 
   private FolderDriver() {}
 
@@ -28,7 +28,7 @@ public final class FolderDriver {
     }
     UnixServer server =
         start(UnixEndpoint.parse(args[0]), Path.of(args[1]), new Publisher(!linksOnly));
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> server.stop(PATIENCE)));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> server.stop(SHUTDOWN_TIMEOUT)));
     System.out.println("Serving the volumes in " + args[1] + " on " + server.endpoint());
     server.awaitTermination();
   }

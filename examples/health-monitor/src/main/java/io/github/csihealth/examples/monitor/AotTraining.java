@@ -22,7 +22,7 @@ import javax.net.ssl.SSLEngine;
 final class AotTraining {
 
   /** Generous, because image builds for other CPU architectures are slow. */
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private AotTraining() {}
 
@@ -47,7 +47,7 @@ final class AotTraining {
       "--leader-election-namespace=default"
     };
     new Thread(() -> HealthMonitor.main(sidecar)).start();
-    Instant end = Instant.now().plus(PATIENCE);
+    Instant end = Instant.now().plus(TIMEOUT);
     while (server.list("events").isEmpty() && Instant.now().isBefore(end)) {
       Thread.sleep(20);
     }

@@ -13,8 +13,6 @@ import java.util.Set;
  */
 record HeartbeatPolicy(Set<String> trustedNamespaces, boolean isRequired) {
 
-  static final HeartbeatPolicy DEFAULT = new HeartbeatPolicy(Set.of(), false);
-
   HeartbeatPolicy {
     trustedNamespaces = Set.copyOf(trustedNamespaces);
     for (String namespace : trustedNamespaces) {

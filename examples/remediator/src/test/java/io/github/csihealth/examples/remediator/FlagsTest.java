@@ -10,14 +10,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FlagsTest {
+  private static final HeartbeatPolicy DEFAULT_HEARTBEATS = new HeartbeatPolicy(Set.of(), false);
+
   @Test
   void onlyActActs() {
     assertThat(Flags.parse())
-        .isEqualTo(new Flags(true, Duration.ofMinutes(10), HeartbeatPolicy.DEFAULT));
+        .isEqualTo(new Flags(true, Duration.ofMinutes(10), DEFAULT_HEARTBEATS));
     assertThat(Flags.parse("--act", "--settle-time=1h30m"))
-        .isEqualTo(new Flags(false, Duration.ofMinutes(90), HeartbeatPolicy.DEFAULT));
+        .isEqualTo(new Flags(false, Duration.ofMinutes(90), DEFAULT_HEARTBEATS));
     assertThat(Flags.parse("--settle-time", "30s", "--act", "--dry-run"))
-        .isEqualTo(new Flags(true, Duration.ofSeconds(30), HeartbeatPolicy.DEFAULT));
+        .isEqualTo(new Flags(true, Duration.ofSeconds(30), DEFAULT_HEARTBEATS));
   }
 
   @Test

@@ -9,14 +9,14 @@ import java.time.Duration;
  */
 public final class LogThrottle {
 
-  private final Cache<String, Boolean> told;
+  private final Cache<String, Boolean> recentlyLogged;
 
   public LogThrottle(Duration pause) {
-    told = CacheBuilder.newBuilder().maximumSize(1000).expireAfterWrite(pause).build();
+    recentlyLogged = CacheBuilder.newBuilder().maximumSize(1000).expireAfterWrite(pause).build();
   }
 
   /** Whether to log this message now. */
   public boolean isDue(String what) {
-    return told.asMap().putIfAbsent(what, true) == null;
+    return recentlyLogged.asMap().putIfAbsent(what, true) == null;
   }
 }

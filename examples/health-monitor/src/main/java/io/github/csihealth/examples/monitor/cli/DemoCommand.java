@@ -54,7 +54,7 @@ final class DemoCommand implements Callable<Integer> {
   private static final Duration BETWEEN_POLLS = Duration.ofMillis(50);
 
   /** The timeout of each step. It only limits how long a failing demo takes. */
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   @Option(
       names = "--today",
@@ -85,7 +85,7 @@ final class DemoCommand implements Callable<Integer> {
         server.boundClaim("shop", claim, driver.name(), "vol-" + claim);
       }
       try (var monitor =
-          HealthMonitor.builder(connection.api(), new Driver(socket, PATIENCE).name())
+          HealthMonitor.builder(connection.api(), new Driver(socket, TIMEOUT).name())
               .source(CsiSource.of(socket.channel()))
               .interval(BETWEEN_POLLS)
               .annotations(isToday)
@@ -181,7 +181,7 @@ final class DemoCommand implements Callable<Integer> {
   }
 
   private static boolean await(BooleanSupplier isSo) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!isSo.getAsBoolean() && System.nanoTime() - end < 0) {
       Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(5));
     }

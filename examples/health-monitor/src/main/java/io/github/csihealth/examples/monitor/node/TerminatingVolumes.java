@@ -24,7 +24,7 @@ final class TerminatingVolumes {
    * How long after the grace period an unmount counts as stuck. The kubelet retries a failed
    * unmount at least every two minutes.
    */
-  static final Duration PATIENCE = Duration.ofMinutes(5);
+  static final Duration UNMOUNT_TIMEOUT = Duration.ofMinutes(5);
 
   private static final VolumeHealthCondition STUCK =
       AgentReason.UNMOUNT_STUCK.condition(
@@ -45,7 +45,7 @@ final class TerminatingVolumes {
     var conditions = new ArrayList<>(known.conditions());
     conditions.removeIf(
         last -> !PodView.REASONS.contains(last.reason()) || AgentReason.UNMOUNT_STUCK.isOf(last));
-    if (volume.mounts().gracePeriodEnd().orElseThrow().isBefore(now.minus(PATIENCE))) {
+    if (volume.mounts().gracePeriodEnd().orElseThrow().isBefore(now.minus(UNMOUNT_TIMEOUT))) {
       conditions.add(STUCK);
     }
     return Optional.of(VolumeHealthReport.of(conditions));

@@ -34,7 +34,7 @@ public final class Driver {
   private static final Duration BETWEEN_PROBES = Duration.ofMillis(200);
 
   /** The status codes with which calls fail while a driver is starting. */
-  private static final Set<Status.Code> OF_A_DRIVER_THAT_STARTS =
+  private static final Set<Status.Code> STARTUP_CODES =
       Set.of(
           Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.FAILED_PRECONDITION);
 
@@ -80,7 +80,7 @@ public final class Driver {
         return new Driver(socket, timeout);
       } catch (ExitException e) {
         if (!(e.getCause() instanceof StatusRuntimeException failure)
-            || !OF_A_DRIVER_THAT_STARTS.contains(failure.getStatus().getCode())) {
+            || !STARTUP_CODES.contains(failure.getStatus().getCode())) {
           throw e;
         }
         waiting.accept(

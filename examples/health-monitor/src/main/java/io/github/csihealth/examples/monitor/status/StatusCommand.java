@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -158,7 +159,7 @@ public final class StatusCommand implements Callable<Integer> {
       return exitCode(report, dump, threshold);
     }
     try (var apiServer = ApiConnection.open(kubeconfig, connection);
-        var cluster = new ClusterSource(apiServer, watch)) {
+        var cluster = new ClusterSource(apiServer, watch, InstantSource.system())) {
       cluster.load(scope);
       StatusReport printed = null;
       while (true) {

@@ -12,6 +12,7 @@ import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -56,12 +57,14 @@ class DriverCallsIT {
     scene.bind("slow");
     var free = new Semaphore(1);
     var overlap = new AtomicBoolean();
+    var checkedCalls = new AtomicInteger();
     scene.driver.answer(
         GET_VOLUME_HEALTH,
         (ControllerGetVolumeHealthRequest request) -> {
           if (request.getVolumeId().equals("slow")) {
             overlap.compareAndSet(false, !free.tryAcquire());
-            // More than the monitor waits for one answer.
+            checkedCalls.incrementAndGet();
+            // Many poll intervals, but less than the timeout of a call.
             Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(4));
             free.release();
           }
@@ -70,7 +73,7 @@ class DriverCallsIT {
               .build();
         });
     scene.start();
-    scene.until("the volume is asked for again", () -> scene.gets("slow") > 1);
+    scene.until("the volume is polled again", () -> checkedCalls.get() > 1);
     assertThat(overlap).isFalse();
   }
 

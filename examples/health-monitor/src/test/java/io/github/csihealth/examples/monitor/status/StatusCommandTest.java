@@ -233,7 +233,7 @@ class StatusCommandTest {
   }
 
   @Test
-  void aMissingRightIsNamedAndTheRestIsShown() throws Exception {
+  void aMissingPermissionIsNamedAndTheRestIsShown() throws Exception {
     forbid("pods");
     Program program = status();
     assertThat(program.code()).isEqualTo(Code.NO_PERMISSION.number);

@@ -21,6 +21,7 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.NodeHealthController;
+import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -360,20 +361,17 @@ class StatusReportTest {
 
   @Test
   void aWatchThatLosesItsConnectionDoesNotBlameTheSidecar() throws Exception {
+    var clock = new ManualClock(Instant.now());
+    monitor("storage", clock.instant());
     var scope = new Scope("", null, Set.of(), Set.of());
     try (var connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()));
-        var cluster = new ClusterSource(connection, true)) {
+        var cluster = new ClusterSource(connection, true, clock)) {
       cluster.load(scope);
-      monitor("storage", Instant.now().minusSeconds(45));
-      while (!StatusReport.of(cluster.snapshot(), scope).gaps().isEmpty()) {
-        Thread.sleep(100);
-      }
+      assertThat(StatusReport.of(cluster.snapshot(), scope).gaps()).isEmpty();
+
       server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(503, "ServiceUnavailable"));
-      Snapshot snapshot;
-      do {
-        Thread.sleep(100);
-        snapshot = cluster.snapshot();
-      } while (StatusReport.of(snapshot, scope).gaps().isEmpty());
+      clock.advance(Duration.ofMinutes(2));
+      Snapshot snapshot = cluster.snapshot();
       assertThat(StatusReport.of(snapshot, scope).gaps())
           .singleElement()
           .asString()

@@ -49,15 +49,15 @@ public record PodView(
       "a container writes to the node's disk instead of the volume; copy that data out before the pod restarts";
 
   /** What a container has at a mount path, the worst last. */
-  private enum Hold {
+  private enum ContainerMount {
     /** The host's current mount. */
     CURRENT,
     /** A mount that the host no longer has, and that worked when it was last seen. */
-    EARLIER,
+    DETACHED,
     /** A mount that the host no longer has, and that has failed. */
     BROKEN,
     /** The directory on the node's disk, because nothing was mounted when the container started. */
-    BARE
+    HOST_DIRECTORY
   }
 
   VolumeHealthReport report() {
@@ -76,14 +76,15 @@ public record PodView(
   }
 
   private VolumeHealthReport ofMissing() {
-    List<Hold> holds = tables.keySet().stream().map(this::holdOf).toList();
-    if (holds.isEmpty()) {
+    List<ContainerMount> mounts = tables.keySet().stream().map(this::containerMountOf).toList();
+    if (mounts.isEmpty()) {
       return ofHost();
     }
-    if (holds.contains(Hold.BARE)) {
+    if (mounts.contains(ContainerMount.HOST_DIRECTORY)) {
       return MountFault.MISSING.report("nothing is mounted, so " + LOST_WRITES);
     }
-    return holds.size() == volume.uses().size() && holds.stream().allMatch(Hold.EARLIER::equals)
+    return mounts.size() == volume.uses().size()
+            && mounts.stream().allMatch(ContainerMount.DETACHED::equals)
         ? VolumeHealthReport.of(
             AgentReason.HOST_MOUNT_MISSING.condition(
                 DEGRADED,
@@ -93,10 +94,10 @@ public record PodView(
   }
 
   private VolumeHealthReport ofMounted() {
-    Map<Use, Hold> holds = Maps.toMap(tables.keySet(), this::holdOf);
+    Map<Use, ContainerMount> mounts = Maps.toMap(tables.keySet(), this::containerMountOf);
     List<String> containers =
-        holds.keySet().stream()
-            .filter(use -> holds.get(use) != Hold.CURRENT)
+        mounts.keySet().stream()
+            .filter(use -> mounts.get(use) != ContainerMount.CURRENT)
             .map(use -> use.container().name())
             .distinct()
             .toList();
@@ -105,11 +106,11 @@ public record PodView(
     }
     VolumeHealthCondition restart =
         AgentReason.RESTART_REQUIRED.condition(
-            Collections.max(holds.values()) != Hold.EARLIER ? INACCESSIBLE : DEGRADED,
+            Collections.max(mounts.values()) != ContainerMount.DETACHED ? INACCESSIBLE : DEGRADED,
             "the host has a new mount that container "
                 + String.join(" and ", containers)
                 + " cannot see, so the pod needs a restart"
-                + (holds.containsValue(Hold.BARE) ? "; " + LOST_WRITES : ""));
+                + (mounts.containsValue(ContainerMount.HOST_DIRECTORY) ? "; " + LOST_WRITES : ""));
     return VolumeHealthReport.combine(List.of(ofHost(), VolumeHealthReport.of(restart)));
   }
 
@@ -157,7 +158,7 @@ public record PodView(
         .filter(mount -> mount.point().equals(use.mountPath()));
   }
 
-  private Hold holdOf(Use use) {
+  private ContainerMount containerMountOf(Use use) {
     List<MountEntry> table = tables.getOrDefault(use, List.of());
     Optional<MountEntry> top = host.topAt(volume.pathOf(use));
     boolean isCurrent =
@@ -167,11 +168,11 @@ public record PodView(
                         && (!use.isSubPath() || host.isPartOf(mount, volume.path())))
             .orElseGet(() -> use.isSubPath() && host.topAt(volume.path()).isPresent());
     if (isCurrent) {
-      return Hold.CURRENT;
+      return ContainerMount.CURRENT;
     }
     MountEntry bare = host.bare(volume.path());
     if (table.stream().anyMatch(mount -> HostMounts.isIn(mount, bare))) {
-      return Hold.BARE;
+      return ContainerMount.HOST_DIRECTORY;
     }
     boolean hasFailed =
         known.conditions().stream()
@@ -181,7 +182,7 @@ public record PodView(
             || host.topAt(volume.path()).filter(HostMounts::isFuse).isPresent()
             || mountsAt(use)
                 .anyMatch(mount -> HostMounts.isFuse(mount) || HostMounts.isDeleted(mount))
-        ? Hold.BROKEN
-        : Hold.EARLIER;
+        ? ContainerMount.BROKEN
+        : ContainerMount.DETACHED;
   }
 }

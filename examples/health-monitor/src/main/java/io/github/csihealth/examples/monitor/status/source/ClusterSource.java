@@ -18,6 +18,7 @@ import io.github.csihealth.runtime.Informer;
 import io.github.csihealth.runtime.KubernetesApi;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -35,6 +36,7 @@ public final class ClusterSource implements AutoCloseable {
   private final ApiConnection connection;
   private final KubernetesApi api;
   private final boolean isWatching;
+  private final InstantSource clock;
   private final Inventory objects = new Inventory();
   private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
   private final List<Informer> informers = new ArrayList<>();
@@ -48,10 +50,11 @@ public final class ClusterSource implements AutoCloseable {
   /** The time up to which the cached Leases are known to be current. */
   private Instant time = Instant.EPOCH;
 
-  public ClusterSource(ApiConnection connection, boolean isWatching) {
+  public ClusterSource(ApiConnection connection, boolean isWatching, InstantSource clock) {
     this.connection = connection;
     api = connection.api();
     this.isWatching = isWatching;
+    this.clock = clock;
   }
 
   /** Lists all objects, and starts the watches. */
@@ -60,7 +63,7 @@ public final class ClusterSource implements AutoCloseable {
         scope.heartbeatNamespaces().isEmpty() ? Set.of("") : scope.heartbeatNamespaces()) {
       loadKind(Kind.LEASE, namespace, false);
     }
-    time = Instant.now();
+    time = clock.instant();
     for (Kind kind : EnumSet.complementOf(EnumSet.of(Kind.LEASE))) {
       loadKind(kind, scope.namespace(), scope.shows(kind));
     }
@@ -165,7 +168,7 @@ public final class ClusterSource implements AutoCloseable {
     if (!informers.stream().allMatch(informer -> informer.isWatched(WATCH_GRACE))) {
       return false;
     }
-    Instant now = Instant.now();
+    Instant now = clock.instant();
     List<String> namespaces =
         objects
             .leases

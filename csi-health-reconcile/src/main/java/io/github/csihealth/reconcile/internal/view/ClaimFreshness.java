@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Decides whether a PVC on which nothing is reported counts as healthy, or as unknown. */
-public final class ClaimDoubts {
+public final class ClaimFreshness {
 
   /**
    * How long a PVC that was fresh still counts as healthy. Any change of a PVC, or of the monitor's
@@ -27,7 +27,7 @@ public final class ClaimDoubts {
   private static final Duration STALE_GRACE = Duration.ofSeconds(30);
 
   private static final VolumeHealthCondition STALE =
-      unknown("HealthStale", "the health monitor does not vouch for the PVC");
+      unknown("HealthStale", "the health monitor has not confirmed the PVC's health recently");
   private static final VolumeHealthCondition NO_HEARTBEAT =
       unknown("NoHeartbeat", "no heartbeat in a trusted namespace covers the PVC");
   private static final VolumeHealthCondition DRIVER_UNKNOWN =
@@ -45,7 +45,7 @@ public final class ClaimDoubts {
   private final Map<String, Instant> lastFreshByClaim = new HashMap<>();
   private boolean isWatched = true;
 
-  public ClaimDoubts(ObservedClaims claims, ViewOptions options) {
+  public ClaimFreshness(ObservedClaims claims, ViewOptions options) {
     this.claims = claims;
     this.options = options;
   }
@@ -112,7 +112,7 @@ public final class ClaimDoubts {
   }
 
   /** Returns why the stored health of a bound PVC may be outdated; empty if it can be trusted. */
-  Optional<VolumeHealthCondition> about(Claim claim, Instant now) {
+  Optional<VolumeHealthCondition> unknownCondition(Claim claim, Instant now) {
     if (!needsMonitor(claim)) {
       return Optional.empty();
     }
