@@ -9,6 +9,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import com.google.common.collect.Sets;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.csihealth.runtime.Metric.Sample;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -88,6 +89,8 @@ public final class HealthMetrics implements MeterBinder {
   /** The gauges and counters of this monitor in one registry. */
   private final class Binding {
     private final SharedMeters meters;
+
+    @GuardedBy("this")
     private Set<Series> registered = Set.of();
 
     /** A scrape reads each meter, and should visit the PVCs only once. */

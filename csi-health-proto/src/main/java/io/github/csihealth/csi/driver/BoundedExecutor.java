@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.driver;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -11,7 +12,11 @@ import org.jspecify.annotations.Nullable;
 final class BoundedExecutor implements Executor {
 
   private final Executor threads;
+
+  @GuardedBy("this")
   private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+  @GuardedBy("this")
   private int available;
 
   BoundedExecutor(Executor threads, int limit) {

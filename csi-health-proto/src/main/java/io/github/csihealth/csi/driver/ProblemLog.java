@@ -1,6 +1,7 @@
 package io.github.csihealth.csi.driver;
 
 import com.google.common.base.Ascii;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;
@@ -23,6 +24,7 @@ final class ProblemLog {
    * The last problem of each volume, by volume ID. Above {@link #MAX_VOLUMES}, the least recently
    * updated entry is evicted.
    */
+  @GuardedBy("itself")
   private final Map<String, String> problems =
       new LinkedHashMap<>(16, 0.75f, true) {
         @Override

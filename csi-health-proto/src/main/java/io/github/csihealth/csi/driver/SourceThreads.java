@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import java.time.Duration;
@@ -31,6 +32,7 @@ final class SourceThreads {
   /** Fails a future with a {@code TimeoutException} after a delay. */
   final BiConsumer<CompletableFuture<?>, Duration> timer;
 
+  @GuardedBy("this")
   private final Multiset<Subject> running = HashMultiset.create();
 
   SourceThreads(Executor executor, Duration timeout) {

@@ -8,6 +8,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.csi.driver.HealthSource;
 import io.github.csihealth.csi.mount.PathCheck.Mode;
@@ -136,7 +137,11 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   private final PathCheck checks;
   private final Cache<Path, VolumeHealthReport> lastReports =
       CacheBuilder.newBuilder().maximumSize(REMEMBERED_PATHS).build();
+
+  @GuardedBy("this")
   private @Nullable MountTable table;
+
+  @GuardedBy("this")
   private long tableRead;
 
   MountHealth(Options options) {

@@ -10,6 +10,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -88,6 +89,8 @@ final class Watchdog {
 
   private final Duration timeout;
   private final Ticker ticker;
+
+  @GuardedBy("this")
   private final ListMultimap<Key, Call> running = ArrayListMultimap.create();
 
   /**

@@ -2,6 +2,7 @@ package io.github.csihealth.runtime.internal.client;
 
 import com.google.common.base.Ticker;
 import com.google.common.collect.Comparators;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 
 /**
@@ -25,16 +26,29 @@ final class WatchState {
   private final Duration longestProbation;
 
   // These three times are readings of the ticker.
+  @GuardedBy("this")
   private long openedAt;
+
+  @GuardedBy("this")
   private long workedAt;
+
+  @GuardedBy("this")
   private long listedAt;
 
+  @GuardedBy("this")
   private boolean isOpen;
+
+  @GuardedBy("this")
   private boolean hasDelivered;
+
+  @GuardedBy("this")
   private boolean isRefused;
+
+  @GuardedBy("this")
   private int consecutiveFailures;
 
   /** How long a watch without events must stay open to count as working. */
+  @GuardedBy("this")
   private Duration probation = Duration.ZERO;
 
   WatchState(Ticker ticker, Duration shortest, Duration longestProbation) {

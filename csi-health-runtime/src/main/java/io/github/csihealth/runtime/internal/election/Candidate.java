@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Stopwatch;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.ProbeResult;
 import io.github.csihealth.runtime.internal.supervision.ProbeResults;
@@ -22,13 +23,17 @@ public final class Candidate {
       requireNonNullElse(System.getenv("HOSTNAME"), "") + "_" + UUID.randomUUID();
 
   /** Stopped until the first success. */
+  @GuardedBy("this")
   private final Stopwatch sinceSuccess = Stopwatch.createUnstarted();
 
+  @GuardedBy("this")
   private ProbeResult readiness = ProbeResults.failing("waiting for the Lease");
 
   /** The last renewTime that this replica knows it has stored. */
+  @GuardedBy("this")
   private String knownRenewal = "";
 
+  @GuardedBy("this")
   private int lostResponses;
 
   synchronized void confirm(String renewTime) {

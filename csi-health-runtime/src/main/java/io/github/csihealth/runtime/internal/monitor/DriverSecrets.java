@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Ticker;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.model.PersistentVolume;
 import java.util.HashMap;
@@ -16,7 +17,11 @@ final class DriverSecrets {
   private final boolean usesVolumeSecrets;
   private final Optional<SecretName> listSecret;
   private final Secrets secrets;
+
+  @GuardedBy("this")
   private final Map<String, String> handleByVolume = new HashMap<>();
+
+  @GuardedBy("this")
   private final Table<String, String, SecretName> byHandleAndVolume = HashBasedTable.create();
 
   DriverSecrets(Settings settings, boolean usesVolumeSecrets, Optional<SecretName> listSecret) {

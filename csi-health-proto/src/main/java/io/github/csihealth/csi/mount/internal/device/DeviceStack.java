@@ -10,6 +10,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.csi.mount.internal.device.Device.State;
 import io.github.csihealth.csi.mount.internal.table.Mount;
@@ -52,7 +53,11 @@ public final class DeviceStack {
   private final Disks disks = new Disks();
   private final Drbd drbd;
   private final Map<Path, Device> known = new ConcurrentHashMap<>();
+
+  @GuardedBy("this")
   private @Nullable Map<String, Path> linksByNumber;
+
+  @GuardedBy("this")
   private @Nullable BtrfsPools btrfs;
 
   /** Creates a stack that reads {@code sys} and {@code dev} under the given root. */

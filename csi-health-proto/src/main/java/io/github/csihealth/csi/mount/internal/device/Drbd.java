@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.mount.internal.device;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.csi.mount.internal.device.Device.State;
 import java.io.IOException;
@@ -20,6 +21,8 @@ final class Drbd {
       Pattern.compile("^ *([0-9]+): cs:\\S+ ro:\\S+ ds:\\S+ . s", Pattern.MULTILINE);
 
   private final Path root;
+
+  @GuardedBy("this")
   private @Nullable Set<String> suspended;
 
   Drbd(Path root) {
