@@ -55,7 +55,7 @@
     <csihealth.lintExceptions/>
     <!-- For the JVMs of tests. Most end before the second compiler would pay off.
          Without nodelay, the JDK's HTTP server may wait 40 ms for an acknowledgement in each answer. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dsun.net.httpserver.nodelay=true</argLine>
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m -Dsun.net.httpserver.nodelay=true</argLine>
     <!-- How often each property is tried. -->
     <csihealth.tries>100</csihealth.tries>
     <!-- Histories in the simulation of the controller. .ci/nightly sets more. -->
@@ -63,6 +63,10 @@
     <!-- JUnit tags. Tests tagged "slow" run with -Pslow, as in .ci/run, and those tagged "nightly" in .ci/nightly. -->
     <excludedGroups>slow,nightly</excludedGroups>
     <skipTests>false</skipTests>
+    <!-- Tests provoke many warnings, so their logs go to target/*-reports. -Pslow and -Dtest print them, and each class. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <surefire.printSummary>false</surefire.printSummary>
+    <failsafe.printSummary>${surefire.printSummary}</failsafe.printSummary>
     <!-- Set to "package" in those modules that have the libraries of all others. -->
     <duplicate-classes.phase>none</duplicate-classes.phase>
     <!-- Whether a broken driver is tried on all conformance rules, or only on those that it breaks. -->
@@ -446,6 +450,8 @@
       <id>slow</id>
       <properties>
         <excludedGroups>nightly</excludedGroups>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <surefire.printSummary>true</surefire.printSummary>
       </properties>
     </profile>
     <profile>
@@ -458,12 +464,16 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <surefire.printSummary>true</surefire.printSummary>
       </properties>
     </profile>
     <profile>
       <id>nightly</id>
       <properties>
         <excludedGroups/>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <surefire.printSummary>true</surefire.printSummary>
         <csihealth.tries>10000</csihealth.tries>
         <csihealth.histories>100000</csihealth.histories>
         <csihealth.allRules>true</csihealth.allRules>

@@ -216,6 +216,14 @@
                   <groupId>io.grpc</groupId>
                   <artifactId>grpc-netty-shaded</artifactId>
                   <version>1.60.0</version>
+                  <!-- The class path has these already. -->
+                  <exclusions>
+                    <exclusion><groupId>com.google.guava</groupId><artifactId>*</artifactId></exclusion>
+                    <exclusion><groupId>com.google.code.gson</groupId><artifactId>*</artifactId></exclusion>
+                    <exclusion><groupId>com.google.errorprone</groupId><artifactId>*</artifactId></exclusion>
+                    <exclusion><groupId>io.perfmark</groupId><artifactId>*</artifactId></exclusion>
+                    <exclusion><groupId>org.codehaus.mojo</groupId><artifactId>*</artifactId></exclusion>
+                  </exclusions>
                 </additionalClasspathDependency>
               </additionalClasspathDependencies>
             </configuration>

@@ -221,6 +221,13 @@
                 </transformer>
                 <!-- gRPC and fabric8 find their parts by service files of the same names. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/io.netty.versions.properties</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/LICENSE</resource>
+                  <file>${project.basedir}/../../LICENSE</file>
+                </transformer>
               </transformers>
               <filters>
                 <filter>
@@ -235,12 +242,23 @@
                     <!-- It has grpc-netty. -->
                     <exclude>io/github/csihealth/testkit/internal/embedded/**</exclude>
                     <!-- One library's file would hide the others. META-INF/THIRD-PARTY.txt has them all. -->
-                    <exclude>META-INF/LICENSE.*</exclude>
+                    <exclude>META-INF/LICENSE*</exclude>
                     <exclude>META-INF/NOTICE*</exclude>
+                    <!-- Each describes one of the original jars. -->
+                    <exclude>META-INF/jandex.idx</exclude>
+                    <exclude>META-INF/kotlin-project-structure-metadata.json</exclude>
+                    <exclude>META-INF/versions/*/OSGI-INF/**</exclude>
                     <!-- Only cookies need it, and it has a license of its own. -->
                     <exclude>okhttp3/internal/publicsuffix/*.list</exclude>
                     <!-- With this list, fabric8 loads the classes of every kind to read a kubeconfig. -->
                     <exclude>META-INF/services/io.fabric8.kubernetes.api.model.KubernetesResource</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <!-- Jackson 2 has the same files. -->
+                  <artifact>tools.jackson.core:jackson-core</artifact>
+                  <excludes>
+                    <exclude>META-INF/*-LICENSE</exclude>
                   </excludes>
                 </filter>
               </filters>

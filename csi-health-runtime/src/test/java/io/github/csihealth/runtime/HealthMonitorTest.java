@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +115,7 @@ class HealthMonitorTest {
     "null, the source returned null",
     "hang, did not return within 300 ms"
   })
+  @Tag("slow")
   void aFailedPollKeepsTheHealthButEndsItsFreshness(String fault, String message) {
     HealthMonitor monitor = start(builder().heartbeat("storage").timeout(Duration.ofMillis(300)));
     eventually("it is stored", () -> !isHealthy() && freshness() == Freshness.FRESH);
@@ -332,6 +334,7 @@ class HealthMonitorTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void anApiServerThatIsStillLoadingItsRbacIsWaitedFor(boolean elects) {
     server.failNext(1, request -> true, Fault.cut());
     server.failNext(3, request -> true, Fault.status(403, "Forbidden"));

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -280,6 +281,7 @@ class HealthWatcherTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void aRelistIsNoticedOnEachClient(Clients.Kind kind) throws Exception {
     watcher.close();
     try (var client = Clients.open(kind, server.kubeconfig())) {
@@ -305,6 +307,7 @@ class HealthWatcherTest {
         "csinodes",
         "persistentvolumeclaims"
       })
+  @Tag("slow")
   void aFailedListBlocksAReplacement(String resource) {
     failForFiveMinutes();
     awaitReason(Reason.SAFE);

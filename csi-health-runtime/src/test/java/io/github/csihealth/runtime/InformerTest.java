@@ -25,6 +25,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,6 +177,7 @@ class InformerTest {
 
   @ParameterizedTest
   @CsvSource({"list, 429", "list, 503", "watch, 429", "watch, 503"})
+  @Tag("slow")
   void retryAfterIsWaitedFor(String verb, int status) throws Exception {
     var times = new CopyOnWriteArrayList<Long>();
     KubernetesApi api = Clients.plain(server.url());

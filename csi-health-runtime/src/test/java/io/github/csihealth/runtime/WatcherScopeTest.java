@@ -33,6 +33,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -400,6 +401,7 @@ class WatcherScopeTest {
   }
 
   @Test
+  @Tag("slow")
   void noDecisionCausesARequestDuringARelist() throws Exception {
     replica("db-0");
     claim("shop", "healthy");
@@ -420,6 +422,7 @@ class WatcherScopeTest {
 
   @ParameterizedTest
   @CsvSource({"pod, watcher", "owner, watcher", "claim, informer-persistentvolumeclaims"})
+  @Tag("slow")
   void aListenerThatThrowsStopsNothingAndOneThatHangsFailsTheProbes(String listener, String thread)
       throws Exception {
     replica("db-0");

@@ -37,6 +37,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * in the profile "nightly" on all rules, to see that the others do not find a fault.
  */
 @Timeout(60)
+@Tag("slow")
 class BrokenDriversTest {
 
   private static final boolean ALL_RULES = Boolean.getBoolean("csihealth.allRules");

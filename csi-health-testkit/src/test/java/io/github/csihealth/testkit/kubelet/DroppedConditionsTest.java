@@ -17,9 +17,11 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterContainer;
 
 /** Whatever a driver says, and in whatever order: what is not stored has a reason. */
+@Tag("slow")
 class DroppedConditionsTest {
 
   private static final FakeDriver DRIVER = FakeDriver.start();

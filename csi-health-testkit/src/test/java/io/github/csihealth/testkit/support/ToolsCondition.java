@@ -1,6 +1,9 @@
 package io.github.csihealth.testkit.support;
 
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -14,6 +17,9 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * Evaluates {@link NeedsTools}. The folder may be envtest's, which has fewer and older programs.
  */
 public final class ToolsCondition implements ExecutionCondition {
+  /** Bypasses Surefire, which redirects the output of tests to files. */
+  private static final PrintStream CONSOLE =
+      new PrintStream(new FileOutputStream(FileDescriptor.err), true);
 
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
@@ -26,7 +32,7 @@ public final class ToolsCondition implements ExecutionCondition {
     }
     if (!folder.isEmpty()) {
       // Maven prints no reasons, and whoever sets the variable expects these tests to run.
-      System.out.println("Skipping " + context.getDisplayName() + ": " + problem.get());
+      CONSOLE.println("Skipping " + context.getDisplayName() + ": " + problem.get());
     }
     return ConditionEvaluationResult.disabled(problem.get());
   }

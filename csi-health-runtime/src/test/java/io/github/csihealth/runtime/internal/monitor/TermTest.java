@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,6 +104,7 @@ class TermTest {
   }
 
   @Test
+  @Tag("slow")
   void aFailedCallEndsFreshnessBeforeItsPollEnds() {
     rig.fake.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
     rig.claim("data", SLOW);

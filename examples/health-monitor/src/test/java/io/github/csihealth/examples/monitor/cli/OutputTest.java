@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.examples.monitor.LoggingProgram;
 import io.github.csihealth.examples.monitor.Program;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -40,6 +41,7 @@ class OutputTest {
   }
 
   @Test
+  @Tag("slow")
   void theDemoWorksWithoutTheFeatureGateAndWithAnOlderDriver() {
     Program program = LoggingProgram.run("demo", "--today");
     assertThat(program.code()).as(program.out()).isZero();

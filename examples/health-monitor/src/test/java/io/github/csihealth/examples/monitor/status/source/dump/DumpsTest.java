@@ -31,6 +31,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
 import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
 import org.apache.commons.compress.archivers.zip.ZipMethod;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -313,6 +314,7 @@ class DumpsTest {
 
   @ParameterizedTest
   @MethodSource("damagedFiles")
+  @Tag("slow")
   void aDamagedFileIsAnErrorAndTheOthersAreRead(String text, String cause) throws IOException {
     write("bad.json", text);
     write("good.json", LOST);
@@ -387,6 +389,7 @@ class DumpsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"[ ", "{\"a\": \"", "a: ", "# "})
+  @Tag("slow")
   void anEndlessValueIsRejected(String start) throws Exception {
     byte[] filler =
         gzip(
