@@ -486,12 +486,8 @@
         <plugins>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>${maven-javadoc-plugin.version}</version>
             <configuration>
-              <!-- The compiler has checked it. -->
-              <doclint>none</doclint>
               <overview>${project.basedir}/../docs/javadoc-overview.html</overview>
-              <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
             </configuration>
             <executions>
               <execution>
@@ -648,6 +644,29 @@
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
           <version>${maven-install-plugin.version}</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>${maven-javadoc-plugin.version}</version>
+          <configuration>
+            <!-- The compiler has checked it. -->
+            <doclint>none</doclint>
+            <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
+          </configuration>
+          <executions>
+            <execution>
+              <!-- One site for all modules. .ci/javadoc builds it. -->
+              <id>site</id>
+              <configuration>
+                <!-- Only two of the modules have a module-info. -->
+                <legacyMode>true</legacyMode>
+                <overview>${project.basedir}/docs/javadoc-site.html</overview>
+                <outputDirectory>${project.basedir}/target</outputDirectory>
+                <failOnWarnings>true</failOnWarnings>
+                <quiet>true</quiet>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
