@@ -658,7 +658,7 @@
               <!-- One site for all modules. .ci/javadoc builds it. -->
               <id>site</id>
               <configuration>
-                <!-- Only two of the modules have a module-info. -->
+                <sourcepath>${project.basedir}/target/apidocs-sources</sourcepath>
                 <legacyMode>true</legacyMode>
                 <overview>${project.basedir}/docs/javadoc-site.html</overview>
                 <outputDirectory>${project.basedir}/target</outputDirectory>
