@@ -38,12 +38,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A monitor with a lambda, from its start to its end. */
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 class HealthMonitorTest {
   private static final String DRIVER = "csi.vendor.com";
   private static final Map<String, VolumeHealthReport> OFFLINE =

@@ -37,6 +37,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -44,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A StatefulSet of three replicas, as an operator sees it. */
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 class HealthWatcherTest {
   private static final ReplacementPolicy POLICY =
       ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE));

@@ -36,12 +36,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which PVCs a watcher counts, what it trusts, and how it fails. */
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 class WatcherScopeTest {
   private static final String CLAIMS = "persistentvolumeclaims";
   private static final ReplacementPolicy POLICY =

@@ -18,6 +18,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -155,6 +156,7 @@ class PackageIT {
   }
 
   @Test
+  @Tag("slow")
   void theDemoRunsWithoutAWarning() throws Exception {
     Program program = run(Map.of(), "demo");
     assertThat(program.err()).isEmpty();

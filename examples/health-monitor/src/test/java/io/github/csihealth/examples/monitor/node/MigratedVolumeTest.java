@@ -42,8 +42,7 @@ class MigratedVolumeTest extends WaitingPodFixture {
     try (var cluster = FakeCluster.on(server)) {
       cluster.monitor().restart();
       eventually(
-          "the CSI volume is fresh",
-          () -> status().out().matches("(?s).*ebs +2 +running.*"));
+          "the CSI volume is fresh", () -> status().out().matches("(?s).*ebs +2 +running.*"));
       assertThat(status().out())
           .containsPattern("ebs +2 +running.* 1 +0")
           .contains("[in-tree]")
