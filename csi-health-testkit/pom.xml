@@ -159,7 +159,7 @@
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
-            <!-- For tests in projects that have no gRPC transport. See "Dependencies" in docs/architecture.md. -->
+            <!-- For tests in projects that have no gRPC transport. See EmbeddedGrpc. -->
             <id>embed-a-transport</id>
             <goals>
               <goal>shade</goal>

@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether the volume of one PVC may be replaced. The checks run in stages, and the first
  * that objects gives the reason. A list is needed only once the stages before it have passed.
+ *
+ * <p>This class and {@link HeartbeatEvidence} are not in an internal package, because they read
+ * package-private members of public types.
  */
 final class ReplacementRule {
   /** A group of checks, and the lists of the snapshot that it reads. */

@@ -10,6 +10,11 @@ import java.util.logging.Logger;
 /**
  * Prepares gRPC for the embedded transport. The Unix sockets load this class by name, and only if
  * the application has no transport. Service files would instead affect every application.
+ *
+ * <p>The transport and its core are relocated, because a dependency on {@code grpc-netty} would
+ * change the application's Netty, and one on {@code grpc-netty-shaded} would take over its {@code
+ * ServerBuilder.forPort}. They share {@code grpc-api} with the application, whose BOM may lower it,
+ * so their version is an older one that still links against the newest.
  */
 final class EmbeddedGrpc {
   static {

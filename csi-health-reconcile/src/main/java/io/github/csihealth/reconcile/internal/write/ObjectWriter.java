@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * a write back while another is in flight, after a failure, if it changes only messages too often,
  * and if it keeps being undone.
  *
+ * <p>{@code ClaimWriter} extends it for PVCs, and {@code NodeObject} for pods and CSINodes. A
+ * controller runs each writer in its queue, while {@code ClaimHealthWriter} returns each step as a
+ * {@code Plan}.
+ *
  * @param <T> the object
  * @param <W> its writes
  */

@@ -31,6 +31,7 @@ class ReadmeTest {
         .filteredOn(option -> !option.usageHelp() && !option.versionHelp())
         .extracting(OptionSpec::longestName)
         .isNotEmpty()
-        .allSatisfy(name -> assertThat(README).content().contains("| `" + name + "` |"));
+        .allSatisfy(
+            name -> assertThat(Path.of("README.md")).content().contains("| `" + name + "` |"));
   }
 }
