@@ -7,7 +7,7 @@ inhibit_rules:
     equal: [cluster, namespace, exported_namespace, persistentvolumeclaim, status]
 
   # The node agent's alert, which resolves later, mutes the sidecar's for the same PVC and status.
-  - source_matchers: ['alertname =~ "Node(Volume|Claim)DataLoss"', 'exported_namespace = ""']
+  - source_matchers: ['alertname = "NodeVolumeDataLoss"', 'exported_namespace = ""']
     target_matchers: ['alertname = "VolumeHealthDataLoss"']
     equal: [cluster, namespace, persistentvolumeclaim]
   - source_matchers: ['alertname =~ "Node(Volume|Claim)Inaccessible"', 'exported_namespace = ""']
@@ -18,7 +18,7 @@ inhibit_rules:
     equal: [cluster, namespace, persistentvolumeclaim]
 
   # The same where the PVC's namespace is in exported_namespace, as on OpenShift.
-  - source_matchers: ['alertname =~ "Node(Volume|Claim)DataLoss"', 'exported_namespace != ""']
+  - source_matchers: ['alertname = "NodeVolumeDataLoss"', 'exported_namespace != ""']
     target_matchers: ['alertname = "VolumeHealthDataLoss"']
     equal: [cluster, exported_namespace, persistentvolumeclaim]
   - source_matchers: ['alertname =~ "Node(Volume|Claim)Inaccessible"', 'exported_namespace != ""']

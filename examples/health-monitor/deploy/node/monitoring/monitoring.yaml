@@ -57,7 +57,7 @@ spec:
         # The PVC has the fault in some pod.
         - record: claim:node_volume_health:max
           expr: max without (node, pod, volume, driver_name) (pod_volume:volume_health:max{persistentvolumeclaim!=""})
-        # The PVC has the fault again, after it ended twice in half an hour.
+        # The PVC has the fault again, after it ended twice in half an hour. The offset lets a quick flicker pass.
         - record: claim:node_volume_health:recurring
           expr: >-
             claim:node_volume_health:max

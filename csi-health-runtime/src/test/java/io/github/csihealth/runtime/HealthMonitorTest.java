@@ -391,4 +391,15 @@ class HealthMonitorTest {
   private static Metric.Sample omittedVolumes(int count) {
     return new Metric.Sample(Metric.OMITTED_VOLUMES, List.of(DRIVER), count);
   }
+
+  @Test
+  void anInTreeVolumeOfTheDriverIsLoggedAsNotPolled() {
+    server.create(
+        """
+      {"kind": "PersistentVolume", "spec": {"awsElasticBlockStore": {"volumeID": "1"}},
+       "metadata": {"name": "gp2", "annotations": {"pv.kubernetes.io/migrated-to": "csi.vendor.com"}}}
+      """);
+    start(builder());
+    eventually("a warning", () -> log.has("WARNING the driver serves in-tree PVs"));
+  }
 }

@@ -120,6 +120,9 @@ class PodLifecycleTest extends WaitingPodFixture {
     String volume = createClaim("plain");
     String uid = createPod("db", false, 4 * 3600, MOUNTS_DATA, "");
     startAgent(Duration.ofMillis(100));
+    emit(
+        uid,
+        "Waiting for detach for volume \"" + volume + "\" Volume is already used by pod(s) gone");
     assertThat(status().out()).containsPattern("MountFailed +agent +4h +the pod waits");
 
     emit(uid, "Attach failed for volume \"" + volume + "\" : no such disk");

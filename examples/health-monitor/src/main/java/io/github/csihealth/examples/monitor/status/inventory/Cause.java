@@ -32,7 +32,7 @@ public enum Cause {
   NOT_CSI(
       "Only CSI volumes are monitored. Run health-monitor check on their mounts, and pass --accept-gap=not-csi."),
   IN_TREE(
-      "They have in-tree PVs, which no sidecar polls, and no node agent checks their mounts. Run the node agent where they are mounted, or pass --accept-gap=in-tree."),
+      "They have in-tree PVs, which no sidecar polls, so they are verified only while a running pod has them mounted and a node agent checks it. Install the node agent if it is missing, or pass --accept-gap=in-tree."),
   NOT_CONFIRMED(
       "The sidecar has not confirmed them: they are new or excluded, their health is not stored, or polls or writes fail. Check its log."),
   NO_HEARTBEAT(

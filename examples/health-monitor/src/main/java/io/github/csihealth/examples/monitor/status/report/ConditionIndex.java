@@ -176,8 +176,9 @@ final class ConditionIndex {
     String message =
         mountFailures
             .latestOf(pod, volume)
+            .filter(failure -> !failure.isUsedByAnotherPod()) // That wait is over.
             .map(MountFailure::message)
-            .orElse("the pod waits to start, and no Event names this volume");
+            .orElse("the pod waits to start; see its Events and the agent's log");
     return Condition.reportedByAgent(pod, volume.name(), value.with(value.reason(), message))
         .withSince(waiting.get().started());
   }

@@ -29,7 +29,7 @@ final class WaitingPods {
 
   private static final int MAX_MESSAGE = 400;
   private static final String IN_USE =
-      "Another pod or node has not released the volume, which is no storage fault. A Deployment with a ReadWriteOnce volume needs the strategy Recreate. ";
+      "Another pod or node has not released the volume, which is no storage fault. If a rolling update is stuck, use the strategy Recreate. ";
 
   private WaitingPods() {}
 
