@@ -14,6 +14,7 @@ import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -109,5 +110,12 @@ class VolumeAccessTest {
       }
       assertThat(server.requests()).hasSizeLessThanOrEqualTo(2);
     }
+  }
+
+  @Test
+  void anInTreeSourceCanBeReadOnly() throws IOException {
+    var volume =
+        new JsonMapper().readTree("{\"spec\": {\"gcePersistentDisk\": {\"readOnly\": true}}}");
+    assertThat(ClaimCache.Volume.of(volume).access()).isEqualTo(VolumeAccess.READ_ONLY);
   }
 }
