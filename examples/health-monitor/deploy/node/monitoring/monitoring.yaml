@@ -62,11 +62,12 @@ spec:
           expr: >-
             claim:node_volume_health:max
             and count_over_time((claim:node_volume_health:max offset 30s unless claim:node_volume_health:max)[30m:30s] offset 3m) >= 2
-        # The PVC still has the fault, after it ended in one pod in the last 20 minutes.
+        # The fault has ended in this pod in the last 20 minutes.
+        - record: pod_volume:earlier_alert:max
+          expr: last_over_time(pod_volume:volume_health:max[20m]) unless pod_volume:volume_health:max
+        # The PVC still has a fault that has ended in one of its pods.
         - record: claim:node_volume_health:moved
-          expr: >-
-            claim:node_volume_health:max
-            and ignoring (node, pod, volume, driver_name) (last_over_time(pod_volume:volume_health:max[20m]) unless pod_volume:volume_health:max)
+          expr: claim:node_volume_health:max and ignoring (node, pod, volume, driver_name) pod_volume:earlier_alert:max
         # From the agent or the kubelet. The kubelet's series has a node only if Prometheus adds it.
         - record: node_driver:storage_health:max
           expr: >-

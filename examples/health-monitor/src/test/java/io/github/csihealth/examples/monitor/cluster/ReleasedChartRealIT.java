@@ -69,9 +69,13 @@ class ReleasedChartRealIT {
     }
   }
 
-  /** The lines of manifests, without the chart's version, and the prose that may be reworded. */
+  /**
+   * The lines of manifests, without the chart's version, the prose that may be reworded, and the
+   * rules' expressions and {@code keep_firing_for}, whose behavior the tests of the alerts check.
+   */
   private static Stream<String> settings(String manifests) {
     return manifests
+        .replaceAll("(?m)^( +)(expr|keep_firing_for):.*\n(\\1 .*\n)*", "")
         .lines()
         .map(String::strip)
         .filter(line -> !line.startsWith("helm.sh/chart:"))
