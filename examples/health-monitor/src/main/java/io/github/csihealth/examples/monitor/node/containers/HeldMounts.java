@@ -70,7 +70,7 @@ public final class HeldMounts {
       }
     }
     processes.startRound(instances);
-    presumed.retain(volumes);
+    presumed.startRound(volumes);
     starting.retain(volumes);
     var reports = new HashMap<Path, VolumeHealthReport>();
     for (NodeVolume volume : volumes) {
@@ -99,7 +99,9 @@ public final class HeldMounts {
         isOnHost = true;
         tables.put(use, seen.get());
       } else {
-        boolean isOutdated = hasOutlivedItsMount(use, known, ofHost, volume, host);
+        boolean isOutdated =
+            !presumed.hasJustStarted(volume, use)
+                && hasOutlivedItsMount(use, known, ofHost, volume, host);
         tables.put(use, presumed.mountsOf(volume, use, host, isOutdated));
       }
     }

@@ -1,6 +1,7 @@
 package io.github.csihealth.examples.monitor.node.containers;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
 import io.github.csihealth.csi.mount.MountEntry;
 import io.github.csihealth.examples.monitor.node.discovery.NodeVolume;
 import io.github.csihealth.examples.monitor.node.discovery.PodMounts.Use;
@@ -23,14 +24,28 @@ final class PresumedMounts {
   private final Map<Use, MountEntry> held = new HashMap<>();
   private final Set<Path> everMounted = new HashSet<>();
 
-  void retain(List<NodeVolume> volumes) {
-    held.keySet()
-        .retainAll(
-            volumes.stream()
-                .flatMap(volume -> volume.uses().stream())
-                .collect(ImmutableSet.toImmutableSet()));
-    everMounted.retainAll(
-        volumes.stream().map(NodeVolume::path).collect(ImmutableSet.toImmutableSet()));
+  /** The uses of each volume in this round and in the one before, by its path. */
+  private Map<Path, Set<Use>> uses = Map.of();
+
+  private Map<Path, Set<Use>> previousUses = Map.of();
+
+  void startRound(List<NodeVolume> volumes) {
+    previousUses = uses;
+    uses = new HashMap<>();
+    for (NodeVolume volume : volumes) {
+      uses.computeIfAbsent(volume.path(), path -> new HashSet<>()).addAll(volume.uses());
+    }
+    held.keySet().retainAll(ImmutableSet.copyOf(Iterables.concat(uses.values())));
+    everMounted.retainAll(uses.keySet());
+  }
+
+  /**
+   * Whether the previous round had the volume, but not this container. The known health is then
+   * about its predecessor, even if that health is newer, because a pod's status lags.
+   */
+  boolean hasJustStarted(NodeVolume volume, Use use) {
+    Set<Use> before = previousUses.get(volume.path());
+    return before != null && !before.contains(use);
   }
 
   /** Whether the host has had a mount of the volume in this round or an earlier one. */

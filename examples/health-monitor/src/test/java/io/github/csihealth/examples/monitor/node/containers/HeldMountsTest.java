@@ -116,6 +116,18 @@ class HeldMountsTest {
   }
 
   @Test
+  void aNewContainerDoesNotInheritAFaultThatWasFoundBeforeItsPodShowedIt() throws IOException {
+    isVisible = false;
+    start(DISK);
+    verdict(DISK);
+    assertThat(verdict()).isEqualTo("Degraded/HostMountMissing");
+
+    start("8:1 " + target + " xfs");
+    known = known.since(Instant.ofEpochSecond(10 * container + 1));
+    assertThat(verdict()).isEqualTo("Inaccessible/MountMissing");
+  }
+
+  @Test
   void propagationPassesOnOnlyAMountOnTop() throws IOException {
     isVisible = false;
     options = ", \"mountPropagation\": \"HostToContainer\"";
