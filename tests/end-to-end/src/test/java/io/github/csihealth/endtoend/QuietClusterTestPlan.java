@@ -156,9 +156,7 @@ class QuietClusterTestPlan {
     cluster.pods.awaitRemoval("ledger");
     history.record(1);
     cluster.pods.createWithShell("ledger-next", "ledger", spec -> {});
-    eventually(
-        "the kubelet fails",
-        () -> cluster.pods.events("FailedMount").toString().contains("pv-ledger"));
+    awaitFailedMount("ledger-next", "pv-ledger");
     assertThat(reasons()).containsExactly("MountFailed");
     history.record(60);
     history.assertNoSilenceFrom(5, folder);
@@ -188,9 +186,7 @@ class QuietClusterTestPlan {
     cluster.pods.delete("shared");
     cluster.pods.awaitRemoval("shared");
     cluster.pods.createWithShell("shared-next", "shared", withFsGroup);
-    eventually(
-        "the kubelet fails",
-        () -> cluster.pods.events("FailedMount").toString().contains("applyFSGroup"));
+    awaitFailedMount("shared-next", "applyFSGroup");
     assertThat(reasons()).containsExactly("MountDisconnected");
     history.record(60);
     history.assertNoSilenceFrom(5, folder);
@@ -210,6 +206,13 @@ class QuietClusterTestPlan {
     cluster.pods.awaitPhase("private", "Running");
     assertThat(reasons()).containsExactly("MountCheckFailed");
     assertThat(cluster.status()).contains("securityContext.runAsGroup=0");
+  }
+
+  /** The agent needs the pod's status, which the kubelet may store seconds after the Event. */
+  private void awaitFailedMount(String pod, String message) {
+    eventually(
+        "the kubelet fails", () -> cluster.pods.events("FailedMount").toString().contains(message));
+    cluster.pods.await(pod, now -> now.getStatus().getStartTime() != null);
   }
 
   private Stream<String> scrapeAfterAWholeRound() {
