@@ -25,12 +25,9 @@ groups:
         expr: >-
           claim:node_volume_health:max
           and count_over_time((claim:node_volume_health:max offset 30s unless claim:node_volume_health:max)[30m:30s] offset 3m) >= 2
-      # The fault has ended in this pod in the last 20 minutes.
+      # Deprecated, since no alert needs it: the fault has ended in this pod in the last 20 minutes.
       - record: pod_volume:earlier_alert:max
         expr: last_over_time(pod_volume:volume_health:max[20m]) unless pod_volume:volume_health:max
-      # The PVC still has a fault that has ended in one of its pods.
-      - record: claim:node_volume_health:moved
-        expr: claim:node_volume_health:max and ignoring (node, pod, volume, driver_name) pod_volume:earlier_alert:max
       # From the agent or the kubelet. The kubelet's series has a node only if Prometheus adds it.
       - record: node_driver:storage_health:max
         expr: >-
@@ -75,10 +72,14 @@ groups:
           summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.pod }} cannot be checked
           runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodevolumeunknown
       - alert: NodeClaimInaccessible
-        # The fault keeps coming back, or has lasted 7 of the last 15 minutes across a change of pods.
+        # The fault keeps coming back, or has lasted 7 of the last 15 minutes without its pod having it long enough in a row.
         expr: >-
           last_over_time(claim:node_volume_health:recurring{status="Inaccessible"}[12m])
-          or (claim:node_volume_health:moved{status="Inaccessible"} and count_over_time(claim:node_volume_health:max[15m:1m]) >= 7)
+          or (
+            claim:node_volume_health:max{status="Inaccessible"} and count_over_time(claim:node_volume_health:max[15m:1m]) >= 7
+            unless ignoring (node, pod, volume, driver_name)
+            (pod_volume:volume_health:max and max_over_time(count_over_time(pod_volume:volume_health:max[6m:1m])[60m:1m]) >= 6)
+          )
         keep_firing_for: 4m
         labels:
           severity: critical
@@ -86,10 +87,14 @@ groups:
           summary: PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} keeps being inaccessible in its pods
           runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodeclaiminaccessible
       - alert: NodeClaimDegraded
-        # The fault keeps coming back, or has lasted 17 of the last 30 minutes across a change of pods.
+        # The fault keeps coming back, or has lasted 17 of the last 30 minutes without its pod having it long enough in a row.
         expr: >-
           last_over_time(claim:node_volume_health:recurring{status="Degraded"}[12m])
-          or (claim:node_volume_health:moved{status="Degraded"} and count_over_time(claim:node_volume_health:max[30m:1m]) >= 17)
+          or (
+            claim:node_volume_health:max{status="Degraded"} and count_over_time(claim:node_volume_health:max[30m:1m]) >= 17
+            unless ignoring (node, pod, volume, driver_name)
+            (pod_volume:volume_health:max and max_over_time(count_over_time(pod_volume:volume_health:max[16m:1m])[60m:1m]) >= 16)
+          )
         keep_firing_for: 4m
         labels:
           severity: warning

@@ -109,7 +109,18 @@ class ClaimAlertsRealTest {
         """
         fault  aaaa.aaaa.aaaa.aaaa.aaaa.
         pod    .......................................
-        PVC    ............###########################
+        PVC    .......################################
+        """);
+  }
+
+  @Test
+  void restartsOfTheAgentOrThePodDoNotPutTheAlertOff() throws Exception {
+    assertAlerts(
+        "Degraded",
+        """
+        fault  aaaaaaaaaaaaaa.aaaaaaaaaaaaaa
+        pod    .................................
+        PVC    .................################
         """);
   }
 

@@ -71,11 +71,12 @@ class ReleasedChartRealIT {
 
   /**
    * The lines of manifests, without the chart's version, the prose that may be reworded, and the
-   * rules' expressions and {@code keep_firing_for}, whose behavior the tests of the alerts check.
+   * rules' expressions and the PVC alerts' {@code keep_firing_for}, whose behavior the tests of the
+   * alerts check.
    */
   private static Stream<String> settings(String manifests) {
     return manifests
-        .replaceAll("(?m)^( +)(expr|keep_firing_for):.*\n(\\1 .*\n)*", "")
+        .replaceAll("(?m)^( +)(expr:.*|keep_firing_for: 15m)\n(\\1 .*\n)*", "")
         .lines()
         .map(String::strip)
         .filter(line -> !line.startsWith("helm.sh/chart:"))
