@@ -104,6 +104,7 @@ final class VolumeChecks implements AutoCloseable {
       failedMounts.rememberFault(
           volume, controller.health(volume.pod().uid(), volume.spec().name()), now);
     }
+    hostMountsFor(waiting.mounted()).ifPresent(waiting::retainMounted);
     waiting.report(reports, failedMounts, now);
   }
 

@@ -2,7 +2,6 @@ package io.github.csihealth.examples.monitor.node;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
-import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.examples.monitor.node.containers.HostMounts;
 import io.github.csihealth.examples.monitor.node.discovery.AwaitedVolume;
 import io.github.csihealth.examples.monitor.node.discovery.NodeVolume;
@@ -36,7 +35,7 @@ final class WaitingVolumes {
 
   void addAll(List<AwaitedVolume> volumes, HostMounts host) throws InterruptedException {
     for (AwaitedVolume volume : volumes) {
-      if (isPublished(volume, host)) {
+      if (volume.paths().stream().anyMatch(path -> isPublished(path, host))) {
         addMounted(volume);
       } else {
         unmounted.add(volume);
@@ -45,9 +44,8 @@ final class WaitingVolumes {
   }
 
   /** Some drivers publish a link. The table comes first, because a stat on a mount can hang. */
-  private static boolean isPublished(AwaitedVolume volume, HostMounts host) {
-    return volume.paths().stream()
-        .anyMatch(path -> host.topAt(path).isPresent() || Files.isSymbolicLink(path));
+  private static boolean isPublished(Path path, HostMounts host) {
+    return host.topAt(path).isPresent() || Files.isSymbolicLink(path);
   }
 
   private void addMounted(AwaitedVolume volume) throws InterruptedException {
@@ -64,14 +62,16 @@ final class WaitingVolumes {
     return mounted;
   }
 
+  /** Drops the volumes that were unmounted during their check, as when a pod completes. */
+  void retainMounted(HostMounts afterChecks) {
+    mounted.removeIf(volume -> !isPublished(volume.path(), afterChecks));
+  }
+
   /** Adds the volumes that have a condition to the results, given the checks by path. */
   void report(Map<Path, VolumeHealthReport> checks, FailedMounts failures, Instant now)
       throws InterruptedException {
     for (NodeVolume volume : mounted) {
       VolumeHealthReport check = Objects.requireNonNull(checks.get(volume.path()));
-      if (MountFault.MISSING.isIn(check) || MountFault.PATH_NOT_FOUND.isIn(check)) {
-        continue; // It was unmounted during this round, as when its pod completes.
-      }
       failures.forgetIfUsable(volume, check);
       failures.rememberFault(volume, new VolumeHealthStatus(check.conditions(), now), now);
       var findings =
