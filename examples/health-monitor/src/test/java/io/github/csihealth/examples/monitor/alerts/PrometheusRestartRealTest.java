@@ -1,13 +1,10 @@
 package io.github.csihealth.examples.monitor.alerts;
 
 import static io.github.csihealth.testkit.support.Eventually.eventually;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.testkit.support.NeedsTools;
 import java.io.IOException;
-import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,17 +46,11 @@ class PrometheusRestartRealTest {
       try (var prometheus = new ToolServer("prometheus", folder)) {
         eventually(
             "an alert has fired for a while",
-            () -> !query(prometheus, firings + " >= " + evaluations).isEmpty());
-        assertThat(query(prometheus, firings).findValuesAsText("alertname"))
+            () -> !prometheus.query(firings + " >= " + evaluations).isEmpty());
+        assertThat(prometheus.query(firings).findValuesAsText("alertname"))
             .containsExactly("NodeVolumeInaccessible");
       }
     }
-  }
-
-  private static JsonNode query(ToolServer prometheus, String query) {
-    return prometheus
-        .get("/api/v1/query?query=" + URLEncoder.encode(query, UTF_8))
-        .at("/data/result");
   }
 
   private static String faster(String text) {

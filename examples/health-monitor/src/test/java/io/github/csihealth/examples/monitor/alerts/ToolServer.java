@@ -1,6 +1,7 @@
 package io.github.csihealth.examples.monitor.alerts;
 
 import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -9,6 +10,7 @@ import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -19,12 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A Prometheus or an Alertmanager that runs in a folder with its {@code config.yaml}. */
-final class ToolServer implements AutoCloseable {
+public final class ToolServer implements AutoCloseable {
   private final HttpClient http = HttpClient.newHttpClient();
   private final String address = "127.0.0.1:" + Ports.free();
   private final Process process;
 
-  ToolServer(String tool, Path folder, String... flags) throws IOException {
+  public ToolServer(String tool, Path folder, String... flags) throws IOException {
     var command =
         new ArrayList<>(
             List.of(
@@ -50,7 +52,12 @@ final class ToolServer implements AutoCloseable {
     }
   }
 
-  JsonNode get(String path) {
+  /** Returns the result of a PromQL query. */
+  public JsonNode query(String query) {
+    return get("/api/v1/query?query=" + URLEncoder.encode(query, UTF_8)).at("/data/result");
+  }
+
+  public JsonNode get(String path) {
     try {
       return new JsonMapper().readTree(send("GET", path, "").body());
     } catch (IOException e) {

@@ -114,6 +114,10 @@ final class ConditionIndex {
     return ofPod(pod).stream().filter(condition -> condition.part().equals(volume.name())).toList();
   }
 
+  MountFailures mountFailures() {
+    return mountFailures;
+  }
+
   List<Condition> ofBackends(String node) {
     return backends.of(node);
   }

@@ -45,7 +45,7 @@ final class GapFinder {
     snapshot.errors().forEach(error -> gaps.add(Gap.of(Cause.ERROR, error)));
     gaps.addAll(snapshot.gaps());
     coverage.gapsOfClaims().forEach(this::addUnverifiedClaims);
-    gaps.addAll(WaitingPods.findGaps(selection, snapshot, agents));
+    gaps.addAll(WaitingPods.findGaps(selection, snapshot, conditions.mountFailures(), agents));
     gaps.addAll(coverage.gapsOfInlineVolumes());
     addConditionsOnlyInEvents(items);
     addUnlistedBackends(affected);

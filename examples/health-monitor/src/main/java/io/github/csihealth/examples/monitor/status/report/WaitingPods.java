@@ -6,7 +6,6 @@ import io.github.csihealth.examples.monitor.node.lease.AgentReason;
 import io.github.csihealth.examples.monitor.status.inventory.Cause;
 import io.github.csihealth.examples.monitor.status.inventory.Gap;
 import io.github.csihealth.examples.monitor.status.inventory.Gap.Subject;
-import io.github.csihealth.examples.monitor.status.inventory.Inventory;
 import io.github.csihealth.examples.monitor.status.inventory.PodEntry;
 import io.github.csihealth.examples.monitor.status.inventory.Snapshot;
 import io.github.csihealth.model.Pod;
@@ -33,11 +32,12 @@ final class WaitingPods {
 
   private WaitingPods() {}
 
-  static List<Gap> findGaps(Selection selection, Snapshot snapshot, NodeAgents agents) {
+  static List<Gap> findGaps(
+      Selection selection, Snapshot snapshot, MountFailures failures, NodeAgents agents) {
     List<PodEntry> pods =
         selection.unfinishedPods().filter(entry -> !entry.pod().volumes().isEmpty()).toList();
     Instant overdue = snapshot.time().minus(STARTUP_GRACE);
-    List<Subject> starting = waitingToStart(pods, snapshot.objects(), agents, overdue);
+    List<Subject> starting = waitingToStart(pods, failures, agents, overdue);
 
     var gaps = new ArrayList<Gap>();
     starting.stream().limit(Gap.MAX_NAMES).map(WaitingPods::gapWithMessage).forEach(gaps::add);
@@ -52,8 +52,7 @@ final class WaitingPods {
 
   /** Returns the pods that wait for a volume to be mounted, each with the reason. */
   private static List<Subject> waitingToStart(
-      List<PodEntry> pods, Inventory objects, NodeAgents agents, Instant overdue) {
-    var failures = new MountFailures(objects);
+      List<PodEntry> pods, MountFailures failures, NodeAgents agents, Instant overdue) {
     var waiting = new ArrayList<Subject>();
     for (PodEntry entry : pods) {
       if (entry.isWaiting()) {
