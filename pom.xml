@@ -65,8 +65,6 @@
     <skipTests>false</skipTests>
     <!-- Tests provoke many warnings, so their logs go to target/*-reports. -Pslow and -Dtest print them, and each class. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <surefire.printSummary>false</surefire.printSummary>
-    <failsafe.printSummary>${surefire.printSummary}</failsafe.printSummary>
     <!-- Set to "package" in those modules that have the libraries of all others. -->
     <duplicate-classes.phase>none</duplicate-classes.phase>
     <!-- Whether a broken driver is tried on all conformance rules, or only on those that it breaks. -->
@@ -451,7 +449,6 @@
       <properties>
         <excludedGroups>nightly</excludedGroups>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-        <surefire.printSummary>true</surefire.printSummary>
       </properties>
     </profile>
     <profile>
@@ -465,7 +462,6 @@
       <properties>
         <excludedGroups/>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-        <surefire.printSummary>true</surefire.printSummary>
       </properties>
     </profile>
     <profile>
@@ -473,7 +469,6 @@
       <properties>
         <excludedGroups/>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
-        <surefire.printSummary>true</surefire.printSummary>
         <csihealth.tries>10000</csihealth.tries>
         <csihealth.histories>100000</csihealth.histories>
         <csihealth.allRules>true</csihealth.allRules>
@@ -711,6 +706,9 @@
           <configuration>
             <!-- By itself, -DskipTests skips only the unit tests. -->
             <skipITs>${skipTests}</skipITs>
+            <statelessTestsetInfoReporter>
+              <disable>${maven.test.redirectTestOutputToFile}</disable>
+            </statelessTestsetInfoReporter>
           </configuration>
         </plugin>
         <!-- Mutation testing is no part of the build. ".ci/nightly mutations" runs it. -->
@@ -863,6 +861,9 @@
         <configuration>
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
+          <statelessTestsetInfoReporter>
+            <disable>${maven.test.redirectTestOutputToFile}</disable>
+          </statelessTestsetInfoReporter>
           <properties>
             <!-- The methods of a class run one by one. -->
             <configurationParameters>
