@@ -51,20 +51,28 @@ spec:
                 "pod", "$1", "exported_pod", "(.+)"
               )
             )
-        # Deprecated: the same series, for rules that were copied from an earlier release.
-        - record: pod_volume:alerting:max
-          expr: pod_volume:volume_health:max
         # The PVC has the fault in some pod.
         - record: claim:node_volume_health:max
           expr: max without (node, pod, volume, driver_name) (pod_volume:volume_health:max{persistentvolumeclaim!=""})
-        # The PVC has the fault again, after it ended twice in half an hour. The offset lets a quick flicker pass.
-        - record: claim:node_volume_health:recurring
-          expr: >-
-            claim:node_volume_health:max
-            and count_over_time((claim:node_volume_health:max offset 30s unless claim:node_volume_health:max)[30m:30s] offset 3m) >= 2
-        # Deprecated, since no alert needs it: the fault has ended in this pod in the last 20 minutes.
+        # The alerts that are firing for a PVC, if none of their pods has the fault any more.
         - record: pod_volume:earlier_alert:max
-          expr: last_over_time(pod_volume:volume_health:max[20m]) unless pod_volume:volume_health:max
+          expr: >-
+            max by (node, namespace, exported_namespace, pod, volume, persistentvolumeclaim, driver_name, status) (
+              ALERTS{alertstate="firing", alertname=~"NodeVolume(DataLoss|Inaccessible|Degraded|Unknown)", persistentvolumeclaim!=""}
+            )
+            unless on (namespace, exported_namespace, persistentvolumeclaim, status) (
+              ALERTS{alertstate="firing", alertname=~"NodeVolume(DataLoss|Inaccessible|Degraded|Unknown)"}
+              and on (node, namespace, exported_namespace, pod, volume, persistentvolumeclaim, driver_name, status) pod_volume:volume_health:max
+            )
+        # An alert follows its PVC: it goes on while a later pod has the fault, and that pod raises no other.
+        - record: pod_volume:alerting:max
+          expr: >-
+            (
+              pod_volume:volume_health:max
+              unless on (namespace, exported_namespace, persistentvolumeclaim, status) pod_volume:earlier_alert:max
+              unless on (namespace, exported_namespace, persistentvolumeclaim, status) ALERTS{alertstate="firing", alertname=~"NodeClaim(Inaccessible|Degraded)"}
+            )
+            or (pod_volume:earlier_alert:max and on (namespace, exported_namespace, persistentvolumeclaim, status) claim:node_volume_health:max)
         # From the agent or the kubelet. The kubelet's series has a node only if Prometheus adds it.
         - record: node_driver:storage_health:max
           expr: >-
@@ -74,7 +82,7 @@ spec:
               or label_replace(csi_node_storage_health_status{node=""}, "node", "$1", "instance", "(.+)")
             )
         - alert: NodeVolumeDataLoss
-          expr: pod_volume:volume_health:max{status="DataLoss"} == 1
+          expr: pod_volume:alerting:max{status="DataLoss"} == 1
           keep_firing_for: 5m
           labels:
             severity: critical
@@ -82,7 +90,7 @@ spec:
             summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.pod }} has lost data
             runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodevolumedataloss
         - alert: NodeVolumeInaccessible
-          expr: pod_volume:volume_health:max{status="Inaccessible"} == 1
+          expr: pod_volume:alerting:max{status="Inaccessible"} == 1
           for: 5m
           keep_firing_for: 5m
           labels:
@@ -91,7 +99,7 @@ spec:
             summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.pod }} is inaccessible
             runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodevolumeinaccessible
         - alert: NodeVolumeDegraded
-          expr: pod_volume:volume_health:max{status="Degraded"} == 1
+          expr: pod_volume:alerting:max{status="Degraded"} == 1
           for: 15m
           keep_firing_for: 5m
           labels:
@@ -100,7 +108,7 @@ spec:
             summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.pod }} is degraded
             runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodevolumedegraded
         - alert: NodeVolumeUnknown
-          expr: pod_volume:volume_health:max{status="Unknown"} == 1
+          expr: pod_volume:alerting:max{status="Unknown"} == 1
           for: 15m
           keep_firing_for: 5m
           labels:
@@ -108,15 +116,28 @@ spec:
           annotations:
             summary: Volume {{ $labels.volume }}{{ with $labels.persistentvolumeclaim }} (PVC {{ . }}){{ end }} of pod {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.pod }} cannot be checked
             runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodevolumeunknown
+        # The PVC has the fault, and no pod's alert says so.
+        - record: claim:node_volume_health:unreported
+          expr: >-
+            claim:node_volume_health:max
+            unless on (namespace, exported_namespace, persistentvolumeclaim, status) ALERTS{alertstate="firing", alertname=~"NodeVolume(Inaccessible|Degraded)"}
+        # The PVC has the fault again, after it ended twice in half an hour. The offset lets a quick flicker pass.
+        - record: claim:node_volume_health:recurring
+          expr: >-
+            claim:node_volume_health:unreported
+            and count_over_time((claim:node_volume_health:max offset 30s unless claim:node_volume_health:max)[30m:30s] offset 3m) >= 2
         - alert: NodeClaimInaccessible
-          # The fault keeps coming back, or has lasted 7 of the last 15 minutes without its pod having it long enough in a row.
+          # The fault keeps coming back, or has been there for most of 7 minutes without its pod having it long enough in a row.
+          # Once firing, it goes on while the fault lasts.
           expr: >-
             last_over_time(claim:node_volume_health:recurring{status="Inaccessible"}[12m])
             or (
-              claim:node_volume_health:max{status="Inaccessible"} and count_over_time(claim:node_volume_health:max[15m:1m]) >= 7
+              claim:node_volume_health:unreported{status="Inaccessible"}
+              and count_over_time(claim:node_volume_health:max[7m:1m]) > 3 and last_over_time(claim:node_volume_health:max[3m] offset 7m)
               unless ignoring (node, pod, volume, driver_name)
               (pod_volume:volume_health:max and max_over_time(count_over_time(pod_volume:volume_health:max[6m:1m])[60m:1m]) >= 6)
             )
+            or (claim:node_volume_health:unreported and on (namespace, exported_namespace, persistentvolumeclaim, status) ALERTS{alertstate="firing", alertname="NodeClaimInaccessible"})
           keep_firing_for: 4m
           labels:
             severity: critical
@@ -124,14 +145,17 @@ spec:
             summary: PVC {{ or $labels.exported_namespace $labels.namespace }}/{{ $labels.persistentvolumeclaim }} keeps being inaccessible in its pods
             runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/examples/health-monitor/chart/README.md#nodeclaiminaccessible
         - alert: NodeClaimDegraded
-          # The fault keeps coming back, or has lasted 17 of the last 30 minutes without its pod having it long enough in a row.
+          # The fault keeps coming back, or has been there for most of 17 minutes without its pod having it long enough in a row.
+          # Once firing, it goes on while the fault lasts.
           expr: >-
             last_over_time(claim:node_volume_health:recurring{status="Degraded"}[12m])
             or (
-              claim:node_volume_health:max{status="Degraded"} and count_over_time(claim:node_volume_health:max[30m:1m]) >= 17
+              claim:node_volume_health:unreported{status="Degraded"}
+              and count_over_time(claim:node_volume_health:max[17m:1m]) > 8 and last_over_time(claim:node_volume_health:max[3m] offset 17m)
               unless ignoring (node, pod, volume, driver_name)
               (pod_volume:volume_health:max and max_over_time(count_over_time(pod_volume:volume_health:max[16m:1m])[60m:1m]) >= 16)
             )
+            or (claim:node_volume_health:unreported and on (namespace, exported_namespace, persistentvolumeclaim, status) ALERTS{alertstate="firing", alertname="NodeClaimDegraded"})
           keep_firing_for: 4m
           labels:
             severity: warning

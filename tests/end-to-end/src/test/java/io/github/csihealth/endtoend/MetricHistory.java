@@ -51,11 +51,16 @@ final class MetricHistory {
     assertPasses(file, folder);
   }
 
-  /** Asserts that some alert fires in each minute from this one to the end. */
-  void assertNoSilenceFrom(int start, Path folder) throws Exception {
+  /** Asserts that one alert fires from this minute to the end, and that no other ever does. */
+  void assertOneAlertFrom(int start, Path folder) throws Exception {
     ObjectNode file = toTestFile();
     for (int minute = start; minute < minutes; minute++) {
-      check(file, "group(" + FIRING + ")", minute).addObject().put("labels", "{}").put("value", 1);
+      for (String alerts : new String[] {FIRING, "count_over_time(" + FIRING + "[1d])"}) {
+        check(file, "count(" + alerts + ")", minute)
+            .addObject()
+            .put("labels", "{}")
+            .put("value", 1);
+      }
     }
     assertPasses(file, folder);
   }

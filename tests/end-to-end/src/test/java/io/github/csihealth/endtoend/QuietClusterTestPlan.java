@@ -124,7 +124,7 @@ class QuietClusterTestPlan {
 
   @Test
   @Order(4)
-  void thePodsOfACronJobOnAFullVolumeKeepAnAlertFiring() throws Exception {
+  void thePodsOfACronJobOnAFullVolumeKeepOneAlertFiring() throws Exception {
     cluster.disks.run("memory backups size=1m; fill backups");
     cluster.pods.bind("backups", BindDriver.NAME);
     var history = new MetricHistory(cluster.shell, this::scrapeAfterAWholeRound);
@@ -138,12 +138,12 @@ class QuietClusterTestPlan {
       cluster.pods.awaitRemoval(pod);
       history.record(9);
     }
-    history.assertNoSilenceFrom(20, folder);
+    history.assertOneAlertFrom(20, folder);
   }
 
   @Test
   @Order(5)
-  void aPodThatIsRecreatedDuringAnOutageKeepsAnAlertFiring() throws Exception {
+  void aPodThatIsRecreatedDuringAnOutageKeepsOneAlertFiring() throws Exception {
     cluster.disks.run("fuse ledger 0");
     cluster.pods.createWithShell("ledger", spec -> {});
     cluster.pods.awaitPhase("ledger", "Running");
@@ -159,7 +159,7 @@ class QuietClusterTestPlan {
     awaitFailedMount("ledger-next", "pv-ledger");
     assertThat(reasons()).containsExactly("MountFailed");
     history.record(60);
-    history.assertNoSilenceFrom(5, folder);
+    history.assertOneAlertFrom(5, folder);
     assertThat(cluster.status(DOCUMENTED_FLAGS))
         .containsPattern("ledger-next .*MountFailed +agent +\\d+[sm] +MountVolume")
         .endsWith("exit 13\n");
@@ -189,7 +189,7 @@ class QuietClusterTestPlan {
     awaitFailedMount("shared-next", "applyFSGroup");
     assertThat(reasons()).containsExactly("MountDisconnected");
     history.record(60);
-    history.assertNoSilenceFrom(5, folder);
+    history.assertOneAlertFrom(5, folder);
     assertThat(cluster.status(DOCUMENTED_FLAGS))
         .containsPattern("shared-next .*MountDisconnected")
         .endsWith("exit 13\n");

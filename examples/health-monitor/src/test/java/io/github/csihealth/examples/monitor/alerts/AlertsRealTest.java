@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AlertsRealTest {
 
   @ParameterizedTest
-  @ValueSource(strings = {"claims", "monitors", "writes", "node-volumes", "node-agents"})
+  @ValueSource(
+      strings = {"claims", "monitors", "writes", "node-volumes", "node-claims", "node-agents"})
   void alertsFireOnlyWhenTheirConditionHolds(String histories) throws Exception {
     assertPasses("src/test/resources/alerts/" + histories + ".yaml");
   }

@@ -64,30 +64,30 @@ class ClaimAlertsRealTest {
         "Inaccessible",
         """
         fault  aaaaaaaaaa....bbb....cccccccccccccccccccccccccccccc
-        pod    .....##########...........##############################
-        PVC    ..............############################################
+        pod    .....###################################################
+        PVC    ........................................................
         """);
   }
 
   @Test
-  void aDegradedVolumeStaysReportedUntilTheNextPodHasItsAlert() throws Exception {
+  void aDegradedVolumeKeepsItsAlertInTheNextPod() throws Exception {
     assertAlerts(
         "Degraded",
         """
         fault  aaaaaaaaaaaaaaaa....bbbbbbbbbbbbbbbbbbbbbbbbbbbbbb
-        pod    ...............######..............####################
-        PVC    ....................###################................
+        pod    ...............########################################
+        PVC    .......................................................
         """);
   }
 
   @Test
-  void thePvcsAlertEndsWithThePodsIfTheNextPodMountsWithinAMinute() throws Exception {
+  void aNextPodThatMountsWithinAMinuteRaisesNoOtherAlert() throws Exception {
     assertAlerts(
         "Inaccessible",
         """
         fault  aaaaaaaaaab
-        pod    .....##########
-        PVC    ..........#####
+        pod    .....###########
+        PVC    ................
         """);
   }
 
