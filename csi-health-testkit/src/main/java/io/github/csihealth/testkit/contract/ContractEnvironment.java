@@ -3,6 +3,7 @@ package io.github.csihealth.testkit.contract;
 import com.google.common.base.Ascii;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.grpc.Channel;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,9 +37,6 @@ public final class ContractEnvironment {
   private final Path kubeconfig =
       Files.writeString(Files.createTempFile("kubeconfig", ""), server.kubeconfig());
 
-  /** What the server has rejected in this history, the latest last. */
-  private final Set<String> rejections = new LinkedHashSet<>();
-
   /** The rules about reads whose situation the controller has met. */
   final Set<ContractRule> met = ConcurrentHashMap.newKeySet();
 
@@ -46,6 +45,7 @@ public final class ContractEnvironment {
 
   private volatile @Nullable Instant simulatedTime;
   private volatile boolean isClockRead;
+  private volatile int requestsBeforeStep;
 
   ContractEnvironment(String driverName) throws IOException {
     backend = new Backend(driverName);
@@ -130,23 +130,26 @@ public final class ContractEnvironment {
     simulatedTime = now().plus(time);
   }
 
-  /** Forgets the requests, but not the rejections. */
+  /** The server keeps the earlier requests: a watch among them may not have been noticed yet. */
   void beginStep() {
-    rejections.addAll(server.rejections());
-    server.clearRequests();
+    requestsBeforeStep = server.requests().size();
     server.clearFaults();
+  }
+
+  Stream<ApiRequest> requestsOfStep() {
+    return server.requests().stream().skip(requestsBeforeStep);
   }
 
   void endHistory() {
     server.clearRequests();
-    rejections.clear();
+    requestsBeforeStep = 0;
     backend.reset();
     server.setVolumeHealthEnabled(true);
     server.setUnusualReads(false);
   }
 
   String describeRejections() {
-    rejections.addAll(server.rejections());
+    Set<String> rejections = new LinkedHashSet<>(server.rejections());
     return rejections.isEmpty()
         ? ""
         : rejections.stream()

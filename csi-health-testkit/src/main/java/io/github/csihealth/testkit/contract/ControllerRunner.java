@@ -1,6 +1,5 @@
 package io.github.csihealth.testkit.contract;
 
-import static io.github.csihealth.testkit.apiserver.ApiRequest.ANY;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Stopwatch;
@@ -29,8 +28,8 @@ final class ControllerRunner {
   private final ContractEnvironment environment;
   private final Callable<ControllerUnderTest> starter;
   private final Duration timeout;
+  private final InformerDetector informer;
   private @Nullable ControllerUnderTest controller;
-  private boolean hasWatched;
   private boolean hasPolled;
 
   ControllerRunner(
@@ -38,6 +37,7 @@ final class ControllerRunner {
     this.environment = environment;
     this.starter = starter;
     this.timeout = timeout;
+    informer = new InformerDetector(environment.server, timeout);
   }
 
   /** Returns once the controller polls. Does nothing if it is running. */
@@ -91,7 +91,8 @@ final class ControllerRunner {
   }
 
   private boolean hasSentProtobuf(String resource) {
-    return environment.server.requests().stream()
+    return environment
+        .requestsOfStep()
         .anyMatch(
             request ->
                 request.resource().equals(resource) && request.contentType().endsWith("protobuf"));
@@ -122,6 +123,16 @@ final class ControllerRunner {
     for (int i = 0; i < count; i++) {
       poll(rule, timeout);
       requirePoll(rule, describeSilence());
+    }
+  }
+
+  /** Steps take almost no real time, so the informer of a stepped controller needs a pause. */
+  void pauseForInformer(Duration pause) throws InterruptedException {
+    if (isStepped()) {
+      informer.awaitFirstWatch();
+      if (informer.hasWatched()) {
+        Thread.sleep(pause.toMillis());
+      }
     }
   }
 
@@ -167,9 +178,10 @@ final class ControllerRunner {
       if (hasSentProtobuf(TestClaim.RESOURCE)) {
         throw new Violation(rule, "the controller writes PVCs as protobuf", Symptom.STANDSTILL);
       }
-      // An informer needs real time, even in a stepped controller.
-      hasWatched = hasWatched || environment.server.requestCount("watch", ANY, ANY) > 0;
-      boolean needsRealTime = hasWatched || !environment.isTimeSimulated();
+      if (round == MAX_SIMULATED_POLLS && environment.isTimeSimulated()) {
+        informer.awaitFirstWatch();
+      }
+      boolean needsRealTime = !environment.isTimeSimulated() || informer.hasWatched();
       if (round >= MAX_SIMULATED_POLLS
           && (!needsRealTime
               || Duration.ofNanos(elapsed.elapsed(NANOSECONDS)).compareTo(limit) > 0)) {

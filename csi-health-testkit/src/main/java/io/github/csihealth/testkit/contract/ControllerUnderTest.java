@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #process} if it is an executable.
  * </ul>
  *
+ * <p>A stepped controller may have informers, if their caches lag by less than a second.
+ *
  * <p>Configure a controller that is not stepped to poll about every 50 milliseconds.
  */
 public final class ControllerUnderTest {

@@ -31,6 +31,9 @@ import java.util.stream.Stream;
 final class StepPlayer {
   private static final int GATE_POLLS = 20;
 
+  /** It doubles with each retry, so a cache may lag by a second and a half. */
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+
   private final ContractEnvironment environment;
   private final ControllerRunner controller;
   private final TestClaims claims;
@@ -254,6 +257,7 @@ final class StepPlayer {
   private void skipSharedVolume() throws Exception {
     TestClaim twin = claims.addTwin(claim(), claim().truth());
     awaitTruth();
+    awaitSilence();
     twin.beginStep(); // From now on, it must keep the fault.
     gaps.playWithoutGet();
     claims.remove(twin);
@@ -460,8 +464,9 @@ final class StepPlayer {
       isSilentForAFewPolls(); // Only to check the PVCs: its writes show nothing new.
       return;
     }
-    boolean isSilent = false;
-    for (int round = 0; round < 6 && !isSilent; round++) {
+    boolean isSilent = isSilentForAFewPolls();
+    for (int retry = 0; retry < 5 && !isSilent; retry++) {
+      controller.pauseForInformer(FIRST_PAUSE.multipliedBy(1L << retry));
       isSilent = isSilentForAFewPolls();
     }
     if (!isSilent) {

@@ -232,7 +232,8 @@ final class TestClaim {
 
   /** The accepted writes in this step. */
   long writes() {
-    return environment.server.requests().stream()
+    return environment
+        .requestsOfStep()
         .filter(this::isWrittenBy)
         .filter(request -> request.code() == 200)
         .count();
@@ -276,9 +277,7 @@ final class TestClaim {
   }
 
   private Optional<ApiRequest> lastWrite() {
-    return environment.server.requests().stream()
-        .filter(this::isWrittenBy)
-        .reduce((earlier, later) -> later);
+    return environment.requestsOfStep().filter(this::isWrittenBy).reduce((earlier, later) -> later);
   }
 
   private static String describe(ApiRequest write) {

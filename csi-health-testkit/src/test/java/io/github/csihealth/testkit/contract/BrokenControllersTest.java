@@ -299,6 +299,12 @@ class BrokenControllersTest {
   }
 
   @Test
+  void aSteppedControllerMayRepeatAWriteWhileItsInformerLags() throws Exception {
+    open(env -> PlainController.withLaggingInformer(env, Duration.ofMillis(400)));
+    assertThatCode(() -> session.check(ONE_ABSENCE_IS_NO_RECOVERY)).doesNotThrowAnyException();
+  }
+
+  @Test
   void aRuleAboutRequestsThatTheControllerNeverMakesIsSkipped() throws Exception {
     openWith();
     assertThatThrownBy(() -> session.check(ContractRule.WATCHES_ARE_RESUMED))

@@ -9,6 +9,7 @@ import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +28,7 @@ final class PlainCache implements AutoCloseable {
   private volatile Map<String, JsonNode> objects = Map.of();
   private volatile boolean isStopped;
   private String version = "";
+  private Duration lag = Duration.ZERO;
 
   PlainCache(ContractEnvironment env, String resource, Set<Bug> bugs, boolean watches) {
     this.env = env;
@@ -34,6 +36,11 @@ final class PlainCache implements AutoCloseable {
     this.bugs = bugs;
     this.watches = watches;
     watcher.setDaemon(true);
+  }
+
+  /** Delays each event that arrives while the watch is idle. */
+  void lagBy(Duration lag) {
+    this.lag = lag;
   }
 
   List<JsonNode> objects() throws Exception {
@@ -88,7 +95,7 @@ final class PlainCache implements AutoCloseable {
     }
   }
 
-  private void watchOnce() throws IOException {
+  private void watchOnce() throws IOException, InterruptedException {
     var url =
         URI.create(
                 env.apiServerUrl()
@@ -100,7 +107,7 @@ final class PlainCache implements AutoCloseable {
     try (var lines =
         new BufferedReader(
             new InputStreamReader(connection.getInputStream(), StandardCharsets.UTF_8))) {
-      for (String line = lines.readLine(); line != null && !isStopped; line = lines.readLine()) {
+      for (String line = nextLine(lines); line != null && !isStopped; line = nextLine(lines)) {
         JsonNode event = JSON.readTree(line);
         JsonNode object = event.get("object");
         version = object.at("/metadata/resourceVersion").asText(); // Empty after an error.
@@ -112,6 +119,15 @@ final class PlainCache implements AutoCloseable {
         }
       }
     }
+  }
+
+  private String nextLine(BufferedReader lines) throws IOException, InterruptedException {
+    boolean isIdle = !lines.ready();
+    String line = lines.readLine();
+    if (isIdle) {
+      Thread.sleep(lag.toMillis());
+    }
+    return line;
   }
 
   private static String keyOf(JsonNode object) {

@@ -180,6 +180,12 @@ final class PlainController implements AutoCloseable {
     return ControllerUnderTest.stepped(controller::poll, controller);
   }
 
+  static ControllerUnderTest withLaggingInformer(ContractEnvironment env, Duration lag) {
+    var controller = new PlainController(env, Set.of(), true);
+    controller.claims.lagBy(lag);
+    return ControllerUnderTest.stepped(controller::poll, controller);
+  }
+
   PlainController(ContractEnvironment env, Set<Bug> bugs, boolean watches) {
     claims = new PlainCache(env, "persistentvolumeclaims", bugs, watches);
     volumes = new PlainCache(env, "persistentvolumes", bugs, watches);

@@ -1,0 +1,52 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.apiserver.ApiRequest.ANY;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import com.google.common.base.Stopwatch;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.time.Duration;
+import java.util.stream.Stream;
+
+/** Finds out whether a controller has an informer, which needs real time even if it is stepped. */
+final class InformerDetector {
+  /** An informer lists a resource once. The rest leaves room for checks at startup. */
+  private static final int MAX_LISTS_BEFORE_WATCH = 3;
+
+  private final InMemoryApiServer server;
+  private final Duration timeout;
+
+  /** Adds up over all calls, so a controller without an informer costs one timeout at most. */
+  private final Stopwatch waited = Stopwatch.createUnstarted();
+
+  private boolean hasWatched;
+
+  InformerDetector(InMemoryApiServer server, Duration timeout) {
+    this.server = server;
+    this.timeout = timeout;
+  }
+
+  boolean hasWatched() {
+    hasWatched = hasWatched || server.requestCount("watch", ANY, ANY) > 0;
+    return hasWatched;
+  }
+
+  /** Gives an informer time to connect, unless the controller evidently lists instead. */
+  void awaitFirstWatch() throws InterruptedException {
+    waited.start();
+    try {
+      while (!hasWatched()
+          && !keepsListing()
+          && waited.elapsed(MILLISECONDS) < timeout.toMillis()) {
+        Thread.sleep(5);
+      }
+    } finally {
+      waited.stop();
+    }
+  }
+
+  private boolean keepsListing() {
+    return Stream.of(TestClaim.RESOURCE, TestClaim.VOLUMES)
+        .anyMatch(resource -> server.requestCount("list", resource, ANY) > MAX_LISTS_BEFORE_WATCH);
+  }
+}

@@ -1,0 +1,98 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** When a stepped controller in simulated time gets real time as well. */
+@Timeout(60)
+class ControllerRunnerTest {
+  private static final Duration FOR_EVER = Duration.ofDays(1);
+
+  private final ScheduledExecutorService informer = Executors.newSingleThreadScheduledExecutor();
+  private final List<Instant> polls = new ArrayList<>();
+  private ContractEnvironment env;
+  private ControllerRunner runner;
+
+  @BeforeEach
+  void open() throws IOException {
+    env = new ContractEnvironment("csi.example.com");
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    informer.shutdownNow();
+    env.close();
+  }
+
+  private void start(Duration timeout, ControllerUnderTest.Action inEachPoll) throws Exception {
+    var controller =
+        ControllerUnderTest.stepped(
+            () -> {
+              polls.add(env.clock().instant());
+              env.vendorHealth();
+              inEachPoll.run();
+            });
+    runner = new ControllerRunner(env, () -> controller, timeout);
+    runner.start(REPORTS_ARE_STORED);
+  }
+
+  private Void read(String resource) throws IOException {
+    URI.create(env.apiServerUrl() + "/api/v1/" + resource).toURL().openStream().close();
+    return null;
+  }
+
+  private boolean getsRealTime() throws Exception {
+    int beyondSimulatedTime = polls.size() + 30;
+    return runner.await(REPORTS_ARE_STORED, () -> polls.size() > beyondSimulatedTime);
+  }
+
+  @Test
+  void aWatchThatBeginsJustBeforeAStepCounts() throws Exception {
+    start(FOR_EVER, () -> read("persistentvolumeclaims"));
+    read("persistentvolumes?watch=true");
+    env.beginStep();
+
+    assertThat(getsRealTime()).isTrue();
+  }
+
+  @Test
+  void anInformerMayConnectAfterTheSimulatedPolls() throws Exception {
+    start(FOR_EVER, () -> {});
+    read("persistentvolumeclaims");
+    read("persistentvolumes");
+    Future<?> watch =
+        informer.schedule(() -> read("persistentvolumes?watch=true"), 300, TimeUnit.MILLISECONDS);
+
+    assertThat(getsRealTime()).isTrue();
+    watch.get();
+  }
+
+  @Test
+  void aControllerThatKeepsListingIsNotWaitedFor() throws Exception {
+    start(FOR_EVER, () -> read("persistentvolumeclaims"));
+
+    assertThat(getsRealTime()).isFalse();
+  }
+
+  @Test
+  void theWaitForAnInformerEndsWithTheTimeout() throws Exception {
+    start(Duration.ofMillis(50), () -> {});
+
+    assertThat(getsRealTime()).isFalse();
+  }
+}
