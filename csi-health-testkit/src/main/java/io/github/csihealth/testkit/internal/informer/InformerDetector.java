@@ -1,4 +1,4 @@
-package io.github.csihealth.testkit.contract;
+package io.github.csihealth.testkit.internal.informer;
 
 import static io.github.csihealth.testkit.apiserver.ApiRequest.ANY;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 
 /** Finds out whether a controller has an informer, which needs real time even if it is stepped. */
-final class InformerDetector {
+public final class InformerDetector {
   /** An informer lists a resource once. The rest leaves room for checks at startup. */
   private static final int MAX_LISTS_BEFORE_WATCH = 3;
 
@@ -21,18 +21,19 @@ final class InformerDetector {
 
   private boolean hasWatched;
 
-  InformerDetector(InMemoryApiServer server, Duration timeout) {
+  public InformerDetector(InMemoryApiServer server, Duration timeout) {
     this.server = server;
     this.timeout = timeout;
   }
 
-  boolean hasWatched() {
+  /** Whether the server has recorded a watch, now or at an earlier call. */
+  public boolean hasWatched() {
     hasWatched = hasWatched || server.requestCount("watch", ANY, ANY) > 0;
     return hasWatched;
   }
 
   /** Gives an informer time to connect, unless the controller evidently lists instead. */
-  void awaitFirstWatch() throws InterruptedException {
+  public void awaitFirstWatch() throws InterruptedException {
     waited.start();
     try {
       while (!hasWatched()
@@ -46,7 +47,7 @@ final class InformerDetector {
   }
 
   private boolean keepsListing() {
-    return Stream.of(TestClaim.RESOURCE, TestClaim.VOLUMES)
+    return Stream.of("persistentvolumeclaims", "persistentvolumes")
         .anyMatch(resource -> server.requestCount("list", resource, ANY) > MAX_LISTS_BEFORE_WATCH);
   }
 }
