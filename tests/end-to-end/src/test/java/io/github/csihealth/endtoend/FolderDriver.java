@@ -1,5 +1,6 @@
 package io.github.csihealth.endtoend;
 
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import io.github.csihealth.csi.unix.UnixEndpoint;
@@ -19,14 +20,18 @@ final class FolderDriver implements AutoCloseable {
   final Registration registration;
   private final Path folder;
   private final Path volumes;
+  private final Path socket;
   private Program driver;
 
   /** Starts it, and has it registered with the kubelet that has this folder. */
   FolderDriver(Path folder, Path kubelet) throws IOException {
     this.folder = folder;
     volumes = Files.createDirectory(folder.resolve("volumes"));
-    registration = new Registration(folder, kubelet, NAME);
+    socket = Registration.socketOf(kubelet, NAME);
     start();
+    // The registrar exits if it waits too long, and nothing restarts it here.
+    eventually("the driver listens", () -> Files.exists(socket));
+    registration = new Registration(folder, kubelet, NAME);
   }
 
   void start() throws IOException {
@@ -53,7 +58,7 @@ final class FolderDriver implements AutoCloseable {
   }
 
   UnixEndpoint endpoint() {
-    return registration.endpoint();
+    return UnixEndpoint.parse("unix://" + socket);
   }
 
   /** Creates a volume. Returns the folder for its users, without which it cannot be mounted. */

@@ -13,12 +13,16 @@ final class Registration implements AutoCloseable {
   private final Path registry;
   private Program registrar;
 
-  /** Waits for the driver, and registers it with the kubelet that has this folder. */
+  /** Waits up to 30 seconds for the driver, and registers it with the kubelet of this folder. */
   Registration(Path folder, Path kubelet, String driver) throws IOException {
-    socket = Files.createDirectories(kubelet.resolve("plugins/" + driver)).resolve("csi.sock");
+    socket = socketOf(kubelet, driver);
     log = folder.resolve("registrar-of-" + driver + ".log");
     registry = Files.createDirectories(kubelet.resolve("plugins_registry"));
     register();
+  }
+
+  static Path socketOf(Path kubelet, String driver) throws IOException {
+    return Files.createDirectories(kubelet.resolve("plugins/" + driver)).resolve("csi.sock");
   }
 
   void register() {
