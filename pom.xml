@@ -48,11 +48,14 @@
     <!-- A fixed time makes two builds of one commit the same to the byte. -->
     <project.build.outputTimestamp>2026-11-30T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.parameters>true</maven.compiler.parameters>
     <!-- processing: Error Prone's path holds processors that claim no annotation of ours.
          requires-automatic: protobuf, grpc and fabric8 are automatic modules. -->
     <csihealth.lint>all,-processing,-requires-automatic,-requires-transitive-automatic${csihealth.lintExceptions}</csihealth.lint>
     <!-- .ci/released/run sets it, because released examples may use API that has since been deprecated. -->
     <csihealth.lintExceptions/>
+    <!-- Exists if the last build skipped the linters. .ci/run then fails. -->
+    <csihealth.lintSkipped>${project.basedir}/target/linters-skipped</csihealth.lintSkipped>
     <!-- For the JVMs of tests. Most end before the second compiler would pay off.
          Without nodelay, the JDK's HTTP server may wait 40 ms for an acknowledgement in each answer. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m -Dsun.net.httpserver.nodelay=true</argLine>
@@ -63,25 +66,27 @@
     <!-- JUnit tags. Tests tagged "slow" run with -Pslow, as in .ci/run, and those tagged "nightly" in .ci/nightly. -->
     <excludedGroups>slow,nightly</excludedGroups>
     <skipTests>false</skipTests>
+    <!-- By itself, -DskipTests skips only the unit tests. -->
+    <skipITs>${skipTests}</skipITs>
     <!-- Tests provoke many warnings, so their logs go to target/*-reports. -Pslow and -Dtest print them, and each class. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <!-- Set to "package" in those modules that have the libraries of all others. -->
+    <!-- Set to "verify" in those modules that have the libraries of all others. -->
     <duplicate-classes.phase>none</duplicate-classes.phase>
     <!-- Whether a broken driver is tried on all conformance rules, or only on those that it breaks. -->
     <csihealth.allRules>false</csihealth.allRules>
 
     <!-- What the published modules stand on. -->
-    <grpc.version>1.83.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <protoc-gen-grpc-java.version>${grpc.version}</protoc-gen-grpc-java.version>
     <!-- The line that grpc brings: code generated for it loads on every runtime from there on. -->
     <protobuf.version>3.25.9</protobuf.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <guava.version>33.8.0-jre</guava.version>
     <j2objc-annotations.version>3.1</j2objc-annotations.version>
     <jspecify.version>1.0.1</jspecify.version>
     <netty.version>4.2.22.Final</netty.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <error-prone.version>2.42.0</error-prone.version>
     <error-prone-annotations.version>2.52.0</error-prone-annotations.version>
     <!-- 0.14.2 and later fail with this Error Prone. -->
@@ -314,51 +319,160 @@
 
   <profiles>
     <profile>
-      <!-- Only compiles and packs: no tests, checks or sources, and none of their downloads. A skipped plugin would still be downloaded. -->
-      <id>demo</id>
+      <!-- The linters. Error Prone and Spotless use javac's internals, and each JDK adds warnings, so a
+           JDK joins this range only once they pass on it. A build without tests, as for installing, has none.
+           A profile cannot deactivate another, so demo and quick reset the compiler, and use folders of their own. -->
+      <id>lint</id>
+      <activation>
+        <jdk>[17,26)</jdk>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
       <build>
-        <!-- In the usual folder, the next build would take these unchecked classes as up to date. -->
-        <directory>${project.basedir}/target/demo</directory>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.codehaus.mojo</groupId>
-              <artifactId>flatten-maven-plugin</artifactId>
-              <executions>
-                <execution><id>published-pom</id><phase>none</phase></execution>
-              </executions>
-            </plugin>
-            <plugin>
-              <groupId>io.github.ascopes</groupId>
-              <artifactId>protobuf-maven-plugin</artifactId>
-              <executions>
-                <execution><id>csi-v1.5-for-tests</id><phase>none</phase></execution>
-              </executions>
-            </plugin>
-          </plugins>
-        </pluginManagement>
         <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- The compiler would take the classes of a build without linters as up to date. -->
+                <id>linters</id>
+                <inherited>false</inherited>
+                <configuration>
+                  <target combine.self="override" xmlns:if="ant:if">
+                    <available property="wereSkipped" file="${csihealth.lintSkipped}"/>
+                    <delete if:set="wereSkipped" dir="${project.basedir}" includes="*/target/maven-status/**,*/*/target/maven-status/**"/>
+                    <delete file="${csihealth.lintSkipped}"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <annotationProcessorPaths combine.self="override"/>
-              <proc>none</proc>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
             </configuration>
             <executions>
               <execution>
                 <id>default-compile</id>
                 <configuration>
-                  <compilerArgs combine.self="override"/>
+                  <compilerArgs>
+                    <arg>-Xlint:${csihealth.lint}</arg>
+                    <arg>-Werror</arg>
+                    <!-- Links and HTML of Javadoc; not "missing", which asks for a tag where a sentence says it. -->
+                    <arg>-Xdoclint:html,reference,syntax/protected</arg>
+                    <arg>-Xdoclint/package:-io.github.csihealth.csi.v1</arg>
+                    <!-- NullAway in JSpecify mode needs it on a JDK before 22. -->
+                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                  </compilerArgs>
                 </configuration>
               </execution>
-              <execution><id>default-testCompile</id><phase>none</phase></execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs>
+                    <arg>-Xlint:${csihealth.lint}</arg>
+                    <arg>-Werror</arg>
+                    <!-- NullAway in JSpecify mode needs it on a JDK before 22. -->
+                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <!-- Errors only: its warnings are about style that tests may bend. -->
+                    <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-.*sources/.* -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
           <plugin>
             <artifactId>maven-enforcer-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>extra-enforcer-rules</artifactId>
+                <version>${extra-enforcer-rules.version}</version>
+              </dependency>
+            </dependencies>
             <executions>
-              <execution><id>rules</id><phase>none</phase></execution>
-              <execution><id>duplicate-classes</id><phase>none</phase></execution>
+              <execution>
+                <id>upper-bounds</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireUpperBoundDeps/>
+                  </rules>
+                </configuration>
+              </execution>
+              <execution>
+                <id>duplicate-classes</id>
+                <phase>${duplicate-classes.phase}</phase>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <banDuplicateClasses>
+                      <findAllDuplicates>true</findAllDuplicates>
+                      <ignoreClasses>
+                        <ignoreClass>module-info</ignoreClass>
+                        <ignoreClass>META-INF.versions.*</ignoreClass>
+                      </ignoreClasses>
+                    </banDuplicateClasses>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Only compiles and packs. It unbinds the tests, because skipped ones would still download their libraries. -->
+      <id>demo</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <maven.source.skip>true</maven.source.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/demo</directory>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution><id>default-compile</id><configuration combine.self="override"/></execution>
+              <execution><id>default-testCompile</id><phase>none</phase></execution>
             </executions>
           </plugin>
           <plugin>
@@ -373,62 +487,24 @@
               <execution><id>helpers-of-tests</id><phase>none</phase></execution>
             </executions>
           </plugin>
-          <plugin>
-            <artifactId>maven-source-plugin</artifactId>
-            <executions>
-              <execution><id>attach-sources</id><phase>none</phase></execution>
-            </executions>
-          </plugin>
         </plugins>
       </build>
     </profile>
     <profile>
-      <!-- For .ci/test: compiles and runs unit tests, without Error Prone, Spotless, source jars and shading. -->
+      <!-- For .ci/test: compiles and runs unit tests, without the linters. -->
       <id>quick</id>
       <properties>
+        <skipITs>true</skipITs>
         <spotless.check.skip>true</spotless.check.skip>
-        <maven.source.skip>true</maven.source.skip>
-        <assembly.skipAssembly>true</assembly.skipAssembly>
       </properties>
       <build>
-        <!-- In the usual folder, the next build would take these unchecked classes as up to date. -->
         <directory>${project.basedir}/target/quick</directory>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-shade-plugin</artifactId>
-              <configuration>
-                <skip>true</skip>
-              </configuration>
-            </plugin>
-            <plugin>
-              <!-- Its tests need the shaded jars. -->
-              <artifactId>maven-failsafe-plugin</artifactId>
-              <configuration>
-                <skipITs>true</skipITs>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <proc>none</proc>
-            </configuration>
             <executions>
-              <execution>
-                <id>default-compile</id>
-                <configuration>
-                  <compilerArgs combine.self="override"/>
-                </configuration>
-              </execution>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <compilerArgs combine.self="override"/>
-                </configuration>
-              </execution>
+              <execution><id>default-compile</id><configuration combine.self="override"/></execution>
+              <execution><id>default-testCompile</id><configuration combine.self="override"/></execution>
             </executions>
           </plugin>
         </plugins>
@@ -704,11 +780,25 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${maven-failsafe-plugin.version}</version>
           <configuration>
-            <!-- By itself, -DskipTests skips only the unit tests. -->
-            <skipITs>${skipTests}</skipITs>
             <statelessTestsetInfoReporter>
               <disable>${maven.test.redirectTestOutputToFile}</disable>
             </statelessTestsetInfoReporter>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>${spotless-maven-plugin.version}</version>
+          <configuration>
+            <java>
+              <includes>
+                <include>src/*/java/**/*.java</include>
+              </includes>
+              <googleJavaFormat>
+                <version>${google-java-format.version}</version>
+                <style>GOOGLE</style>
+              </googleJavaFormat>
+            </java>
           </configuration>
         </plugin>
         <!-- Mutation testing is no part of the build. ".ci/nightly mutations" runs it. -->
@@ -751,15 +841,29 @@
 
     <plugins>
       <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The lint profile replaces this target. -->
+            <id>linters</id>
+            <inherited>false</inherited>
+            <phase>validate</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <echo level="info" message="Skipping the linters: they run only in builds with tests, on JDK 17 to 25."/>
+                <touch file="${csihealth.lintSkipped}" mkdirs="true" verbose="false"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>${maven-enforcer-plugin.version}</version>
-        <dependencies>
-          <dependency>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>extra-enforcer-rules</artifactId>
-            <version>${extra-enforcer-rules.version}</version>
-          </dependency>
-        </dependencies>
         <executions>
           <execution>
             <id>rules</id>
@@ -774,26 +878,6 @@
                 <requireJavaVersion>
                   <version>[17,)</version>
                 </requireJavaVersion>
-                <requireUpperBoundDeps/>
-              </rules>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Needs the jars of the modules before it, so it cannot run at validate. -->
-            <id>duplicate-classes</id>
-            <phase>${duplicate-classes.phase}</phase>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <banDuplicateClasses>
-                  <findAllDuplicates>true</findAllDuplicates>
-                  <ignoreClasses>
-                    <ignoreClass>module-info</ignoreClass>
-                    <ignoreClass>META-INF.versions.*</ignoreClass>
-                  </ignoreClasses>
-                </banDuplicateClasses>
               </rules>
             </configuration>
           </execution>
@@ -803,56 +887,6 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>${maven-compiler-plugin.version}</version>
-        <configuration>
-          <parameters>true</parameters>
-          <showWarnings>true</showWarnings>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${error-prone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <compilerArgs>
-                <arg>-Xlint:${csihealth.lint}</arg>
-                <arg>-Werror</arg>
-                <!-- Links and HTML of Javadoc; not "missing", which asks for a tag where a sentence says it. -->
-                <arg>-Xdoclint:html,reference,syntax/protected</arg>
-                <arg>-Xdoclint/package:-io.github.csihealth.csi.v1</arg>
-                <!-- NullAway in JSpecify mode needs it on a JDK before 22. -->
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs>
-                <arg>-Xlint:${csihealth.lint}</arg>
-                <arg>-Werror</arg>
-                <!-- NullAway in JSpecify mode needs it on a JDK before 22. -->
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <!-- Errors only: its warnings are about style that tests may bend. -->
-                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-.*sources/.* -Xep:NullAway:OFF</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
 
       <plugin>
@@ -894,32 +928,6 @@
             <id>attach-sources</id>
             <goals>
               <goal>jar-no-fork</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>${spotless-maven-plugin.version}</version>
-        <configuration>
-          <java>
-            <includes>
-              <include>src/*/java/**/*.java</include>
-            </includes>
-            <googleJavaFormat>
-              <version>${google-java-format.version}</version>
-              <style>GOOGLE</style>
-            </googleJavaFormat>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
             </goals>
           </execution>
         </executions>

@@ -39,7 +39,7 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>3.2.3</version>
+      <version>3.3.1</version>
       <scope>test</scope>
     </dependency>
     <!-- Applications that read YAML bring it. -->

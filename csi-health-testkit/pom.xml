@@ -16,9 +16,9 @@
   <properties>
     <!-- The embedded transport runs on the application's grpc-api, which must not be older. -->
     <embedded-grpc.version>1.75.0</embedded-grpc.version>
-    <netty.version>4.1.141.Final</netty.version>
+    <netty.version>4.1.142.Final</netty.version>
     <embedded>io.github.csihealth.testkit.internal.embedded</embedded>
-    <duplicate-classes.phase>package</duplicate-classes.phase>
+    <duplicate-classes.phase>verify</duplicate-classes.phase>
   </properties>
 
   <dependencies>

@@ -19,7 +19,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        java: [17, 25]
+        # The oldest, the newest on which the linters run, and the newest.
+        java: [17, 25, 27]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -30,6 +31,8 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - run: mvn -B verify
+      - name: Install the library, as the README says
+        run: mvn -B -Dmaven.test.skip install -pl csi-health-bom,csi-health-runtime -am
 
   check:
     name: ${{ matrix.script }}

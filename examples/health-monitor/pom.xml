@@ -14,7 +14,7 @@
   <description>The sidecar that writes a CSI driver's volume health to PVCs, and a demo of it</description>
 
   <properties>
-    <duplicate-classes.phase>package</duplicate-classes.phase>
+    <duplicate-classes.phase>verify</duplicate-classes.phase>
     <!-- From 4.36 on, it runs on Java 25 without a warning. Libraries stay with the older one, for their users. -->
     <protobuf.version>4.37.1</protobuf.version>
   </properties>

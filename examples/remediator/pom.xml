@@ -14,7 +14,7 @@
   <description>Replaces volumes that stay inaccessible</description>
 
   <properties>
-    <duplicate-classes.phase>package</duplicate-classes.phase>
+    <duplicate-classes.phase>verify</duplicate-classes.phase>
   </properties>
 
   <dependencies>

@@ -14,7 +14,7 @@
   <description>What the library costs, beside what cannot be avoided, in the same run</description>
 
   <properties>
-    <duplicate-classes.phase>package</duplicate-classes.phase>
+    <duplicate-classes.phase>verify</duplicate-classes.phase>
   </properties>
 
   <dependencies>

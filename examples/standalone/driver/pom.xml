@@ -41,7 +41,7 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
-      <version>1.83.1</version>
+      <version>1.86.0</version>
     </dependency>
     <dependency>
       <groupId>io.github.csihealth</groupId>
