@@ -88,6 +88,9 @@ public final class ApiConnection implements AutoCloseable {
               source == null ? "" : source.proxyUrl(),
               System.getenv());
       return new ApiConnection(config, proxy, flags.timeout(), source);
+    } catch (KubectlYaml.MalformedException e) {
+      String name = kubeconfig == null ? "the kubeconfig" : "--kubeconfig " + kubeconfig;
+      throw new ExitException(Code.USAGE, name + " cannot be used: " + e.getMessage());
     } catch (RuntimeException e) {
       // Its message may quote credentials.
       throw new ExitException(

@@ -195,7 +195,7 @@ final class CredentialPlugin {
   private JsonNode status(String response) throws ExitException {
     JsonNode status;
     try {
-      status = Kubeconfig.parse(response).path("status");
+      status = KubectlYaml.parse("the output", response).path("status");
       if (status.has("expirationTimestamp")) {
         var unused = Instant.parse(status.get("expirationTimestamp").asText());
       }

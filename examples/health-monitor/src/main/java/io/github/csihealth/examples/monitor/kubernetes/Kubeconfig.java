@@ -2,13 +2,10 @@ package io.github.csihealth.examples.monitor.kubernetes;
 
 import static com.google.common.collect.Streams.stream;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.CharMatcher;
-import com.google.common.collect.Iterables;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
@@ -18,12 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
  * Reads kubeconfig files as kubectl does: the first file that defines a context, cluster or user
@@ -34,14 +31,13 @@ final class Kubeconfig {
 
   private static final Logger LOG = LoggerFactory.getLogger(Kubeconfig.class);
 
-  private static final JsonMapper JSON = new JsonMapper();
-
   /** The fields whose paths may be relative to the directory of their kubeconfig file. */
   private static final List<String> PATHS =
       List.of("certificate-authority", "client-certificate", "client-key", "tokenFile");
 
   private final List<Path> files;
   private final ConnectionFlags flags;
+  private final Map<Path, Parsed> parsed = new ConcurrentHashMap<>();
 
   Kubeconfig(List<Path> files, ConnectionFlags flags) {
     this.flags = flags;
@@ -203,7 +199,7 @@ final class Kubeconfig {
     for (Path file : files) {
       Optional<ObjectNode> found = find(read(file), kind, name);
       if (found.isPresent()) {
-        return new Entry(file, found.get());
+        return new Entry(file, found.get().deepCopy());
       }
     }
     throw wrong("has no %s '%s'".formatted(kind, name));
@@ -222,30 +218,22 @@ final class Kubeconfig {
     return path.isEmpty() ? path : file.toAbsolutePath().resolveSibling(path).toString();
   }
 
-  private static JsonNode read(Path file) {
+  /** Rereads a file, and parses it again if it has changed. Do not modify the result. */
+  private JsonNode read(Path file) {
     try {
-      return parse(Files.readString(file));
+      KubeconfigText text = KubeconfigText.read(file);
+      Parsed last = parsed.get(file);
+      if (last == null || !last.text.equals(text)) {
+        last = new Parsed(text, text.parse());
+        parsed.put(file, last);
+      }
+      return last.tree;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** Reads YAML or JSON. As in Go, a field that is null counts as absent. */
-  static JsonNode parse(String text) {
-    JsonNode tree;
-    try {
-      tree = JSON.readTree(text); // The YAML parser rejects JSON that has tabs.
-    } catch (JsonProcessingException e) {
-      tree = JSON.valueToTree(new Load(LoadSettings.builder().build()).loadFromString(text));
-    }
-    removeNulls(tree);
-    return tree;
-  }
-
-  private static void removeNulls(JsonNode node) {
-    Iterables.removeIf(node, JsonNode::isNull);
-    node.forEach(Kubeconfig::removeNulls);
-  }
+  private record Parsed(KubeconfigText text, JsonNode tree) {}
 
   private ExitException wrong(String problem) {
     String names = files.size() == 1 ? files.get(0).toString() : files.toString();

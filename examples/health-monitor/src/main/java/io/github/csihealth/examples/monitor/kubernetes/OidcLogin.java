@@ -1,11 +1,11 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.concurrent.TimeUnit.MINUTES;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
@@ -41,6 +41,7 @@ record OidcLogin(Path file, String user) {
   private static final String REFRESH_TOKEN = "refresh-token";
   private static final String AUTHORITY = "idp-certificate-authority";
   private static final Duration CLOCK_SKEW = Duration.ofSeconds(10);
+  private static final JsonMapper JSON = new JsonMapper();
 
   static boolean isUsedBy(JsonNode user) {
     return user.at("/auth-provider/name").asText().equals("oidc");
@@ -49,7 +50,7 @@ record OidcLogin(Path file, String user) {
   /** The ID token. If it has expired, it is refreshed first. */
   Credentials.Value read() throws ExitException {
     try {
-      Map<String, String> settings = settings(Files.readString(file));
+      Map<String, String> settings = settings(KubeconfigText.read(file));
       String token =
           (needsRefresh(settings) ? refreshInFile() : settings).getOrDefault(ID_TOKEN, "");
       return new Credentials.Value(token, "", "", expiry(token));
@@ -58,9 +59,9 @@ record OidcLogin(Path file, String user) {
     }
   }
 
-  private Map<String, String> settings(String kubeconfig) {
+  private Map<String, String> settings(KubeconfigText kubeconfig) {
     var settings = new HashMap<String, String>();
-    Kubeconfig.find(Kubeconfig.parse(kubeconfig), "user", user)
+    Kubeconfig.find(kubeconfig.parse(), "user", user)
         .orElseThrow()
         .at("/auth-provider/config")
         .properties()
@@ -77,31 +78,31 @@ record OidcLogin(Path file, String user) {
   private static Instant expiry(String token) {
     try {
       byte[] claims = BaseEncoding.base64Url().decode(Splitter.on('.').splitToList(token).get(1));
-      long seconds = Kubeconfig.parse(new String(claims, UTF_8)).path("exp").asLong();
+      long seconds = JSON.readTree(claims).path("exp").asLong();
       return Instant.ofEpochSecond(seconds).minus(CLOCK_SKEW);
-    } catch (RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       return Instant.EPOCH;
     }
   }
 
   /**
-   * Refreshes the tokens in the file. It replaces only these two values, to preserve comments and
-   * formatting.
+   * Refreshes the tokens in the file. It replaces only these two values, to preserve comments,
+   * formatting and the encoding.
    */
   private Map<String, String> refreshInFile() throws IOException, ExitException {
     try (var channel = FileChannel.open(file, READ, WRITE)) {
       var unused = channel.lock(); // Another process may be refreshing the same token.
-      String text = new String(Channels.newInputStream(channel).readAllBytes(), UTF_8);
+      KubeconfigText text = KubeconfigText.read(file, Channels.newInputStream(channel));
       Map<String, String> old = settings(text);
       if (!needsRefresh(old)) {
         return old;
       }
-      String trial = replace(text, old, Map.of(REFRESH_TOKEN, "trial"));
+      KubeconfigText trial = replace(text, old, Map.of(REFRESH_TOKEN, "trial"));
       if (!"trial".equals(settings(trial).get(REFRESH_TOKEN))) {
         throw cannotRefresh("its refresh-token is not written in a form that can be replaced");
       }
       Map<String, String> fresh = refresh(old);
-      byte[] updated = replace(text, old, fresh).getBytes(UTF_8);
+      byte[] updated = replace(text, old, fresh).bytes();
       Channels.newOutputStream(channel.position(0)).write(updated);
       channel.truncate(updated.length).force(true);
       if (expiry(fresh.getOrDefault(ID_TOKEN, "")).isBefore(Instant.now().minus(CLOCK_SKEW))) {
@@ -111,7 +112,9 @@ record OidcLogin(Path file, String user) {
     }
   }
 
-  private static String replace(String text, Map<String, String> old, Map<String, String> fresh) {
+  private static KubeconfigText replace(
+      KubeconfigText kubeconfig, Map<String, String> old, Map<String, String> fresh) {
+    String text = kubeconfig.text();
     for (String key : List.of(REFRESH_TOKEN, ID_TOKEN)) {
       String before = old.getOrDefault(key, "");
       String after = fresh.get(key);
@@ -122,7 +125,7 @@ record OidcLogin(Path file, String user) {
             text.replaceAll(field, "$1" + Matcher.quoteReplacement(new TextNode(after).toString()));
       }
     }
-    return text;
+    return kubeconfig.withText(text);
   }
 
   /** The new tokens, or the old ones if the issuer rejects the request. */

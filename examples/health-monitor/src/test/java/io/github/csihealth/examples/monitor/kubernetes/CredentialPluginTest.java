@@ -29,9 +29,9 @@ class CredentialPluginTest {
   @TempDir private Path folder;
 
   private CredentialPlugin plugin(String script, String fields, String cluster) {
-    var exec = (ObjectNode) Kubeconfig.parse("{command: sh, " + fields + "}");
+    var exec = (ObjectNode) KubeconfigTextTest.parse("{command: sh, " + fields + "}");
     exec.putArray("args").add("-c").add("cd \"$0\"; " + script).add(folder.toString());
-    return new CredentialPlugin(exec, Kubeconfig.parse(cluster));
+    return new CredentialPlugin(exec, KubeconfigTextTest.parse(cluster));
   }
 
   private JsonNode run(String script, String fields) throws ExitException {
@@ -93,12 +93,13 @@ class CredentialPluginTest {
     plugin(script, "apiVersion: v", cluster).run(CredentialPlugin.DEFAULT_TIMEOUT);
     assertThat(info())
         .isEqualTo(
-            Kubeconfig.parse("{kind: ExecCredential, apiVersion: v, spec: {interactive: false}}"));
+            KubeconfigTextTest.parse(
+                "{kind: ExecCredential, apiVersion: v, spec: {interactive: false}}"));
 
     plugin(script, "provideClusterInfo: true", cluster).run(CredentialPlugin.DEFAULT_TIMEOUT);
     assertThat(info().at("/spec/cluster"))
         .isEqualTo(
-            Kubeconfig.parse(
+            KubeconfigTextTest.parse(
                 """
                 server: https://api.example.com
                 certificate-authority-data: YWJj

@@ -111,7 +111,7 @@ class KubeconfigTest {
   private static String minorVersion(ApiConnection connection) throws Exception {
     ApiAnswer response = connection.api().send("GET", "/version", "", "");
     assertThat(response.status()).isEqualTo(200);
-    return Kubeconfig.parse(response.body()).path("minor").asText();
+    return KubeconfigTextTest.parse(response.body()).path("minor").asText();
   }
 
   private static void call(Path kubeconfig) throws Exception {

@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -113,10 +114,20 @@ class OidcLoginTest {
 
   @Test
   void aKubeconfigMayBeJsonAndLackAnIdToken() throws Exception {
-    String json = Kubeconfig.parse(kubeconfig("").replace("id-token: ''", "")).toString();
+    String json = KubeconfigTextTest.parse(kubeconfig("").replace("id-token: ''", "")).toString();
     Path file = Files.writeString(folder.resolve("config"), json);
     assertThat(authorization(file)).isEqualTo("Bearer " + VALID);
     assertThat(file).hasContent(json.replace("\"refresh-0\"", "\"refresh-1\""));
+  }
+
+  @Test
+  void aRefreshKeepsTheEncoding() throws Exception {
+    rotates = false;
+    Path file =
+        Files.writeString(folder.resolve("config"), "\uFEFF" + kubeconfig(EXPIRED), UTF_16LE);
+    assertThat(authorization(file)).isEqualTo("Bearer " + VALID);
+    assertThat(Files.readString(file, UTF_16LE))
+        .isEqualTo("\uFEFF" + kubeconfig(VALID).replace('\'', '"'));
   }
 
   @Test
