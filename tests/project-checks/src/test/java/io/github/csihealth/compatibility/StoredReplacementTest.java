@@ -16,7 +16,9 @@ import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.ReplacementEngine;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
+import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.support.HttpSender;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,9 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A replacement that commit a35eed71 or e18fcb60 began is continued from each stage. Clusters hold
- * these fixtures, which are the metadata of the old PV, so never change one: add another for a new
- * format.
+ * A replacement that commit a35eed71, e18fcb60 or 315081a7 began is continued from each stage.
+ * Clusters hold these fixtures, which are the metadata of the old PV, so never change one: add
+ * another for a new format.
  */
 class StoredReplacementTest extends ControllerFixture {
 
@@ -83,6 +85,13 @@ class StoredReplacementTest extends ControllerFixture {
   private static final String EVICTED =
       """
       {"annotations": {"csihealth.github.io/evictions-left": "%d"}}
+      """;
+
+  /** What 315081a7 adds when a rejected deletion makes the replacement pending again. */
+  private static final String REJECTED =
+      """
+      {"annotations": {"csihealth.github.io/deletion-rejected": "true",
+        "csihealth.github.io/waiting-since": "2026-01-02T03:04:05.123456789Z"}}
       """;
 
   private static final String NEW_CLAIM =
@@ -213,6 +222,25 @@ class StoredReplacementTest extends ControllerFixture {
   void evictionsThatAreUsedUpDoNotStartAgain() {
     storeEvictionsLeft(0);
     assertThat(stepsAfterTheUpgrade()).containsOnly(Kind.BLOCKED);
+    assertThat(hasOldClaim()).isTrue();
+  }
+
+  @Test
+  void aRejectedDeletionIsFinishedOnceItIsAllowed() {
+    store(PENDING);
+    store(REJECTED);
+    assertFinishedBy(DELETING_CLAIM, EVICTING_POD, CREATING_CLAIM, REPLACED, FINISHED);
+  }
+
+  @Test
+  void aDeletionThatIsStillRejectedIsRetriedWithoutWritingThePv() {
+    store(PENDING);
+    store(REJECTED);
+    server.failNext(100, ApiRequest.matching("delete", CLAIMS, ""), Fault.status(403, "Forbidden"));
+    JsonNode before = oldVolume();
+
+    assertThat(stepsAfterTheUpgrade()).containsOnly(Kind.FAILED);
+    assertThat(oldVolume()).isEqualTo(before);
     assertThat(hasOldClaim()).isTrue();
   }
 
