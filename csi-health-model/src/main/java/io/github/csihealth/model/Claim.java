@@ -190,8 +190,7 @@ public record Claim(
     if (stored.isPresent()) {
       health.put(HealthPlace.STATUS, VolumeHealthStatus.read(stored));
     }
-    HealthAnnotation.read(annotations, uid)
-        .ifPresent(ours -> health.put(HealthPlace.ANNOTATION, ours));
+    HealthAnnotation.read(metadata).ifPresent(ours -> health.put(HealthPlace.ANNOTATION, ours));
     ForeignAnnotations.vsphere(annotations)
         .ifPresent(theirs -> health.put(HealthPlace.VSPHERE, theirs));
     if (health.size() > 1) {

@@ -104,8 +104,9 @@ public record CsiNode(
       spec.objects(field).forEach(driver -> drivers.add(driver.text("name")));
     }
     var health = new LinkedHashMap<String, StorageHealthStatus>();
-    for (JsonPart driver : node.object("status").objects("storageHealth")) {
-      health.put(driver.text("name"), StorageHealthStatus.read(driver));
+    for (JsonPart driver : node.object("status").namedEntries("storageHealth")) {
+      health.merge(
+          driver.text("name"), StorageHealthStatus.read(driver), StorageHealthStatus::union);
     }
     // What has no readable name may be about any driver.
     if (drivers.contains(UNREADABLE_NAME)) {

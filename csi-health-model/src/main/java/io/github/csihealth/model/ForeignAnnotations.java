@@ -97,10 +97,18 @@ final class ForeignAnnotations {
         reports.merge(
             node.isEmpty() ? name.substring(CSI_ADDONS.length()) : node,
             report,
-            (one, other) -> lastChecked(one).isAfter(lastChecked(other)) ? one : other);
+            ForeignAnnotations::later);
       }
     }
     return reports;
+  }
+
+  /** If a time cannot be read, either report may be the later one, so the unhealthy one counts. */
+  private static JsonPart later(JsonPart one, JsonPart other) {
+    if (one.hasUnreadableText("lastChecked") || other.hasUnreadableText("lastChecked")) {
+      return other.text("state").equals("healthy") ? one : other;
+    }
+    return lastChecked(one).isAfter(lastChecked(other)) ? one : other;
   }
 
   private static Instant lastChecked(JsonPart report) {

@@ -45,12 +45,16 @@ public final class HealthAnnotation {
     return annotations;
   }
 
-  /** The health in the annotations of a claim; empty if there is none, or that of another claim. */
-  static Optional<VolumeHealthStatus> read(JsonPart annotations, String claimUid) {
-    if (!annotations.has(HEALTH)) {
+  /** The health in the metadata of a PVC; empty if there is none, or that of another PVC. */
+  static Optional<VolumeHealthStatus> read(JsonPart metadata) {
+    JsonPart annotations = metadata.object("annotations");
+    if (!annotations.part(HEALTH).isPresent()) {
       return Optional.empty();
     }
-    if (!annotations.text(CLAIM_UID).equals(claimUid)) {
+    if (metadata.hasUnreadableText("uid") || annotations.hasUnreadableText(CLAIM_UID)) {
+      return Optional.of(VolumeHealthStatus.read(annotations.unreadable()));
+    }
+    if (!annotations.text(CLAIM_UID).equals(metadata.text("uid"))) {
       annotations.part(HEALTH).problem("belongs to another PVC, of which this one is a copy");
       return Optional.empty();
     }

@@ -80,6 +80,12 @@ record JsonPart(JsonNode node, String path, List<String> problems) {
     return part.expect(part.node.isTextual(), "a string") ? part.node.textValue() : "";
   }
 
+  /** Whether a field has a value that {@link #text} cannot read. */
+  boolean hasUnreadableText(String field) {
+    JsonPart part = part(field);
+    return part.isPresent() && !part.node.isTextual();
+  }
+
   /** The texts in all fields, by name. */
   Map<String, String> texts() {
     var texts = ImmutableMap.<String, String>builder();
@@ -90,6 +96,9 @@ record JsonPart(JsonNode node, String path, List<String> problems) {
   /** The object whose JSON is the text in a field. */
   JsonPart embedded(String field) {
     JsonPart part = part(field);
+    if (isUnreadable()) {
+      return part;
+    }
     try {
       return new JsonPart(JsonText.read(text(field)), part.path, problems).asObject();
     } catch (IllegalArgumentException e) {
@@ -167,6 +176,16 @@ record JsonPart(JsonNode node, String path, List<String> problems) {
   /** The items of the list in a field, each of which should be an object. */
   List<JsonPart> objects(String field) {
     return items(field).stream().map(JsonPart::asObject).toList();
+  }
+
+  /**
+   * The entries of a list whose key is {@code name}. Another object in place of the list is
+   * unreadable, unless it is one such entry.
+   */
+  List<JsonPart> namedEntries(String field) {
+    List<JsonPart> entries = objects(field);
+    JsonPart list = part(field);
+    return list.node.isObject() && !list.has("name") ? List.of(list.unreadable()) : entries;
   }
 
   /** The conditions of a health object, without the one by which Kubernetes v1.38 says healthy. */

@@ -25,7 +25,12 @@ final class MapList {
   }
 
   static <C extends HealthCondition<C>> List<C> with(List<C> conditions, C condition) {
-    return of(Stream.concat(Stream.of(condition), conditions.stream()).toList());
+    return union(List.of(condition), conditions);
+  }
+
+  /** Of conditions with the same key, that of the first list stays. */
+  static <C extends HealthCondition<C>> List<C> union(List<C> first, List<C> second) {
+    return of(Stream.concat(first.stream(), second.stream()).toList());
   }
 
   static <C extends HealthCondition<C>> List<C> without(List<C> conditions, C key) {

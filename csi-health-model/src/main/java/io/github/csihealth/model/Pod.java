@@ -164,11 +164,14 @@ public record Pod(
   public VolumeHealthStatus volumeHealthOf(String volumeName) {
     requireNonNull(volumeName, "volumeName");
     VolumeHealthStatus stored = volumeHealth.get(volumeName);
-    if (stored != null) {
+    if (stored != null && !stored.isHealthy()) {
       return stored;
     }
     if (!volumeHealth.getOrDefault("", VolumeHealthStatus.ABSENT).isHealthy()) {
       return unknown("UnreadableEntry", "the pod's status cannot be read: " + problems);
+    }
+    if (stored != null) {
+      return stored;
     }
     if (volumes.stream().noneMatch(volume -> volume.name.equals(volumeName))) {
       return unknown(
@@ -187,12 +190,14 @@ public record Pod(
     JsonPart metadata = pod.object("metadata");
     JsonPart status = pod.object("status");
     var health = new LinkedHashMap<String, VolumeHealthStatus>();
-    for (JsonPart volume : status.objects("volumeHealth")) {
-      health.put(volume.text("name"), VolumeHealthStatus.read(volume));
+    for (JsonPart volume : status.namedEntries("volumeHealth")) {
+      health.merge(volume.text("name"), VolumeHealthStatus.read(volume), VolumeHealthStatus::union);
     }
-    for (JsonPart volume : status.objects("volumeStatuses")) {
-      if (volume.has("healthStatus")) {
-        health.put(volume.text("name"), VolumeHealthStatus.read(volume.object("healthStatus")));
+    for (JsonPart volume : status.namedEntries("volumeStatuses")) {
+      JsonPart stored = volume.object("healthStatus");
+      if (stored.isPresent()) {
+        health.merge(
+            volume.text("name"), VolumeHealthStatus.read(stored), VolumeHealthStatus::union);
       }
     }
     JsonPart spec = pod.object("spec");
@@ -203,13 +208,14 @@ public record Pod(
             .map(volume -> Volume.read(volume, name))
             .filter(volume -> !volume.claimName.isEmpty() || !volume.inlineDriver.isEmpty())
             .toList();
-    var annotated =
-        new LinkedHashMap<>(PodHealthAnnotation.read(metadata.object("annotations"), uid));
+    var annotated = new LinkedHashMap<>(PodHealthAnnotation.read(metadata));
     // Health without a readable name may be that of any volume.
     VolumeHealthStatus nameless = annotated.remove("");
     if (nameless != null && !nameless.isHealthy()) {
+      var unknown = VolumeHealthStatus.read(pod.unreadable());
       volumes.forEach(
-          volume -> annotated.putIfAbsent(volume.name, VolumeHealthStatus.read(pod.unreadable())));
+          volume ->
+              annotated.merge(volume.name, unknown, (own, any) -> own.isHealthy() ? any : own));
     }
     return new Pod(
         metadata.text("namespace"),

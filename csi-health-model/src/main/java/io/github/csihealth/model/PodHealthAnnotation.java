@@ -74,19 +74,28 @@ public final class PodHealthAnnotation {
     return json.toString();
   }
 
-  static Map<String, VolumeHealthStatus> read(JsonPart annotations, String podUid) {
-    if (!annotations.has(NAME)) {
+  /**
+   * Reads the annotation in a pod's metadata. Health that may be any volume's has an empty name.
+   */
+  static Map<String, VolumeHealthStatus> read(JsonPart metadata) {
+    JsonPart annotations = metadata.object("annotations");
+    if (!annotations.part(NAME).isPresent()) {
       return Map.of();
     }
     JsonPart json = annotations.embedded(NAME);
-    if (!json.isUnreadable() && (podUid.isEmpty() || !json.text("podUid").equals(podUid))) {
+    String podUid = metadata.text("uid");
+    String ownerUid = json.text("podUid");
+    if (metadata.hasUnreadableText("uid") || json.hasUnreadableText("podUid")) {
+      return Map.of("", VolumeHealthStatus.read(json.unreadable()));
+    }
+    if (podUid.isEmpty() || !ownerUid.equals(podUid)) {
       json.problem("does not name the UID of this pod, and is ignored");
       return Map.of();
     }
     var health = new LinkedHashMap<String, VolumeHealthStatus>();
-    json.objects("volumeHealth")
-        .forEach(
-            volume -> health.putIfAbsent(volume.text("name"), VolumeHealthStatus.read(volume)));
+    for (JsonPart volume : json.namedEntries("volumeHealth")) {
+      health.merge(volume.text("name"), VolumeHealthStatus.read(volume), VolumeHealthStatus::union);
+    }
     return health;
   }
 }

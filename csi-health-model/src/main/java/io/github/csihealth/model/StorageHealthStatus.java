@@ -75,6 +75,14 @@ public record StorageHealthStatus(
         : new StorageHealthStatus(conditions);
   }
 
+  /** Combines two entries for one driver, so that neither hides a condition of the other. */
+  static StorageHealthStatus union(StorageHealthStatus first, StorageHealthStatus second) {
+    if (first.isHealthy()) {
+      return second;
+    }
+    return new StorageHealthStatus(MapList.union(second.conditions, first.conditions));
+  }
+
   @Override
   public HealthState state() {
     return MapList.state(conditions, isReportedHealthy);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Comparators;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -78,6 +79,19 @@ public record VolumeHealthStatus(
       json.problem("a status and reason occur twice; the first condition counts");
     }
     return status.equals(ABSENT) ? ABSENT : status;
+  }
+
+  /** Combines two entries for one volume, so that neither hides a condition of the other. */
+  static VolumeHealthStatus union(VolumeHealthStatus first, VolumeHealthStatus second) {
+    if (first.isHealthy() || second.isHealthy()) {
+      return first.isHealthy() ? second : first;
+    }
+    // The later time, so that no condition looks older than it is.
+    Instant since = null;
+    if (first.lastTransitionTime != null && second.lastTransitionTime != null) {
+      since = Comparators.max(first.lastTransitionTime, second.lastTransitionTime);
+    }
+    return new VolumeHealthStatus(MapList.union(second.conditions, first.conditions), since);
   }
 
   @Override
