@@ -3,9 +3,11 @@ package io.github.csihealth.model;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.primitives.Longs;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A Kubernetes label selector, such as {@code app=web,tier notin (cache),!canary}. */
 public final class LabelSelector {
-  // A comma within parentheses separates the values of a set.
-  private static final Splitter TERMS =
-      Splitter.on(Pattern.compile(",(?![^()]*\\))")).trimResults();
   private static final Splitter VALUES = Splitter.on(',').trimResults();
   private static final String WORD = "([^\\s=!<>(),]*+)";
   private static final Pattern EXISTS = Pattern.compile("(!?)\\s*" + WORD);
@@ -45,7 +44,7 @@ public final class LabelSelector {
    */
   public static LabelSelector parse(String text) {
     requireNonNull(text, "text");
-    List<String> terms = text.isBlank() ? List.of() : TERMS.splitToList(text);
+    List<String> terms = text.isBlank() ? List.of() : splitTerms(text);
     check(!terms.contains(""), text, "remove the comma before or after the empty term");
     return new LabelSelector(terms.stream().map(LabelSelector::term).toList());
   }
@@ -55,6 +54,24 @@ public final class LabelSelector {
    */
   public boolean matches(@Nullable Map<String, String> labels) {
     return terms.stream().allMatch(term -> term.test(requireNonNullElse(labels, Map.of())));
+  }
+
+  /** Splits at commas, except those within parentheses, which separate the values of a set. */
+  private static List<String> splitTerms(String text) {
+    var terms = new ArrayList<String>();
+    boolean isInSet = false;
+    int start = 0;
+    for (int i = 0; i < text.length(); i++) {
+      char next = text.charAt(i);
+      if (next == '(' || next == ')') {
+        isInSet = next == '(';
+      } else if (next == ',' && !isInSet) {
+        terms.add(text.substring(start, i));
+        start = i + 1;
+      }
+    }
+    terms.add(text.substring(start));
+    return terms.stream().map(CharMatcher.whitespace()::trimFrom).toList();
   }
 
   private static Predicate<Map<String, String>> term(String text) {

@@ -1,10 +1,13 @@
 package io.github.csihealth.model;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.junit.jupiter.api.Timeout.ThreadMode.SEPARATE_THREAD;
 
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -80,5 +83,12 @@ class LabelSelectorTest {
     String key = "a".repeat(253) + "/app";
     assertThat(LabelSelector.parse(key).matches(Map.of(key, "web"))).isTrue();
     assertThatIllegalArgumentException().isThrownBy(() -> LabelSelector.parse("a" + key));
+  }
+
+  /** In quadratic time, this would take hours. */
+  @Test
+  @Timeout(value = 2, unit = MINUTES, threadMode = SEPARATE_THREAD)
+  void aSelectorMayHaveAMillionTerms() {
+    assertThat(LabelSelector.parse("a,".repeat(1_000_000) + "a").matches(Map.of("a", ""))).isTrue();
   }
 }

@@ -24,7 +24,7 @@ final class SafeReports {
   private static final String REDACTED = "Redacted";
 
   /** A reason that was made valid. Its letters or its hash may reveal a secret in the original. */
-  private static final Pattern REWRITTEN = Pattern.compile("[\\w,:*]*_[0-9a-f]{8}\\b");
+  private static final Pattern REWRITTEN = Pattern.compile("(?<![\\w,:*])[\\w,:*]*_[0-9a-f]{8}\\b");
 
   private final boolean hasSecrets;
   private final UnaryOperator<String> redacted;

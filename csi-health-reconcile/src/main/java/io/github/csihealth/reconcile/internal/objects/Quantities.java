@@ -9,7 +9,10 @@ import java.util.regex.Pattern;
 public final class Quantities {
   private static final Pattern QUANTITY =
       Pattern.compile(
-          "(?<number>\\+?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d{1,3})?)((?<binary>[KMGTPE])i|(?<decimal>[mkMGTPE]))?");
+          "(?<number>\\+?(\\d+(\\.\\d*)?|\\.\\d+)([eE][-+]?\\d{1,3})?)((?<binary>[KMGTPE])i|(?<decimal>[mkMGTPE]))?");
+
+  /** Tenants write quantities in annotations, and converting a number takes quadratic time. */
+  private static final int MAX_LENGTH = 1000;
 
   private Quantities() {}
 
@@ -22,7 +25,7 @@ public final class Quantities {
 
   private static Optional<BigDecimal> parse(String text) {
     Matcher quantity = QUANTITY.matcher(text);
-    if (!quantity.matches()) {
+    if (text.length() > MAX_LENGTH || !quantity.matches()) {
       return Optional.empty();
     }
     var number = new BigDecimal(quantity.group("number"));

@@ -13,7 +13,7 @@ final class GoFlags {
       Pattern.compile("-[a-z][a-z0-9_-]+(=.*)?", Pattern.DOTALL);
 
   private static final Pattern PART =
-      Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)(ns|us|\\u00b5s|\\u03bcs|ms|s|m|h)");
+      Pattern.compile("(\\d+(?:\\.\\d*)?|\\.\\d+)(ns|us|\\u00b5s|\\u03bcs|ms|s|m|h)");
 
   private GoFlags() {}
 

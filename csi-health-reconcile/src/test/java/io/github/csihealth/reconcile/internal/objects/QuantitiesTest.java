@@ -1,0 +1,33 @@
+package io.github.csihealth.reconcile.internal.objects;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Timeout.ThreadMode.SEPARATE_THREAD;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class QuantitiesTest {
+
+  @ParameterizedTest
+  @CsvSource({"1G, 1Gi", "1., 1.5", ".5Ki, 513", "999m, +1", "1e3, 1.1k"})
+  void theFirstIsLess(String first, String second) {
+    assertThat(Quantities.isLess(first, second)).isTrue();
+    assertThat(Quantities.isLess(second, first)).isFalse();
+  }
+
+  @Test
+  void aQuantityHasAtMost1000Characters() {
+    assertThat(Quantities.isLess("1", "9".repeat(1000))).isTrue();
+    assertThat(Quantities.isLess("1", "9".repeat(1001))).isFalse();
+  }
+
+  /** In quadratic time, this would take days. */
+  @Test
+  @Timeout(value = 2, unit = MINUTES, threadMode = SEPARATE_THREAD)
+  void aLongTextIsNoQuantity() {
+    assertThat(Quantities.isLess("1", "9".repeat(3_000_000) + "x")).isFalse();
+  }
+}
