@@ -26,6 +26,16 @@ class LinkageTest {
     assertLinks(type -> !type.getName().matches(".*([eE]mbedded|BlockingV2Stub).*"), ".*");
   }
 
+  /** Before Jackson 2.14 the call links, but takes a JSON pointer for the name of a property. */
+  @Test
+  void theLibraryPassesNoPointerToWithArray() {
+    assertThat(PUBLISHED.stream().flatMap(type -> type.getMethodCallsFromSelf().stream()))
+        .filteredOn(call -> call.getName().equals("withArray"))
+        .extracting(call -> call.getOriginOwner().getSimpleName())
+        .containsOnly(
+            "JsonTrees", "PodHealthAnnotation", "StorageHealthStatus", "VolumeHealthStatus");
+  }
+
   @Test
   void theHealthServiceLinks() {
     assertLinks(

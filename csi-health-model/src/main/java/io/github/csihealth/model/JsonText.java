@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -83,11 +82,11 @@ final class JsonText {
       }
       return root;
     } catch (JsonProcessingException e) {
-      JsonLocation place = parser.currentLocation();
+      JsonLocation place = JacksonVersions.location(parser);
       throw new IllegalArgumentException(
           "%s: %s at line %d, column %d"
               .formatted(
-                  e instanceof StreamConstraintsException
+                  JacksonVersions.isBeyondLimits(e)
                       ? format + " beyond the limits"
                       : "not " + format,
                   e.getOriginalMessage(),

@@ -1,7 +1,7 @@
 package io.github.csihealth.model;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
@@ -24,36 +24,18 @@ public final class KubernetesJson {
 
   /**
    * Returns a new Jackson 2 mapper that accepts 20,000 levels of nesting, and keys, strings and
-   * numbers of 20 million characters.
+   * numbers of 20 million characters. With a jackson-core before 2.15, it has no such limits.
    *
    * <p>Its {@code readTree} returns trees that are safe to copy and print. Objects and arrays are
    * left empty at level 1,000, or 100 levels into a {@code fieldsV1}, and a number of over 1,000
    * characters becomes a string.
    */
   public static ObjectMapper newMapper() {
-    JsonFactory factory =
-        JsonFactory.builder()
-            // Jackson's table of keys would retain long ones, and reject colliding ones.
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .streamReadConstraints(constraints())
-            .build();
-    return new ObjectMapper(factory)
+    // Jackson's table of keys would retain long ones, and reject colliding ones.
+    JsonFactoryBuilder factory =
+        new JsonFactoryBuilder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES);
+    JacksonVersions.setLimits(factory, MAX_DEPTH, MAX_TOKEN_LENGTH);
+    return new ObjectMapper(factory.build())
         .registerModule(new SimpleModule().addDeserializer(JsonNode.class, new BoundedTrees()));
-  }
-
-  private static StreamReadConstraints constraints() {
-    StreamReadConstraints.Builder limits =
-        StreamReadConstraints.builder()
-            .maxNestingDepth(MAX_DEPTH)
-            .maxStringLength(MAX_TOKEN_LENGTH)
-            .maxNumberLength(MAX_TOKEN_LENGTH);
-    try {
-      StreamReadConstraints.Builder.class
-          .getMethod("maxNameLength", int.class)
-          .invoke(limits, MAX_TOKEN_LENGTH);
-    } catch (ReflectiveOperationException e) {
-      // Jackson 2.15 has neither the method nor the limit.
-    }
-    return limits.build();
   }
 }

@@ -9,6 +9,7 @@ import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
 import com.google.common.primitives.Ints;
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.KubernetesJson;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.internal.supervision.Log;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Signals that the API server rejected a request, or did not respond to it. The message is a single
- * line.
+ * line, and ends with the request, as in {@code 403 pods is forbidden [GET /api/v1/pods]}.
  */
 public final class ApiException extends IOException {
   private static final long serialVersionUID = 1L;
@@ -32,11 +33,22 @@ public final class ApiException extends IOException {
 
   private final int status;
   private final Duration retryAfter;
+  private final boolean namesRequest;
 
   private ApiException(int status, Duration retryAfter, String message, @Nullable Throwable cause) {
+    this(status, retryAfter, message, cause, false);
+  }
+
+  private ApiException(
+      int status,
+      Duration retryAfter,
+      String message,
+      @Nullable Throwable cause,
+      boolean namesRequest) {
     super(Log.oneLine(message), cause);
     this.status = status;
     this.retryAfter = retryAfter;
+    this.namesRequest = namesRequest;
   }
 
   /** Returns an exception with the status code and the message of an error response. */
@@ -94,6 +106,32 @@ public final class ApiException extends IOException {
   private static boolean isIoFailure(List<Throwable> causes) {
     return causes.stream()
         .anyMatch(cause -> cause instanceof IOException || cause instanceof TimeoutException);
+  }
+
+  /**
+   * Returns a copy whose message names the request that failed, or this exception if it names one
+   * already. Use it after {@code of} if you call a {@link KubernetesApi} yourself.
+   *
+   * @param path the path of the request. Its query is left out, except for {@code watch=true}, so
+   *     that the retries of a request have the same message
+   */
+  @CheckReturnValue
+  public ApiException forRequest(String method, String path) {
+    if (namesRequest) {
+      return this;
+    }
+    String message = "%s [%s %s]".formatted(getMessage(), method, withoutQuery(path));
+    var named = new ApiException(status, retryAfter, message, getCause(), true);
+    named.setStackTrace(getStackTrace());
+    return named;
+  }
+
+  private static String withoutQuery(String path) {
+    int query = path.indexOf('?');
+    if (query < 0) {
+      return path;
+    }
+    return path.substring(0, query) + (path.contains("watch=true") ? "?watch=true" : "");
   }
 
   /** Returns the HTTP status code, or 0 if there was no response. */

@@ -87,7 +87,7 @@ public class HealthMonitor implements AutoCloseable {
    */
   public static Builder builder(KubernetesApi api, String driver) {
     LibraryCheck.requireGuava();
-    LibraryCheck.requireJackson(14); // Unsupported, but released programs run on it.
+    LibraryCheck.requireJackson();
     return new Builder(requireNonNull(api, "api"), requireNonNull(driver, "driver"));
   }
 

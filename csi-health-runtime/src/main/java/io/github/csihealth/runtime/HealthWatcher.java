@@ -128,7 +128,7 @@ public class HealthWatcher implements AutoCloseable {
    */
   public static Builder builder(KubernetesApi api) {
     LibraryCheck.requireGuava();
-    LibraryCheck.requireJackson(15);
+    LibraryCheck.requireJackson();
     return new Builder(requireNonNull(api, "api"));
   }
 

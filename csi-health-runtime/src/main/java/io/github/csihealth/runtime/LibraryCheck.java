@@ -20,10 +20,10 @@ final class LibraryCheck {
     }
   }
 
-  static void requireJackson(int oldestMinor) {
+  static void requireJackson() {
     checkState(
-        PackageVersion.VERSION.getMinorVersion() >= oldestMinor,
-        "jackson-databind %s is too old. Import com.fasterxml.jackson:jackson-bom 2.15 or later",
+        PackageVersion.VERSION.getMinorVersion() >= 12,
+        "jackson-databind %s is too old. Import com.fasterxml.jackson:jackson-bom 2.12 or later",
         PackageVersion.VERSION);
   }
 }

@@ -15,6 +15,7 @@ import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.WorkloadHealth;
+import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementPolicy;
@@ -25,9 +26,12 @@ import io.github.csihealth.testkit.apiserver.FakeCluster;
 import io.github.csihealth.testkit.apiserver.FakeMonitor;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
@@ -316,7 +320,7 @@ class HealthWatcherTest {
     awaitReason(Reason.SAFE);
     var list = ApiRequest.matching("list", resource, "");
     server.failNext(1, list, Fault.status(500, "InternalError").withMessage("etcd is down"));
-    assertThat(decide().message()).endsWith("cannot be read: 500 etcd is down");
+    assertThat(decide().message()).contains("cannot be read: 500 etcd is down [GET /api");
     server.failNext(1, list, Fault.status(403, "Forbidden").withMessage("RBAC does not allow it"));
     assertThat(decide().message()).contains("RBAC does not allow");
     assertThat(server.unusedFaults()).isEmpty();
@@ -350,7 +354,39 @@ class HealthWatcherTest {
         ApiRequest.matching(verb, "csinodes", ""),
         Fault.status(403, "Forbidden").withMessage("cannot " + verb));
     assertThatThrownBy(builder(Clients.plain(server.url()))::start)
-        .hasMessage("403 cannot " + verb);
+        .hasMessage(
+            "403 cannot %s [GET /apis/storage.k8s.io/v1/csinodes%s]",
+            verb, verb.equals("watch") ? "?watch=true" : "");
+  }
+
+  /** fabric8's mock server responds like this to a watch that is not a WebSocket. */
+  @Test
+  void anEmptyRejectionOfAWatchPointsToTheInMemoryApiServer() {
+    KubernetesApi real = Clients.plain(server.url());
+    var mock =
+        new KubernetesApi() {
+          @Override
+          public String server() {
+            return real.server();
+          }
+
+          @Override
+          public ApiAnswer send(String method, String path, String contentType, String body)
+              throws IOException, InterruptedException {
+            return real.send(method, path, contentType, body);
+          }
+
+          @Override
+          public StreamingResponse stream(String path) throws IOException, InterruptedException {
+            return path.contains("watch=true")
+                ? new StreamingResponse(
+                    400, Map.of(), InputStream.nullInputStream(), () -> {}, false)
+                : real.stream(path);
+          }
+        };
+    assertThatThrownBy(builder(mock)::start)
+        .hasMessageContainingAll("400", "mock server", "InMemoryApiServer")
+        .hasMessageEndingWith("instead [GET /api/v1/persistentvolumes?watch=true]");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.github.csihealth.testkit.apiserver;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.PODS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.VOLUMES;
+import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -46,7 +47,7 @@ final class FakeNodes {
   }
 
   static void pin(ObjectNode volume, String node) {
-    ObjectNode term = volume.withArray("/spec/nodeAffinity/required/nodeSelectorTerms").addObject();
+    ObjectNode term = arrayAt(volume, "/spec/nodeAffinity/required/nodeSelectorTerms").addObject();
     ObjectNode expression = term.putArray("matchExpressions").addObject();
     expression
         .put("key", "kubernetes.io/hostname")

@@ -2,6 +2,8 @@ package io.github.csihealth.testkit.apiserver;
 
 import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.PODS;
+import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -51,8 +53,8 @@ record FakeStatefulSets(InMemoryApiServer server) {
   private void createReplica(ObjectNode set, String name) {
     String namespace = Json.metadata(set, "namespace");
     ObjectNode pod = instance(set.at("/spec/template"), "Pod", namespace, name);
-    pod.withObject("/metadata/labels").put("statefulset.kubernetes.io/pod-name", name);
-    pod.withArray("/metadata/ownerReferences")
+    objectAt(pod, "/metadata/labels").put("statefulset.kubernetes.io/pod-name", name);
+    arrayAt(pod, "/metadata/ownerReferences")
         .addObject()
         .put("apiVersion", "apps/v1")
         .put("kind", "StatefulSet")
@@ -61,7 +63,7 @@ record FakeStatefulSets(InMemoryApiServer server) {
         .put("controller", true);
     for (JsonNode template : set.at("/spec/volumeClaimTemplates")) {
       String claim = Json.metadata(template, "name") + "-" + name;
-      pod.withArray("/spec/volumes")
+      arrayAt(pod, "/spec/volumes")
           .addObject()
           .put("name", Json.metadata(template, "name"))
           .putObject("persistentVolumeClaim")
@@ -78,7 +80,8 @@ record FakeStatefulSets(InMemoryApiServer server) {
   private static ObjectNode instance(
       JsonNode template, String kind, String namespace, String name) {
     ObjectNode object = template.isObject() ? template.deepCopy() : Json.object();
-    object.put("kind", kind).withObject("/metadata").put("namespace", namespace).put("name", name);
+    object.put("kind", kind);
+    objectAt(object, "/metadata").put("namespace", namespace).put("name", name);
     return object;
   }
 }

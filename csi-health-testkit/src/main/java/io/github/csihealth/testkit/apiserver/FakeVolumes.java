@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.apiserver;
 
 import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.VOLUMES;
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -61,7 +62,7 @@ final class FakeVolumes {
     ObjectNode volume =
         new VolumeObjects(Json.metadata(claim, "namespace"), Json.metadata(claim, "name"), uid)
             .volume(name, FakeCluster.DRIVER, name, "Bound");
-    ObjectNode spec = volume.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete");
+    ObjectNode spec = objectAt(volume, "/spec").put("persistentVolumeReclaimPolicy", "Delete");
     spec.set("accessModes", claim.path("spec").get("accessModes"));
     spec.set("capacity", claim.at("/spec/resources").get("requests"));
     if (areLocal) {

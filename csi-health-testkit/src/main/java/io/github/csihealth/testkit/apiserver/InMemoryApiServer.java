@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.apiserver;
 
 import static com.google.common.base.Preconditions.checkState;
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
@@ -199,8 +200,8 @@ public final class InMemoryApiServer implements AutoCloseable {
    */
   public static InMemoryApiServer start(InstantSource clock, KubernetesVersion version) {
     checkState(
-        PackageVersion.VERSION.getMinorVersion() >= 15,
-        "jackson-databind %s is too old. Import com.fasterxml.jackson:jackson-bom 2.15 or later",
+        PackageVersion.VERSION.getMinorVersion() >= 12,
+        "jackson-databind %s is too old. Import com.fasterxml.jackson:jackson-bom 2.12 or later",
         PackageVersion.VERSION);
     try {
       return new InMemoryApiServer(clock, version);
@@ -377,12 +378,11 @@ public final class InMemoryApiServer implements AutoCloseable {
     ObjectNode container = spec.putArray("containers").addObject().put("name", "main");
     container.put("image", "example.com/app");
     for (Map.Entry<String, String> names : claimsByVolume) {
-      container
-          .withArray("volumeMounts")
+      arrayAt(container, "/volumeMounts")
           .addObject()
           .put("name", names.getKey())
           .put("mountPath", "/" + names.getKey());
-      ObjectNode volume = spec.withArray("volumes").addObject().put("name", names.getKey());
+      ObjectNode volume = arrayAt(spec, "/volumes").addObject().put("name", names.getKey());
       volume.putObject("persistentVolumeClaim").put("claimName", names.getValue());
     }
     created.putObject("status").put("phase", "Running");

@@ -1,5 +1,8 @@
 package io.github.csihealth.testkit.arbitraries;
 
+import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.KubernetesVersion;
@@ -25,9 +28,9 @@ final class Manifests {
         new VolumeObjects(namespace(number), "data-web-" + number, new UUID(1, number).toString())
             .claim("pv-" + number, "Bound", VolumeHealthStatus.ABSENT);
     if (layout.hasEmptyEntries() || !health.equals(VolumeHealthStatus.ABSENT)) {
-      claim.withObject("/status").set("healthStatus", layout.apply(health.toJson()));
+      objectAt(claim, "/status").set("healthStatus", layout.apply(health.toJson()));
     }
-    claim.withObject("/metadata").put("resourceVersion", "1");
+    objectAt(claim, "/metadata").put("resourceVersion", "1");
     return claim.toString();
   }
 
@@ -38,21 +41,18 @@ final class Manifests {
       JsonLayout layout,
       PodLayout spec) {
     ObjectNode pod = object("v1", "Pod", "web-" + number, new UUID(2, number));
-    pod.withObject("/metadata").put("namespace", namespace(number));
-    pod.withObject("/spec").put("nodeName", nodeName(number)).put("serviceAccountName", "default");
-    pod.withArray("/spec/containers")
-        .addObject()
-        .put("name", "app")
-        .put("image", "example.com/app");
+    objectAt(pod, "/metadata").put("namespace", namespace(number));
+    objectAt(pod, "/spec").put("nodeName", nodeName(number)).put("serviceAccountName", "default");
+    arrayAt(pod, "/spec/containers").addObject().put("name", "app").put("image", "example.com/app");
     spec.addVolumes(pod, volumes.size());
     ObjectNode status = pod.putObject("status").put("phase", "Running");
     String field = version == KubernetesVersion.V1_37 ? "volumeHealth" : "volumeStatuses";
     for (int i : layout.orderOf(volumes.size())) {
       String name = spec.names().get(i);
       if (!volumes.get(i).equals(VolumeHealthStatus.ABSENT)) {
-        status.withArray(field).add(layout.apply(volumes.get(i).toJson(name, version)));
+        arrayAt(status, "/" + field).add(layout.apply(volumes.get(i).toJson(name, version)));
       } else if (layout.hasEmptyEntries()) {
-        status.withArray(field).addObject().put("name", name);
+        arrayAt(status, "/" + field).addObject().put("name", name);
       }
     }
     return pod.toString();
@@ -63,7 +63,7 @@ final class Manifests {
     ObjectNode node = object("storage.k8s.io/v1", "CSINode", nodeName(number), new UUID(3, number));
     ObjectNode status = node.putObject("status");
     for (int i = 0; i < drivers.size(); i++) {
-      node.withArray("/spec/drivers")
+      arrayAt(node, "/spec/drivers")
           .addObject()
           .put("name", driver(number + i))
           .put("nodeID", "i-" + number + "-" + i);
@@ -71,7 +71,7 @@ final class Manifests {
     for (int i : layout.orderOf(drivers.size())) {
       String name = driver(number + i);
       if (layout.hasEmptyEntries() || !drivers.get(i).equals(StorageHealthStatus.ABSENT)) {
-        status.withArray("storageHealth").add(layout.apply(drivers.get(i).toJson(name)));
+        arrayAt(status, "/storageHealth").add(layout.apply(drivers.get(i).toJson(name)));
       }
     }
     return node.toString();

@@ -1,5 +1,8 @@
 package io.github.csihealth.testkit.arbitraries;
 
+import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
@@ -46,13 +49,13 @@ record PodLayout(List<String> names, List<Source> sources, List<OtherSource> oth
   /** Adds so many volumes that can have health, and the others. The first container mounts all. */
   void addVolumes(ObjectNode pod, int count) {
     for (int i = 0; i < count; i++) {
-      ObjectNode volume = pod.withArray("/spec/volumes").addObject().put("name", names.get(i));
+      ObjectNode volume = arrayAt(pod, "/spec/volumes").addObject().put("name", names.get(i));
       setSource(volume, i, pod.at("/metadata/name").asText(), names.get(i == 0 ? 1 : 0));
     }
     others.stream().limit(MAX_VOLUMES - count).forEach(source -> addOther(pod, source));
     for (JsonNode volume : pod.at("/spec/volumes")) {
       String name = volume.path("name").asText();
-      pod.withArray("/spec/containers/0/volumeMounts")
+      arrayAt(pod.at("/spec/containers/0"), "/volumeMounts")
           .addObject()
           .put("name", name)
           .put("mountPath", "/mnt/" + name);
@@ -66,9 +69,9 @@ record PodLayout(List<String> names, List<Source> sources, List<OtherSource> oth
       case PVC_NAMED_AS_ANOTHER_VOLUME -> setClaim(volume, otherVolume);
       case SHARED_PVC -> setClaim(volume, "files.example.com");
       case GENERIC_EPHEMERAL -> {
-        ObjectNode spec = volume.withObject("/ephemeral/volumeClaimTemplate/spec");
+        ObjectNode spec = objectAt(volume, "/ephemeral/volumeClaimTemplate/spec");
         spec.putArray("accessModes").add("ReadWriteOnce");
-        spec.withObject("/resources/requests").put("storage", "1Gi");
+        objectAt(spec, "/resources/requests").put("storage", "1Gi");
       }
       case INLINE_CSI -> volume.putObject("csi").put("driver", Manifests.DRIVERS.get(0));
     }
@@ -80,13 +83,13 @@ record PodLayout(List<String> names, List<Source> sources, List<OtherSource> oth
 
   /** The token comes last, where Kubernetes adds it. The others come first. */
   private static void addOther(ObjectNode pod, OtherSource source) {
-    var volumes = pod.withArray("/spec/volumes");
+    var volumes = arrayAt(pod, "/spec/volumes");
     ObjectNode volume = volumes.insertObject(source == OtherSource.TOKEN ? volumes.size() : 0);
     switch (source) {
       case TOKEN ->
-          volume
-              .put("name", "kube-api-access-x7k2p")
-              .withObject("/projected/sources/0/serviceAccountToken")
+          arrayAt(volume.put("name", "kube-api-access-x7k2p"), "/projected/sources")
+              .addObject()
+              .putObject("serviceAccountToken")
               .put("path", "token");
       case CONFIG_MAP -> volume.put("name", "config").putObject("configMap").put("name", "data");
       case SECRET -> volume.put("name", "tls").putObject("secret").put("secretName", "data");

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.cluster;
 
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -139,19 +140,18 @@ public final class LiveCluster {
     server.delete(VOLUMES, "", volume.at("/metadata/name").asText());
 
     String uid = UUID.randomUUID().toString();
-    claim.withObject("/metadata").put("uid", uid).remove(List.of("creationTimestamp"));
-    claim.withObject("/spec").put("volumeName", "pvc-" + uid);
-    claim.withObject("/status").remove("healthStatus");
+    objectAt(claim, "/metadata").put("uid", uid).remove(List.of("creationTimestamp"));
+    objectAt(claim, "/spec").put("volumeName", "pvc-" + uid);
+    objectAt(claim, "/status").remove("healthStatus");
     if (!health.isEmpty()) {
       var stored = new VolumeHealthStatus(health, clock.instant());
-      claim.withObject("/status").set("healthStatus", read(stored.toJson()));
+      objectAt(claim, "/status").set("healthStatus", read(stored.toJson()));
     }
-    volume
-        .withObject("/metadata")
+    objectAt(volume, "/metadata")
         .put("name", "pvc-" + uid)
         .remove(List.of("uid", "creationTimestamp"));
-    volume.withObject("/spec/claimRef").put("uid", uid);
-    volume.withObject("/spec/csi").put("volumeHandle", "disk-" + uid);
+    objectAt(volume, "/spec/claimRef").put("uid", uid);
+    objectAt(volume, "/spec/csi").put("volumeHandle", "disk-" + uid);
     server.create(volume.toString());
     server.create(claim.toString());
   }

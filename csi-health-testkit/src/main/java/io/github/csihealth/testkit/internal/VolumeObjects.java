@@ -1,5 +1,8 @@
 package io.github.csihealth.testkit.internal;
 
+import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
@@ -11,15 +14,15 @@ public record VolumeObjects(String namespace, String claimName, String claimUid)
   /** An empty volume name is left out, and so is absent health. */
   public ObjectNode claim(String volumeName, String phase, VolumeHealthStatus health) {
     ObjectNode claim = object("PersistentVolumeClaim", claimName, phase);
-    claim.withObject("/metadata").put("namespace", namespace).put("uid", claimUid);
-    claim.withObject("/spec/resources/requests").put("storage", "1Gi");
-    claim.withObject("/status/capacity").put("storage", "1Gi");
-    claim.withArray("/status/accessModes").add("ReadWriteOnce");
+    objectAt(claim, "/metadata").put("namespace", namespace).put("uid", claimUid);
+    objectAt(claim, "/spec/resources/requests").put("storage", "1Gi");
+    objectAt(claim, "/status/capacity").put("storage", "1Gi");
+    arrayAt(claim, "/status/accessModes").add("ReadWriteOnce");
     if (!volumeName.isEmpty()) {
-      claim.withObject("/spec").put("volumeName", volumeName);
+      objectAt(claim, "/spec").put("volumeName", volumeName);
     }
     if (!health.equals(VolumeHealthStatus.ABSENT)) {
-      claim.withObject("/status").putRawValue("healthStatus", new RawValue(health.toJson()));
+      objectAt(claim, "/status").putRawValue("healthStatus", new RawValue(health.toJson()));
     }
     return claim;
   }
@@ -27,7 +30,7 @@ public record VolumeObjects(String namespace, String claimName, String claimUid)
   /** Without a driver and a handle it is an NFS volume. An Available one has no claimRef. */
   public ObjectNode volume(String name, String driver, String handle, String phase) {
     ObjectNode volume = object("PersistentVolume", name, phase);
-    ObjectNode spec = volume.withObject("/spec");
+    ObjectNode spec = objectAt(volume, "/spec");
     spec.putObject("capacity").put("storage", "1Gi");
     if (driver.isEmpty() && handle.isEmpty()) {
       spec.putObject("nfs").put("server", "nfs.example.com").put("path", "/");

@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.kubelet;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -70,7 +71,7 @@ final class CsiNodeStatus {
     ObjectNode patch = patchOf(json);
     for (String field : List.of("drivers", "driverRegistrations")) {
       if (json.path("spec").has(field)) {
-        patch.withObject("/spec").set(field, without(json.path("spec").path(field), driver));
+        objectAt(patch, "/spec").set(field, without(json.path("spec").path(field), driver));
       }
     }
     json = api.patch(CSI_NODES + "/" + node, patch);

@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile.internal.claims;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static io.github.csihealth.reconcile.internal.objects.JsonTrees.objectAt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -151,8 +152,8 @@ public record HeartbeatLease(
         .put(DRIVER, driver)
         .put(UP_TO, upToVersion)
         .put(EXCEPT, BaseEncoding.base64().encode(exceptions.toByteArray()));
-    contact.writeTo(metadata.withObject("/annotations"));
-    lastPoll.ifPresent(poll -> poll.writeTo(metadata.withObject("/annotations")));
+    contact.writeTo(objectAt(metadata, "/annotations"));
+    lastPoll.ifPresent(poll -> poll.writeTo(objectAt(metadata, "/annotations")));
     lease
         .putObject("spec")
         .put("renewTime", MICRO_TIME.format(renewTime))

@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile.internal.events;
 
+import static io.github.csihealth.reconcile.internal.objects.JsonTrees.objectAt;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
@@ -65,10 +67,10 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time, 
             .put("count", count)
             .put("lastTimestamp", timestamp);
     if (event.isAmbiguous()) {
-      json.withObject("/metadata/annotations").put(HealthEvent.CONDITIONS, event.conditions());
+      objectAt(json, "/metadata/annotations").put(HealthEvent.CONDITIONS, event.conditions());
     }
     if (isReturn) {
-      json.withObject("/metadata/annotations").put(SINCE, timestamp);
+      objectAt(json, "/metadata/annotations").put(SINCE, timestamp);
     }
     if (!isFirst()) {
       return new Request("PATCH", path + "/" + name, json.toString(), onResponse);
@@ -78,7 +80,7 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time, 
         .put("type", event.isWarning() ? "Warning" : "Normal")
         .put("reason", event.reason())
         .put("firstTimestamp", timestamp);
-    json.withObject("/metadata").put("namespace", subject.eventNamespace()).put("name", name);
+    objectAt(json, "/metadata").put("namespace", subject.eventNamespace()).put("name", name);
     json.putObject("source").put("component", source);
     ObjectNode object =
         json.putObject("involvedObject")

@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile.internal.replace;
 
+import static io.github.csihealth.reconcile.internal.objects.JsonTrees.objectAt;
+import static io.github.csihealth.reconcile.internal.objects.JsonTrees.properties;
 import static io.github.csihealth.reconcile.internal.objects.ObjectFields.isTerminating;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -47,14 +49,12 @@ record ClaimCopy(JsonNode json, String remarks) {
             .put("kind", "PersistentVolumeClaim");
     ObjectNode old = claim.deepCopy();
     ObjectNode metadata =
-        old.withObject("/metadata")
+        objectAt(old, "/metadata")
             .retain("namespace", "name", "labels", "annotations", "ownerReferences");
-    metadata
-        .withObject("/annotations")
-        .properties()
+    properties(objectAt(metadata, "/annotations"))
         .removeIf(annotation -> ABOUT_VOLUME.stream().anyMatch(annotation.getKey()::startsWith));
     copy.set("metadata", metadata);
-    copy.set("spec", old.withObject("/spec").without("volumeName"));
+    copy.set("spec", objectAt(old, "/spec").without("volumeName"));
     return copy;
   }
 
@@ -108,8 +108,8 @@ record ClaimCopy(JsonNode json, String remarks) {
             .orElse("");
     if (!storageClass.isEmpty()
         && !ClaimFields.storageClass(claim).equals(Optional.of(storageClass))) {
-      claim.withObject("/metadata/annotations").remove(ABOUT_STORAGE_CLASS);
-      claim.withObject("/spec").put("storageClassName", storageClass);
+      objectAt(claim, "/metadata/annotations").remove(ABOUT_STORAGE_CLASS);
+      objectAt(claim, "/spec").put("storageClassName", storageClass);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile.internal.replace;
 
+import static io.github.csihealth.reconcile.internal.objects.JsonTrees.objectAt;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -205,14 +207,14 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
    */
   void dryRunEviction(WorkloadPod pod) {
     ObjectNode eviction = eviction(pod);
-    eviction.withObject("/deleteOptions").putArray("dryRun").add("All");
+    objectAt(eviction, "/deleteOptions").putArray("dryRun").add("All");
     send("POST", evictionPath(pod) + "?dryRun=All", eviction.toString(), EVICTION_PERMISSION);
   }
 
   private ObjectNode eviction(WorkloadPod pod) {
     ObjectNode eviction = object("policy/v1", "Eviction");
     eviction.putObject("metadata").put("namespace", namespace).put("name", pod.name());
-    eviction.withObject("/deleteOptions/preconditions").put("uid", pod.pod().uid());
+    objectAt(eviction, "/deleteOptions/preconditions").put("uid", pod.pod().uid());
     return eviction;
   }
 

@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile.internal.replace;
 
+import static io.github.csihealth.reconcile.internal.objects.JsonTrees.objectAt;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Ints;
@@ -204,7 +206,7 @@ public record OldVolume(JsonNode json) {
 
   OldVolume retained() {
     ObjectNode copy = json.deepCopy();
-    copy.withObject("/spec").put("persistentVolumeReclaimPolicy", "Retain");
+    objectAt(copy, "/spec").put("persistentVolumeReclaimPolicy", "Retain");
     return new OldVolume(copy);
   }
 
@@ -284,19 +286,19 @@ public record OldVolume(JsonNode json) {
 
   private OldVolume with(String annotation, String value) {
     ObjectNode copy = json.deepCopy();
-    copy.withObject("/metadata/annotations").put(annotation, value);
+    objectAt(copy, "/metadata/annotations").put(annotation, value);
     return new OldVolume(copy);
   }
 
   private OldVolume without(String... annotations) {
     ObjectNode copy = json.deepCopy();
-    copy.withObject("/metadata/annotations").remove(List.of(annotations));
+    objectAt(copy, "/metadata/annotations").remove(List.of(annotations));
     return new OldVolume(copy);
   }
 
   private OldVolume labeled(boolean isReplaced) {
     ObjectNode copy = json.deepCopy();
-    ObjectNode labels = copy.withObject("/metadata/labels").without(LABEL);
+    ObjectNode labels = objectAt(copy, "/metadata/labels").without(LABEL);
     if (isReplaced) {
       labels.put(LABEL, "true");
     }

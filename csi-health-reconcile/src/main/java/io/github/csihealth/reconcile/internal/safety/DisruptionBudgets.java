@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.internal.safety;
 
+import static io.github.csihealth.reconcile.internal.objects.JsonTrees.properties;
 import static io.github.csihealth.reconcile.internal.objects.ObjectFields.elements;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -90,7 +91,7 @@ public final class DisruptionBudgets {
   }
 
   private static boolean matches(JsonNode selector, Map<String, String> labels) {
-    return selector.path("matchLabels").properties().stream()
+    return properties(selector.path("matchLabels")).stream()
             .allMatch(label -> label.getValue().asText().equals(labels.get(label.getKey())))
         && elements(selector.path("matchExpressions")).allMatch(term -> satisfies(term, labels));
   }

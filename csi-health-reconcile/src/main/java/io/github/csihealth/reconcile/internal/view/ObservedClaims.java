@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.internal.view;
 
+import static io.github.csihealth.reconcile.internal.objects.JsonTrees.properties;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.toUnmodifiableMap;
 
@@ -36,7 +37,7 @@ public final class ObservedClaims {
           ObjectFields.creationTime(claim),
           ObjectFields.isTerminating(claim),
           Owner.controllerOrFirst(claim),
-          claim.at("/metadata/labels").properties().stream()
+          properties(claim.at("/metadata/labels")).stream()
               .collect(toUnmodifiableMap(Map.Entry::getKey, label -> label.getValue().asText())));
     }
   }

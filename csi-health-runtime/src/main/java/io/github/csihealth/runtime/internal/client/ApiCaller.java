@@ -26,6 +26,11 @@ public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retr
 
   private static final int MAX_ERROR_BYTES = 1 << 16;
 
+  /** Explains an empty 400 for a watch. A real API server always gives a reason. */
+  private static final String WATCH_NEEDS_WEBSOCKET =
+      "without a reason. fabric8's mock server responds like this, because it serves watches only"
+          + " over WebSocket. In tests, use InMemoryApiServer from csi-health-testkit instead";
+
   public static String leases(String namespace) {
     return "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
   }
@@ -52,6 +57,9 @@ public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retr
     if (error.isUnauthenticated()) {
       return "check the client's credentials";
     }
+    if (error.toString().contains(WATCH_NEEDS_WEBSOCKET)) {
+      return "check the client's server URL";
+    }
     return switch (error.status()) {
       case 400 -> "check the PVC label selector";
       case 403 -> "grant that permission";
@@ -65,7 +73,7 @@ public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retr
       throws ApiException, InterruptedException {
     ApiAnswer response = exchange(method, path, json);
     if (response.status() / 100 != 2 && !Ints.contains(expectedErrors, response.status())) {
-      throw ApiException.of(response);
+      throw ApiException.of(response).forRequest(method, path);
     }
     return response;
   }
@@ -76,7 +84,7 @@ public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retr
     try {
       return api.send(method, path, "application/json", json);
     } catch (IOException | RuntimeException e) {
-      throw ApiException.of(e);
+      throw ApiException.of(e).forRequest(method, path);
     }
   }
 
@@ -96,10 +104,13 @@ public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retr
       }
       try (var body = new IdleLimitedStream(response, idleLimit)) {
         String text = new String(body.readNBytes(MAX_ERROR_BYTES), UTF_8);
+        if (response.status() == 400 && text.isEmpty() && path.contains("watch=true")) {
+          text = WATCH_NEEDS_WEBSOCKET;
+        }
         throw ApiException.of(new ApiAnswer(response.status(), response.headers(), text));
       }
     } catch (IOException | RuntimeException e) {
-      throw ApiException.of(e);
+      throw ApiException.of(e).forRequest("GET", path);
     }
   }
 }

@@ -136,8 +136,13 @@ public final class ListWatcher implements AutoCloseable {
     try {
       listed.get();
     } catch (ExecutionException e) {
-      throw ApiException.of(requireNonNull(e.getCause()));
+      throw failure(requireNonNull(e.getCause()), "");
     }
+  }
+
+  /** Converts the failure of a request with this query. */
+  private ApiException failure(Throwable error, String query) {
+    return ApiException.of(error).forRequest("GET", path + query);
   }
 
   private void run() {
@@ -169,7 +174,8 @@ public final class ListWatcher implements AutoCloseable {
         watch();
         failures = 0;
       } catch (Exception | Error e) {
-        ApiException error = ApiException.of(e);
+        // A failed list has named its request already.
+        ApiException error = failure(e, "watch=true");
         if (isClosed || !recover(error)) {
           listed.completeExceptionally(error);
           return;
@@ -219,7 +225,7 @@ public final class ListWatcher implements AutoCloseable {
     try {
       get(parameter("resourceVersion", resourceVersion) + "watch=true&timeoutSeconds=1").close();
     } catch (IOException e) {
-      throw ApiException.of(e);
+      throw failure(e, "watch=true");
     }
   }
 
@@ -259,7 +265,7 @@ public final class ListWatcher implements AutoCloseable {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
-      throw ApiException.of(e);
+      throw failure(e, query);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.github.csihealth.runtime.internal.election;
 
+import static io.github.csihealth.runtime.internal.client.JsonTrees.objectAt;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -194,7 +195,7 @@ public final class LeaderElector implements AutoCloseable {
 
   private void hold(ObjectNode lease) throws IOException, InterruptedException {
     String now = MICRO_TIME.format(Instant.now());
-    ObjectNode spec = lease.withObject("/spec");
+    ObjectNode spec = objectAt(lease, "/spec");
     if (!holder(lease).equals(identity)) {
       spec.put("holderIdentity", identity)
           .put("acquireTime", now)
@@ -256,7 +257,7 @@ public final class LeaderElector implements AutoCloseable {
     if (!holder(lease).equals(identity)) {
       return true;
     }
-    lease.withObject("/spec").put("leaseDurationSeconds", 1).remove("holderIdentity");
+    objectAt(lease, "/spec").put("leaseDurationSeconds", 1).remove("holderIdentity");
     return write(lease);
   }
 
@@ -276,10 +277,7 @@ public final class LeaderElector implements AutoCloseable {
   private ObjectNode read() throws IOException, InterruptedException {
     ApiAnswer response = send("GET", "/" + name, "", 404);
     if (response.status() != 404) {
-      if (ApiCaller.JSON.readTree(response.body()) instanceof ObjectNode stored) {
-        return stored;
-      }
-      throw new IOException("the response is not a Lease");
+      return parse(response);
     }
     ObjectNode lease =
         ApiCaller.JSON
@@ -288,6 +286,18 @@ public final class LeaderElector implements AutoCloseable {
             .put("kind", "Lease");
     lease.putObject("metadata").put("namespace", election.namespace()).put("name", name);
     return lease;
+  }
+
+  private ObjectNode parse(ApiAnswer response) throws ApiException {
+    try {
+      if (ApiCaller.JSON.readTree(response.body()) instanceof ObjectNode stored) {
+        return stored;
+      }
+      throw new IOException("the response is not a Lease");
+    } catch (IOException e) {
+      throw ApiException.of(e)
+          .forRequest("GET", ApiCaller.leases(election.namespace()) + "/" + name);
+    }
   }
 
   /** Returns false on a conflict. The RBAC of the upstream sidecar allows no patch. */

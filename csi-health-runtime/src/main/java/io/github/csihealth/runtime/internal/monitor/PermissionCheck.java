@@ -1,5 +1,7 @@
 package io.github.csihealth.runtime.internal.monitor;
 
+import static io.github.csihealth.runtime.internal.client.JsonTrees.objectAt;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -40,8 +42,7 @@ record PermissionCheck(ApiCaller api) {
               .createObjectNode()
               .put("apiVersion", "authorization.k8s.io/v1")
               .put("kind", "SelfSubjectAccessReview");
-      review
-          .withObject("/spec/resourceAttributes")
+      objectAt(review, "/spec/resourceAttributes")
           .put("verb", verb)
           .put("group", group)
           .put("resource", resource)
@@ -130,9 +131,10 @@ record PermissionCheck(ApiCaller api) {
               .path("allowed")
               .asBoolean();
     } catch (JsonProcessingException e) {
-      throw ApiException.of(e);
+      throw ApiException.of(e).forRequest("POST", REVIEWS);
     } catch (IllegalArgumentException e) {
-      throw ApiException.of(new IllegalStateException("the response is not an access review"));
+      throw ApiException.of(new IllegalStateException("the response is not an access review"))
+          .forRequest("POST", REVIEWS);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.github.csihealth.runtime.internal.monitor;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static io.github.csihealth.runtime.internal.client.JsonTrees.properties;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
@@ -101,7 +102,7 @@ final class Secrets {
   /** Throws IllegalArgumentException, without any value, if one is not text. */
   private static Map<String, String> decode(JsonNode secret) {
     var values = new HashMap<String, String>();
-    for (Map.Entry<String, JsonNode> entry : secret.path("data").properties()) {
+    for (Map.Entry<String, JsonNode> entry : properties(secret.path("data"))) {
       byte[] bytes = BaseEncoding.base64().decode(entry.getValue().asText());
       checkArgument(Utf8.isWellFormed(bytes));
       values.put(entry.getKey(), new String(bytes, UTF_8));

@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.internal.apiserver.base;
 
+import static io.github.csihealth.testkit.internal.JsonTrees.properties;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableBiMap;
@@ -35,8 +37,7 @@ public final class EventConversion {
 
   private static ObjectNode renamed(JsonNode event, Map<String, String> names) {
     ObjectNode renamed = Json.object();
-    event
-        .properties()
+    properties(event)
         .forEach(
             field ->
                 renamed.set(names.getOrDefault(field.getKey(), field.getKey()), field.getValue()));

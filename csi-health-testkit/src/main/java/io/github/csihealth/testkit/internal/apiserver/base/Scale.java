@@ -1,5 +1,8 @@
 package io.github.csihealth.testkit.internal.apiserver.base;
 
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static io.github.csihealth.testkit.internal.JsonTrees.properties;
+
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -42,7 +45,7 @@ public record Scale(JsonPointer wanted, JsonPointer actual) {
     scale.putObject("spec").put("replicas", workload.at(wanted).asInt(1));
     ObjectNode status = scale.putObject("status").put("replicas", workload.at(actual).asInt());
     String selector =
-        workload.at("/spec/selector/matchLabels").properties().stream()
+        properties(workload.at("/spec/selector/matchLabels")).stream()
             .map(label -> label.getKey() + "=" + label.getValue().asText())
             .collect(Collectors.joining(","));
     if (!selector.isEmpty()) {
@@ -67,11 +70,12 @@ public record Scale(JsonPointer wanted, JsonPointer actual) {
                   "spec.replicas", replicas.asText(), "must be greater than or equal to 0")));
     }
     ObjectNode changed = workload.deepCopy();
-    changed.withObject(wanted.head()).put(wanted.last().getMatchingProperty(), replicas.asInt());
+    objectAt(changed, wanted.head().toString())
+        .put(wanted.last().getMatchingProperty(), replicas.asInt());
     for (String precondition : List.of("uid", "resourceVersion")) {
       String given = Json.metadata(scale, precondition);
       if (!given.isEmpty()) {
-        changed.withObject("/metadata").put(precondition, given);
+        objectAt(changed, "/metadata").put(precondition, given);
       }
     }
     return changed;

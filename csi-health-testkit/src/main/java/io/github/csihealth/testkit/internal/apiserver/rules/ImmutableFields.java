@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.internal.apiserver.rules;
 
+import static io.github.csihealth.testkit.internal.JsonTrees.properties;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
@@ -46,8 +48,7 @@ final class ImmutableFields {
   private static void removeDefaults(JsonNode node) {
     node.forEach(ImmutableFields::removeDefaults);
     if (node instanceof ObjectNode object) {
-      object
-          .properties()
+      properties(object)
           .removeIf(
               field ->
                   (field.getValue().isContainerNode() && field.getValue().isEmpty())

@@ -1,5 +1,8 @@
 package io.github.csihealth.testkit.internal.apiserver.rules;
 
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static io.github.csihealth.testkit.internal.JsonTrees.properties;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.KubernetesVersion;
@@ -32,8 +35,7 @@ public final class ObjectNormalization {
   public static ObjectNode of(ResourceType type, JsonNode given, KubernetesVersion version) {
     ObjectNode object = Json.object().put("kind", type.kind()).put("apiVersion", type.apiVersion());
     requireObject(given, "an object of the kind " + type.kind());
-    given
-        .properties()
+    properties(given)
         .forEach(
             member -> {
               JsonNode kindOrVersion = object.get(member.getKey());
@@ -49,7 +51,7 @@ public final class ObjectNormalization {
       requireObject(object.path(part), part);
     }
     if (type.hasStatus() && !type.isCustom()) {
-      object.withObject("/status");
+      objectAt(object, "/status");
     }
     metadata(object);
     HealthNormalization.normalize(type, object, version);
@@ -89,9 +91,8 @@ public final class ObjectNormalization {
   }
 
   private static void metadata(ObjectNode object) {
-    ObjectNode metadata = object.withObject("/metadata");
-    metadata
-        .properties()
+    ObjectNode metadata = objectAt(object, "/metadata");
+    properties(metadata)
         .removeIf(member -> member.getValue().isEmpty() && member.getValue().isContainerNode());
     for (String field : IDENTITY) {
       if (metadata.has(field) && !metadata.path(field).isTextual()) {

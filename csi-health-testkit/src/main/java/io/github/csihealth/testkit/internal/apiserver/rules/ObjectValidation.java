@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.internal.apiserver.rules;
 
+import static io.github.csihealth.testkit.internal.JsonTrees.properties;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
@@ -61,7 +63,7 @@ public final class ObjectValidation {
       causes.add(StatusCause.invalid("metadata.name", name, "must be a DNS subdomain"));
     }
     int annotationBytes =
-        object.path("metadata").path("annotations").properties().stream()
+        properties(object.path("metadata").path("annotations")).stream()
             .map(annotation -> annotation.getKey() + annotation.getValue().asText())
             .mapToInt(text -> text.getBytes(StandardCharsets.UTF_8).length)
             .sum();

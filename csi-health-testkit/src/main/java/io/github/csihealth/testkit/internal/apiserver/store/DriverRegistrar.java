@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.internal.apiserver.store;
 
+import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.CsiNode;
@@ -44,7 +46,7 @@ final class DriverRegistrar {
 
   private static ObjectNode withDriver(JsonNode node, String driver) {
     ObjectNode copy = node.deepCopy();
-    copy.withArray("/spec/drivers")
+    arrayAt(copy, "/spec/drivers")
         .addObject()
         .put("name", driver)
         .put("nodeID", Json.metadata(copy, "name"));

@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.internal.apiserver.store;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -113,7 +114,7 @@ public final class HealthSetter {
         new WriteTarget(key, WriteTarget.STATUS, "test"),
         old -> {
           ObjectNode changed = old.deepCopy();
-          change.accept(changed.withObject("/status"));
+          change.accept(objectAt(changed, "/status"));
           return changed;
         });
   }

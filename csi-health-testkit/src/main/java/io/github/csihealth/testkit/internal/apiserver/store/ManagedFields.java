@@ -1,5 +1,8 @@
 package io.github.csihealth.testkit.internal.apiserver.store;
 
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static io.github.csihealth.testkit.internal.JsonTrees.properties;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -141,7 +144,7 @@ final class ManagedFields {
 
   private static void setEntries(ObjectNode object, SortedMap<String, JsonNode> entries) {
     entries.values().removeIf(entry -> entry.path(FIELDS).isEmpty());
-    ObjectNode metadata = object.withObject("/metadata");
+    ObjectNode metadata = objectAt(object, "/metadata");
     metadata.remove("managedFields");
     if (!entries.isEmpty()) {
       metadata.putArray("managedFields").addAll(entries.values());
@@ -154,8 +157,7 @@ final class ManagedFields {
    */
   private ObjectNode fields(JsonNode object) {
     ObjectNode fields = Json.object();
-    object
-        .properties()
+    properties(object)
         .forEach(
             member -> {
               JsonNode value = member.getValue();
@@ -181,8 +183,7 @@ final class ManagedFields {
   /** The reverse of {@link #fields}. */
   private ObjectNode object(JsonNode fields) {
     ObjectNode object = Json.object();
-    fields
-        .properties()
+    properties(fields)
         .forEach(
             field -> {
               String name = field.getKey().substring(2);
@@ -196,7 +197,7 @@ final class ManagedFields {
 
   private ArrayNode list(JsonNode entries) {
     ArrayNode list = JsonNodeFactory.instance.arrayNode();
-    for (Map.Entry<String, JsonNode> entry : entries.properties()) {
+    for (Map.Entry<String, JsonNode> entry : properties(entries)) {
       ObjectNode key = (ObjectNode) Json.parse(entry.getKey().substring(2));
       list.add(key.setAll(object(entry.getValue())));
     }
@@ -216,13 +217,12 @@ final class ManagedFields {
 
   private static ObjectNode names(JsonNode fields) {
     ObjectNode names = Json.object();
-    fields.properties().forEach(field -> names.set(field.getKey(), names(field.getValue())));
+    properties(fields).forEach(field -> names.set(field.getKey(), names(field.getValue())));
     return names;
   }
 
   private static void remove(ObjectNode fields, JsonNode owned, JsonNode kept) {
-    owned
-        .properties()
+    properties(owned)
         .forEach(
             field -> {
               String name = field.getKey();

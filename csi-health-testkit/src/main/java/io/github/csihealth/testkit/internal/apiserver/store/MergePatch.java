@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.internal.apiserver.store;
 
+import static io.github.csihealth.testkit.internal.JsonTrees.properties;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
@@ -17,8 +19,7 @@ public final class MergePatch {
     if (document instanceof ObjectNode object) {
       patched.setAll(object);
     }
-    members
-        .properties()
+    properties(members)
         .forEach(
             member -> {
               String name = member.getKey();

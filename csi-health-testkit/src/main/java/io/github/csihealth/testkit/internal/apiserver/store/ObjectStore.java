@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.internal.apiserver.store;
 
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
@@ -90,7 +92,7 @@ public final class ObjectStore {
   private ObjectNode withNextRevision(ObjectNode object) {
     revision++;
     ObjectNode copy = object.deepCopy();
-    copy.withObject("/metadata").put("resourceVersion", Long.toString(revision));
+    objectAt(copy, "/metadata").put("resourceVersion", Long.toString(revision));
     return copy;
   }
 

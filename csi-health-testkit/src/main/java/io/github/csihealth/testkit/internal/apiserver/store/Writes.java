@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.internal.apiserver.store;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -76,7 +77,7 @@ public final class Writes {
   /** Creates an object that a client sent, with a new uid and status. */
   public ObjectNode create(ResourceType type, String namespace, JsonNode given) {
     ObjectNode created = ObjectNormalization.ofClient(type, given, version);
-    ObjectNode metadata = created.withObject("/metadata");
+    ObjectNode metadata = objectAt(created, "/metadata");
     metadata.remove(List.of("uid", "resourceVersion", "creationTimestamp", DELETION_TIME));
     if (type.hasStatus()) {
       created.remove(STATUS);
@@ -102,7 +103,7 @@ public final class Writes {
   public ObjectNode createAsGiven(JsonNode given) {
     ResourceType type = types.of(given);
     ObjectNode created = ObjectNormalization.of(type, given, version);
-    ObjectNode metadata = created.withObject("/metadata");
+    ObjectNode metadata = objectAt(created, "/metadata");
     if (!type.namespaced()) {
       metadata.remove("namespace");
     } else if (!metadata.has("namespace")) {
@@ -113,7 +114,7 @@ public final class Writes {
 
   private ObjectNode insert(
       ResourceType type, ObjectNode created, Function<ObjectNode, List<StatusCause>> validation) {
-    ObjectNode metadata = created.withObject("/metadata");
+    ObjectNode metadata = objectAt(created, "/metadata");
     if (!metadata.has("uid")) {
       metadata.put("uid", UUID.randomUUID().toString());
     }
@@ -151,7 +152,7 @@ public final class Writes {
 
   /** Says that the resource is served from now on, which clients wait for. */
   private static void establish(ObjectNode definition) {
-    ArrayNode conditions = definition.withObject("/status").putArray("conditions");
+    ArrayNode conditions = objectAt(definition, "/status").putArray("conditions");
     for (String type : List.of("NamesAccepted", "Established")) {
       conditions.addObject().put("type", type).put("status", "True");
     }
@@ -227,7 +228,7 @@ public final class Writes {
           ObjectNode old = store.require(key);
           ObjectNode changed = change.apply(old);
           setName(key, changed);
-          setNamespace(changed.withObject("/metadata"), key.namespace());
+          setNamespace(objectAt(changed, "/metadata"), key.namespace());
           requireVersion(key, changed, old);
           restoreTheRest(target, changed, old);
           if (target.isStatus() && changed.path(STATUS) instanceof ObjectNode status) {
@@ -247,7 +248,7 @@ public final class Writes {
       throw ApiException.badRequest(
           "the name of the object (" + name + ") is not that in the path (" + key.name() + ")");
     }
-    object.withObject("/metadata").put("name", key.name());
+    objectAt(object, "/metadata").put("name", key.name());
   }
 
   private static void setNamespace(ObjectNode metadata, String namespace) {
@@ -295,7 +296,7 @@ public final class Writes {
 
   /** Puts back what a write to the target does not change. */
   private static void restoreTheRest(WriteTarget target, ObjectNode changed, ObjectNode old) {
-    ObjectNode metadata = changed.withObject("/metadata");
+    ObjectNode metadata = objectAt(changed, "/metadata");
     JsonNode oldMetadata = old.path("metadata");
     restore(metadata, oldMetadata, "resourceVersion", "creationTimestamp", DELETION_TIME);
     if (hasGeneration(target.type())) {
@@ -362,7 +363,7 @@ public final class Writes {
             return old;
           }
           ObjectNode marked = old.deepCopy();
-          marked.withObject("/metadata").put(DELETION_TIME, now());
+          objectAt(marked, "/metadata").put(DELETION_TIME, now());
           return store.put(key, marked);
         });
   }

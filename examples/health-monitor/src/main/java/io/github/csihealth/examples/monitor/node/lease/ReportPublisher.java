@@ -141,10 +141,10 @@ public final class ReportPublisher {
     }
     if (response.status() == 404) {
       version = "";
-      response = api.send("POST", collection(), "application/json", lease(report, node, true));
-    }
-    if (response.status() / 100 != 2) {
-      throw ApiException.of(response);
+      response = send("POST", collection(), "application/json", lease(report, node, true));
+      requireSuccess(response, "POST", collection());
+    } else {
+      requireSuccess(response, "PATCH", leasePath());
     }
     version = JSON.readTree(response.body()).at("/metadata/resourceVersion").asText();
   }
@@ -163,11 +163,27 @@ public final class ReportPublisher {
   }
 
   private ApiAnswer patch(String lease) throws IOException, InterruptedException {
-    return api.send(
-        "PATCH",
-        collection() + "/" + NodeReport.LEASE_PREFIX + node,
-        "application/merge-patch+json",
-        lease);
+    return send("PATCH", leasePath(), "application/merge-patch+json", lease);
+  }
+
+  private ApiAnswer send(String method, String path, String contentType, String body)
+      throws ApiException, InterruptedException {
+    try {
+      return api.send(method, path, contentType, body);
+    } catch (IOException | RuntimeException e) {
+      throw ApiException.of(e).forRequest(method, path);
+    }
+  }
+
+  private static void requireSuccess(ApiAnswer response, String method, String path)
+      throws ApiException {
+    if (response.status() / 100 != 2) {
+      throw ApiException.of(response).forRequest(method, path);
+    }
+  }
+
+  private String leasePath() {
+    return collection() + "/" + NodeReport.LEASE_PREFIX + node;
   }
 
   private String collection() {
