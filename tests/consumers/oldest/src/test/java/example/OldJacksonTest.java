@@ -65,7 +65,7 @@ class OldJacksonTest {
         Thread.sleep(50);
       }
     }
-    assertThat(server.list("events").get(0)).contains("DiskFailed", "csihealth.github.io/");
+    assertThat(server.list("events").get(0)).contains("DiskFailed", "\"name\":\"data.");
   }
 
   @Test
