@@ -3,6 +3,7 @@ package io.github.csihealth.runtime;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,8 +27,8 @@ import io.github.csihealth.testkit.apiserver.FakeCluster;
 import io.github.csihealth.testkit.apiserver.FakeMonitor;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -361,7 +362,7 @@ class HealthWatcherTest {
 
   /** fabric8's mock server responds like this to a watch that is not a WebSocket. */
   @Test
-  void anEmptyRejectionOfAWatchPointsToTheInMemoryApiServer() {
+  void aRejectedWatchWithoutAMessagePointsToTheInMemoryApiServer() {
     KubernetesApi real = Clients.plain(server.url());
     var mock =
         new KubernetesApi() {
@@ -380,7 +381,7 @@ class HealthWatcherTest {
           public StreamingResponse stream(String path) throws IOException, InterruptedException {
             return path.contains("watch=true")
                 ? new StreamingResponse(
-                    400, Map.of(), InputStream.nullInputStream(), () -> {}, false)
+                    400, Map.of(), new ByteArrayInputStream("{}".getBytes(UTF_8)), () -> {}, false)
                 : real.stream(path);
           }
         };

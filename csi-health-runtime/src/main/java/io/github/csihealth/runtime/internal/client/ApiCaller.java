@@ -26,7 +26,7 @@ public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retr
 
   private static final int MAX_ERROR_BYTES = 1 << 16;
 
-  /** Explains an empty 400 for a watch. A real API server always gives a reason. */
+  /** Explains a 400 without a message for a watch. A real API server always gives one. */
   private static final String WATCH_NEEDS_WEBSOCKET =
       "without a reason. fabric8's mock server responds like this, because it serves watches only"
           + " over WebSocket. In tests, use InMemoryApiServer from csi-health-testkit instead";
@@ -104,10 +104,11 @@ public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retr
       }
       try (var body = new IdleLimitedStream(response, idleLimit)) {
         String text = new String(body.readNBytes(MAX_ERROR_BYTES), UTF_8);
-        if (response.status() == 400 && text.isEmpty() && path.contains("watch=true")) {
-          text = WATCH_NEEDS_WEBSOCKET;
+        var error = ApiException.of(new ApiAnswer(response.status(), response.headers(), text));
+        if ("400".equals(error.getMessage()) && path.contains("watch=true")) {
+          throw ApiException.of(new ApiAnswer(400, response.headers(), WATCH_NEEDS_WEBSOCKET));
         }
-        throw ApiException.of(new ApiAnswer(response.status(), response.headers(), text));
+        throw error;
       }
     } catch (IOException | RuntimeException e) {
       throw ApiException.of(e).forRequest("GET", path);
