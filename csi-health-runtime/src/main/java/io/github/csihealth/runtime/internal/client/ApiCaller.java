@@ -57,11 +57,10 @@ public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retr
     if (error.isUnauthenticated()) {
       return "check the client's credentials";
     }
-    if (error.toString().contains(WATCH_NEEDS_WEBSOCKET)) {
-      return "check the client's server URL";
+    if (error.status() == 400 && error.toString().contains(CLAIMS)) {
+      return "check the PVC label selector";
     }
     return switch (error.status()) {
-      case 400 -> "check the PVC label selector";
       case 403 -> "grant that permission";
       case 404 -> "check the namespace, and the client's server URL";
       default -> "check the client's server URL, certificates and credentials";

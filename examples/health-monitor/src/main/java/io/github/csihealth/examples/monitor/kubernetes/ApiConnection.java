@@ -89,8 +89,7 @@ public final class ApiConnection implements AutoCloseable {
               System.getenv());
       return new ApiConnection(config, proxy, flags.timeout(), source);
     } catch (KubectlYaml.MalformedException e) {
-      String name = kubeconfig == null ? "the kubeconfig" : "--kubeconfig " + kubeconfig;
-      throw new ExitException(Code.USAGE, name + " cannot be used: " + e.getMessage());
+      throw new ExitException(Code.USAGE, "the kubeconfig " + e.getMessage());
     } catch (RuntimeException e) {
       // Its message may quote credentials.
       throw new ExitException(
