@@ -2,7 +2,6 @@ package io.github.csihealth.testkit.driver;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.csi.driver.HealthService;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.unix.UnixEndpoint;
@@ -16,8 +15,8 @@ import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.testkit.internal.Reconnects;
 import io.grpc.Channel;
-import io.grpc.ConnectivityState;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -29,7 +28,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -436,19 +434,8 @@ public final class FakeDriver implements AutoCloseable {
       channel.close();
       throw new UncheckedIOException(e);
     }
-    forgetFailures();
+    Reconnects.forgetFailures(channel.channel());
     return this;
-  }
-
-  /** Else the next call may fail because the last one did. */
-  private void forgetFailures() {
-    var isDone = new CountDownLatch(1);
-    channel.channel().enterIdle();
-    // gRPC may do this later, on another thread, but it keeps the order.
-    channel
-        .channel()
-        .notifyWhenStateChanged(ConnectivityState.TRANSIENT_FAILURE, isDone::countDown);
-    Uninterruptibles.awaitUninterruptibly(isDone);
   }
 
   private void cut(ServerCall<?, ?> call) {

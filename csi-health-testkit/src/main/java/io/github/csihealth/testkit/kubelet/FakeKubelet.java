@@ -6,6 +6,7 @@ import io.github.csihealth.model.Alpha;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.internal.Reconnects;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
@@ -147,7 +148,8 @@ public final class FakeKubelet {
   @CanIgnoreReturnValue
   public synchronized List<Problem> poll() {
     if (driver instanceof ManagedChannel channel) {
-      channel.enterIdle(); // A kubelet connects anew, so it finds a driver that was away.
+      // A kubelet connects anew, so it finds a driver that was away.
+      Reconnects.forgetFailures(channel);
     }
     var problems = new ArrayList<Problem>();
     try {
