@@ -12,7 +12,6 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.configurators.ArbitraryConfigurator;
 import net.jqwik.api.providers.TypeUsage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@link WithFailedChecks}. jqwik loads this class as a service, so tests do not use it
@@ -22,8 +21,11 @@ public final class FailedChecksConfigurator implements ArbitraryConfigurator {
 
   /** Applies {@link WithFailedChecks}, also to the values of a {@code @Provide} method. */
   @Override
-  @SuppressWarnings("unchecked") // Adding a failed check keeps the type.
-  public <T extends @Nullable Object> Arbitrary<T> configure(Arbitrary<T> values, TypeUsage type) {
+  @SuppressWarnings({
+    "unchecked", // Adding a failed check keeps the type.
+    "NullAway" // It sees jqwik's nullable bound of T on JDK 25, but not on 17.
+  })
+  public <T> Arbitrary<T> configure(Arbitrary<T> values, TypeUsage type) {
     if (!type.isAnnotated(WithFailedChecks.class)) {
       return values;
     }
