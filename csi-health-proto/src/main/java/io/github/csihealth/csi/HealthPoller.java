@@ -46,8 +46,11 @@ import java.util.function.Supplier;
  *
  * <p>A list ends only with an empty {@code next_token}, and restarts once after {@code ABORTED}. It
  * fails on a repeated token or after 10,000 pages. Pages shrink from 1,000 volumes down to 125 if
- * they exceed gRPC's message size limit, and grow again later. While per-volume calls succeed in
- * its place, a failing list is retried with backoff.
+ * they exceed gRPC's message size limit, and grow again later.
+ *
+ * <p>A failed list is fetched again at once, or in the next poll if the driver was throttling. If
+ * that fails too, the poll calls the driver for each volume. While those calls succeed in its
+ * place, the list is retried with backoff.
  *
  * <p>{@code ListVolumes} includes healthy volumes, so a volume or a condition that it omits proves
  * no recovery. If it has no conditions at all, it is fetched again only after 60 polls, or to
@@ -166,14 +169,15 @@ public final class HealthPoller {
    * names volumes without a report. If the thread is interrupted, the method returns immediately
    * and leaves the interrupt flag set.
    *
-   * <p>To protect an overloaded driver, a poll makes no further per-volume calls after a {@code
-   * RESOURCE_EXHAUSTED} that is not about the message size. It also stops them once {@link
-   * #withMaxCalls maxCalls} calls in a row, or four times as many in total, have timed out or
-   * returned {@code UNAVAILABLE}. A volume whose calls keep failing is retried with exponential
-   * backoff, skipping up to 7 polls in a row.
+   * <p>To protect a backend that is down, a poll ends early after about 180 failed calls in a row,
+   * or 60 that time out or return {@code UNAVAILABLE} or {@code RESOURCE_EXHAUSTED}. {@code
+   * NOT_FOUND} does not count. The poll continues if a volume that has worked still does, so that
+   * failing volumes do not hide the others. A volume whose calls keep failing is retried with
+   * exponential backoff, skipping up to 7 polls in a row. A skipped volume is not {@linkplain
+   * #isConfirmed confirmed}.
    *
    * @param volumes the handles of all bound volumes. Each gets its own call if the driver cannot
-   *     list, or if the list fails for a reason other than throttling
+   *     list, or if two lists in a row have failed
    * @param unhealthy the handles of the volumes that have stored conditions. Each gets its own call
    *     if a list omits it, because the omission alone does not prove a recovery
    * @return the reports that are certain, by volume handle. Keep the last known health of all other

@@ -139,9 +139,9 @@ public final class NodeHealthPoller {
    * ends.
    *
    * <p>It does not throw if the driver fails; check {@link Result#problem}. A volume whose calls
-   * keep failing is retried with exponential backoff, skipping up to 7 polls. If the thread is
-   * interrupted, the method returns the reports that it has so far and leaves the interrupt flag
-   * set.
+   * keep failing is retried with exponential backoff, skipping up to 7 polls, and a poll in which
+   * all calls fail ends early, as for {@link HealthPoller#poll}. If the thread is interrupted, the
+   * method returns the reports that it has so far and leaves the interrupt flag set.
    */
   @CanIgnoreReturnValue
   public Result poll(Collection<Volume> volumes) {

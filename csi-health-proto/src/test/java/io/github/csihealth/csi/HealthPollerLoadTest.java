@@ -199,66 +199,32 @@ class HealthPollerLoadTest {
     void aPollStopsAfterConsecutiveTimeoutsAndTheNextResumesThere() {
       List<String> volumes = volumes(0, 10_000, SILENCE);
       assertThat(poller.poll(volumes, NONE)).isEmpty();
-      assertThat(driver.gets).hasSize(32);
+      assertThat(driver.gets).hasSize(60);
       assertThat(poller.problem())
           .hasValue(
-              "ControllerGetVolumeHealth for volume v0, v1, v2 and 29 more: DEADLINE_EXCEEDED; "
-                  + "no report for volume v32, v33, v34 and 9965 more: the driver does not respond");
+              "ControllerGetVolumeHealth for volume v0, v1, v2 and 57 more: DEADLINE_EXCEEDED; "
+                  + "no report for volume v11, v12, v13 and 9937 more: too many calls have failed");
       driver.gets.clear();
       volumes(0, 10_000, HEALTHY);
       assertThat(poller.poll(volumes, NONE)).hasSize(10_000);
-      assertThat(driver.gets).startsWith("v32", "v33").endsWith("v30", "v31");
+      assertThat(driver.gets).startsWith("v11", "v12");
     }
 
     @Test
-    void volumesThatTimeOutDelayTheOthersByAtMostOnePoll() {
-      var volumes = new ArrayList<>(volumes(0, 40, SILENCE));
-      volumes.addAll(volumes(40, 10_000, HEALTHY));
-      poller.poll(volumes, NONE);
-      assertThat(poller.poll(volumes, NONE)).hasSize(9_960);
-      assertThat(poller.poll(volumes, NONE)).hasSize(9_960);
-    }
-
-    @Test
-    void aPollStopsAfterTooManyTimeoutsInTotal() {
-      var volumes = new ArrayList<String>();
-      for (int i = 0; i < 1000; i++) {
-        volumes.addAll(volumes(i, i + 1, i % 2 == 0 ? SILENCE : HEALTHY));
-      }
-      assertThat(poller.poll(volumes, NONE)).hasSize(127);
-      assertThat(driver.gets).hasSize(255);
-      poller.poll(volumes, NONE);
-      assertThat(driver.gets).hasSizeGreaterThan(500).doesNotHaveDuplicates();
-    }
-  }
-
-  @Nested
-  class ThrottlingDriver {
-
-    private static final Status BUSY =
-        Status.RESOURCE_EXHAUSTED.withDescription("too many requests");
-
-    @Test
-    void throttlingStopsCallsUntilTheNextPoll() {
-      List<String> volumes = volumes(0, 5, HEALTHY);
-      driver.answers.put("v1", BUSY);
-      assertThat(poller.poll(volumes, NONE)).containsOnlyKeys("v0");
-      assertThat(poller.problem())
-          .hasValue(
-              "ControllerGetVolumeHealth for volume v1: RESOURCE_EXHAUSTED: too many requests; "
-                  + "no report for volume v2, v3, v4: the driver is busy");
-      driver.gets.clear();
-      assertThat(poller.poll(volumes, NONE)).hasSize(4);
-      assertThat(driver.gets).containsExactly("v2", "v3", "v4", "v0", "v1");
+    void callsThatHangCountBeforeTheyTimeOut() {
+      List<String> hanging = IntStream.range(0, 1000).mapToObj(i -> "v" + i).toList();
+      HealthPoller.on(driver.channel, Duration.ofMillis(200))
+          .withMaxCalls(1000)
+          .poll(hanging, NONE);
+      assertThat(driver.gets).hasSizeLessThanOrEqualTo(180);
     }
 
     @Test
     void anOversizedResponseDoesNotCountAsThrottling() {
-      List<String> volumes = volumes(0, 3, HEALTHY);
-      driver.answers.put(
-          "v0",
-          Status.RESOURCE_EXHAUSTED.withDescription("gRPC message exceeds maximum size 4: 5"));
-      assertThat(poller.poll(volumes, NONE)).containsOnlyKeys("v1", "v2");
+      Status tooLarge =
+          Status.RESOURCE_EXHAUSTED.withDescription("gRPC message exceeds maximum size 4: 5");
+      poller.poll(volumes(0, 1000, tooLarge), NONE);
+      assertThat(driver.gets).hasSize(180);
     }
   }
 

@@ -95,7 +95,7 @@ class HealthPollerTest {
       driver.answers.put("v2", Status.INTERNAL);
       driver.lists(page("a", degraded("v1", "A")), page("b"), page("a"));
       assertThat(poller.poll(NONE, List.of("v2"))).isEqualTo(Map.of("v1", A));
-      assertThat(driver.lists).hasSize(3);
+      assertThat(driver.tokens()).as("with the second list").containsExactly("", "a", "b", "", "a");
       assertThat(driver.gets).containsExactly("v2");
       assertThat(poller.problem().orElseThrow()).contains("pagination does not terminate");
     }
@@ -112,7 +112,9 @@ class HealthPollerTest {
     void aListFailsIfItsTokenExpiresTwice() {
       driver.lists(page("t1"), Status.ABORTED, page("t1"), Status.ABORTED);
       poller.poll(NONE, NONE);
-      assertThat(driver.lists).hasSize(4);
+      assertThat(driver.tokens())
+          .as("with the second list")
+          .containsExactly("", "t1", "", "t1", "");
       assertThat(poller.problem().orElseThrow()).contains("ABORTED");
     }
 
@@ -132,7 +134,7 @@ class HealthPollerTest {
     void thePageSizeNeverShrinksBelow125() {
       driver.lists(TOO_LARGE);
       poller.poll(NONE, NONE);
-      assertThat(driver.pageSizes()).containsExactly(1000, 500, 250, 125);
+      assertThat(driver.pageSizes()).containsExactly(1000, 500, 250, 125, 250, 125);
       assertThat(poller.problem().orElseThrow()).contains("RESOURCE_EXHAUSTED", "larger than max");
       driver.lists(Status.UNAVAILABLE);
       poller.poll(NONE, NONE);
@@ -189,8 +191,9 @@ class HealthPollerTest {
       driver.answers.put("v1", Status.UNIMPLEMENTED);
       driver.lists(page(""), Status.UNAVAILABLE, page(""));
       assertThat(poller.poll(NONE, List.of("v1"))).isEmpty();
-      assertThat(poller.poll(NONE, List.of("v1"))).isEmpty();
-      assertThat(poller.poll(NONE, List.of("v1"))).isEmpty();
+      assertThat(poller.poll(NONE, List.of("v1")))
+          .as("after a failed list and its retry")
+          .isEmpty();
       assertThat(poller.poll(NONE, List.of("v1"))).isEqualTo(Map.of("v1", HEALTHY));
     }
 

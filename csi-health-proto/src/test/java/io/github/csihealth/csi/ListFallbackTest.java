@@ -54,30 +54,14 @@ class ListFallbackTest {
   }
 
   @Test
-  void aThrottlingDriverGetsNoMoreCalls() {
-    driver.lists(Status.RESOURCE_EXHAUSTED);
-    poll(5);
-    assertThat(driver.gets).isEmpty();
-    assertThat(poller.lists()).isTrue();
-  }
-
-  @Test
-  void theFallbackStopsIfTheDriverIsUnavailable() {
-    driver.lists(Status.UNAVAILABLE);
-    driver.answers.put("v1", Status.UNAVAILABLE);
-    poller.withMaxCalls(1).poll(VOLUMES, List.of());
-    assertThat(driver.gets).containsExactly("v1");
-  }
-
-  @Test
   void failingListsBackOffAndResume() {
     driver.lists(Status.INTERNAL);
     poll(23);
-    assertThat(driver.lists).hasSize(5);
+    assertThat(driver.lists).hasSize(6);
     assertThat(driver.gets).hasSize(46);
     driver.lists(page(""));
     poll(3);
-    assertThat(driver.lists).hasSize(8);
+    assertThat(driver.lists).hasSize(9);
     assertThat(driver.gets).hasSize(46);
     assertThat(poller.lists()).isTrue();
   }

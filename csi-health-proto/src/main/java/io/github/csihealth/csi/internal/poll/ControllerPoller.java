@@ -105,7 +105,7 @@ public final class ControllerPoller {
     this.channel = channel;
     this.options = options;
     this.missing = new MissingVolumes(options.isCentral());
-    this.listCalls = new ListCalls(ControllerGrpc.newBlockingStub(channel), options, problems);
+    this.listCalls = new ListCalls(ControllerGrpc.newBlockingStub(channel), options);
   }
 
   /** Polls once, and returns the reports that are certain. */
@@ -176,19 +176,33 @@ public final class ControllerPoller {
   }
 
   private Result pollByList(Poll poll, boolean canGet) {
-    ListCalls.Result list = listCalls.list(poll.rpcs);
+    ListCalls.Result list = canGet ? listWithRetry(poll) : listCalls.list(poll.rpcs, problems);
     if (list.outcome() == ListCalls.Outcome.COMPLETE) {
       return canGet ? completeByGet(poll, list) : useListAlone(poll, list.reports());
     }
-    if (canGet
-        && list.outcome() == ListCalls.Outcome.FAILED
-        && !Thread.currentThread().isInterrupted()) {
-      return fallBackToGet(poll, list.reports());
+    if (canGet && listSchedule.hasFailedBefore() && !Thread.currentThread().isInterrupted()) {
+      return fallBackToGet(poll, list);
     }
+    listSchedule.attemptFailed(); // A driver that throttles gets its second list in the next poll.
     Map<String, VolumeHealthReport> reports =
         health.failed(list.reports(), Map.of(), poll.volumes.toSet(), poll.unhealthy);
     notifyReports(reports);
     return Result.confirmingNothing(reports, /* lists= */ true);
+  }
+
+  /** Repeats the first list that fails, because that costs far less than a call for each volume. */
+  private ListCalls.Result listWithRetry(Poll poll) {
+    var firstProblems = new Problems();
+    ListCalls.Result first = listCalls.list(poll.rpcs, firstProblems);
+    if (first.outcome() != ListCalls.Outcome.FAILED
+        || listSchedule.hasFailedBefore()
+        || Thread.currentThread().isInterrupted()) {
+      problems.addAll(firstProblems);
+      return first;
+    }
+    listSchedule.attemptFailed();
+    var unused = health.failed(Map.of(), poll.unhealthy); // The lists are no longer consecutive.
+    return listCalls.list(poll.rpcs, problems).after(first);
   }
 
   private Result useListAlone(Poll poll, Map<String, VolumeHealthReport> listed) {
@@ -302,12 +316,16 @@ public final class ControllerPoller {
             || (unlistedIsHealthy && !unproven.contains(volume));
   }
 
-  /** Calls the driver for each volume, after a list that failed. */
-  private Result fallBackToGet(Poll poll, Map<String, VolumeHealthReport> partialList) {
-    listSchedule.failed();
+  /** Calls the driver for each volume, after two lists in a row have failed. */
+  private Result fallBackToGet(Poll poll, ListCalls.Result list) {
+    listSchedule.fellBack();
+    if (list.outcome() == ListCalls.Outcome.THROTTLED) {
+      listSchedule
+          .listInNextPoll(); // A rejected list is cheap, and ends the per-volume calls soonest.
+    }
     Map<String, VolumeHealthReport> responses = getEach(poll);
     Map<String, VolumeHealthReport> reports =
-        health.failed(partialList, responses, poll.volumes.toSet(), poll.unhealthy);
+        health.failed(list.reports(), responses, poll.volumes.toSet(), poll.unhealthy);
     notifyReports(Maps.filterKeys(reports, volume -> !responses.containsKey(volume)));
     return new Result(reports, responses::containsKey, /* lists= */ responses.isEmpty());
   }

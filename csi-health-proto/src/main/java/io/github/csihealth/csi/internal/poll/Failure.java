@@ -21,8 +21,13 @@ enum Failure {
   /** The driver did not find the volume. */
   NOT_FOUND,
 
-  /** Any other error, which concerns only this call and not the driver as a whole. */
+  /** Any other error. */
   OTHER;
+
+  /** Whether more such calls would take long, or add to the load that has caused the failure. */
+  boolean isOverload() {
+    return this == NO_ANSWER || this == BUSY;
+  }
 
   static Failure of(Status status) {
     return switch (status.getCode()) {

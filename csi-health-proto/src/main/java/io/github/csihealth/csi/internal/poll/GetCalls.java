@@ -2,6 +2,7 @@ package io.github.csihealth.csi.internal.poll;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
@@ -11,9 +12,8 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -30,12 +30,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The per-volume calls of one poll. Each ends within the poll, so that no response arrives late.
  *
+ * <p>When the {@link Brake} engages, either the backend is down, or only the volumes that were just
+ * called. A probe tells these apart: it calls a volume that has worked. If that call is answered,
+ * the poll continues. Volumes that timed out or were throttled before get no such second chance, or
+ * each poll would wait for all their timeouts.
+ *
  * @param <V> what a call is about: a volume handle, or a volume at one of its paths
  */
 public final class GetCalls<V> {
-
-  /** How many calls of a poll may get no response, as a multiple of {@link Options#maxCalls}. */
-  private static final long MAX_UNANSWERED = 4;
 
   /** Starts a call. Its result is empty if the response has no health. */
   public interface Sender<V> {
@@ -51,7 +53,10 @@ public final class GetCalls<V> {
       Sender<V> sender) {}
 
   private record Call<V>(
-      V volume, Map<String, String> secrets, ListenableFuture<Optional<VolumeHealth>> response) {}
+      int number,
+      V volume,
+      Map<String, String> secrets,
+      ListenableFuture<Optional<VolumeHealth>> response) {}
 
   /** The reports, and the volumes whose call returned UNIMPLEMENTED or NOT_FOUND. */
   public record Result<V>(
@@ -63,7 +68,8 @@ public final class GetCalls<V> {
   private final Problems problems;
   private final BiConsumer<V, VolumeHealthReport> onReport;
 
-  private Deque<V> waiting = new ArrayDeque<>();
+  private final Brake brake;
+
   private final Map<String, Call<V>> running = new LinkedHashMap<>();
   private final BlockingQueue<Call<V>> ended = new LinkedBlockingQueue<>();
   private final Map<V, VolumeHealthReport> reports = new HashMap<>();
@@ -76,8 +82,8 @@ public final class GetCalls<V> {
    */
   private final Set<String> unanswered = new HashSet<>();
 
-  private int unansweredInARow;
-  private boolean isBusy;
+  /** The volumes whose call failed, by the number of the call. */
+  private final Map<Integer, V> failed = new LinkedHashMap<>();
 
   public GetCalls(
       Rpc<V> rpc,
@@ -90,6 +96,7 @@ public final class GetCalls<V> {
     this.order = order;
     this.problems = problems;
     this.onReport = onReport;
+    this.brake = new Brake(options.maxCalls());
   }
 
   /**
@@ -98,59 +105,111 @@ public final class GetCalls<V> {
    * @param spread the time over which the calls are spread
    */
   public Result<V> get(Collection<V> volumes, Duration spread) {
-    waiting = order.next(volumes);
-    long pause = spread.toNanos() / Math.max(1, waiting.size());
-    Deadline next = Deadline.after(0, NANOSECONDS);
+    CallQueue<V> waiting = order.next(volumes);
+    Duration pause = spread.dividedBy(Math.max(1, waiting.size()));
+    var notReached = new ArrayList<V>();
     try {
-      while (mayCall() || !running.isEmpty()) {
-        Call<V> call =
-            mayCall() ? ended.poll(next.timeRemaining(NANOSECONDS), NANOSECONDS) : ended.take();
-        if (call == null) {
-          next = next.offset(pause, NANOSECONDS);
-          V volume = nextVolume().orElseThrow();
-          waiting.remove(volume);
-          start(volume);
-        } else {
-          running.remove(id(call.volume));
-          end(call);
+      do {
+        callUntilBraked(waiting, pause);
+      } while (brake.isEngaged() && !waiting.hasOnlyOverloaded() && probe());
+      notReached.addAll(waiting.toList());
+      if (brake.isEngaged() && !notReached.isEmpty()) {
+        reportSkipped(notReached, "too many calls have failed");
+        if (isRpcUnimplemented()) {
+          unimplemented.addAll(notReached);
         }
+        // If the outage began in this poll, its victims go first next time. Otherwise others do.
+        notReached.addAll(reports.isEmpty() ? notReached.size() : 0, excuseLastFailures());
+      } else {
+        reportSkipped(notReached, "the driver does not respond");
       }
-      reportSkipped(waiting, isBusy ? "the driver is busy" : "the driver does not respond");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      running.values().forEach(call -> waiting.addFirst(call.volume));
-      reportSkipped(waiting, "the poll was interrupted");
+      running.values().forEach(call -> notReached.add(call.volume));
+      notReached.addAll(waiting.toList());
+      reportSkipped(notReached, "the poll was interrupted");
     } finally {
       running.values().forEach(call -> call.response.cancel(true));
     }
-    order.notReached(waiting);
+    order.notReached(notReached);
     reportSkipped(order.skipped(), "its last calls failed");
     return new Result<>(reports, unimplemented, notFound);
   }
 
-  private boolean mayCall() {
-    return running.size() < options.maxCalls()
-        && unansweredInARow < options.maxCalls()
-        && unanswered.size() < MAX_UNANSWERED * options.maxCalls()
-        && !isBusy
-        && nextVolume().isPresent();
+  /** Returns when no call is running, and none may start. */
+  private void callUntilBraked(CallQueue<V> waiting, Duration pause) throws InterruptedException {
+    Deadline next = Deadline.after(0, NANOSECONDS);
+    while (mayCall(waiting) || !running.isEmpty()) {
+      Call<V> call =
+          mayCall(waiting)
+              ? ended.poll(next.timeRemaining(NANOSECONDS), NANOSECONDS)
+              : ended.take();
+      if (call == null) {
+        next = next.offset(pause.toNanos(), NANOSECONDS);
+        start(take(waiting));
+      } else {
+        running.remove(id(call.volume));
+        end(call);
+      }
+    }
+  }
+
+  private boolean mayCall(CallQueue<V> waiting) {
+    return running.size() < options.maxCalls() && !brake.isEngaged() && waiting.has(this::isFree);
+  }
+
+  /** CSI allows only one concurrent call per volume, even if it is published at several paths. */
+  private boolean isFree(V volume) {
+    return !running.containsKey(id(volume)) && !unanswered.contains(id(volume));
+  }
+
+  /** Where no probe is likely to release the brake, it looks for a working volume at random. */
+  private V take(CallQueue<V> waiting) {
+    if (brake.isSuspicious() && (reports.isEmpty() || waiting.hasOnlyOverloaded())) {
+      return waiting.takeSample(this::isFree);
+    }
+    return waiting.takeFirst(this::isFree);
+  }
+
+  /** Returns whether the backend still answers for a volume that has worked. It reports nothing. */
+  private boolean probe() throws InterruptedException {
+    Optional<V> volume = order.lastWorking().filter(this::isFree);
+    if (volume.isEmpty()) {
+      return false;
+    }
+    Call<V> call;
+    try {
+      call = send(volume.get(), Map.copyOf(rpc.secrets.apply(volume.get())));
+    } catch (RuntimeException e) {
+      return false; // The volume's own call reports this problem.
+    }
+    try {
+      if (fault(id(call.volume), call.response.get()) != null) {
+        return false;
+      }
+      brake.answered(call.number);
+      return true;
+    } catch (ExecutionException e) {
+      return false;
+    } finally {
+      call.response.cancel(true);
+    }
+  }
+
+  /** Whether every call returned UNIMPLEMENTED, so that the remaining ones would too. */
+  private boolean isRpcUnimplemented() {
+    return reports.isEmpty() && unimplemented.size() == failed.size();
+  }
+
+  /** Returns the volumes that failed after the last answer, for which the outage is to blame. */
+  private Collection<V> excuseLastFailures() {
+    Collection<V> volumes = Maps.filterKeys(failed, call -> !brake.isRefunded(call)).values();
+    volumes.forEach(order::excuse);
+    return volumes;
   }
 
   private void reportSkipped(Collection<V> volumes, String why) {
     volumes.forEach(volume -> problems.add("no report", why, id(volume)));
-  }
-
-  /**
-   * Returns the first waiting volume for which the driver has no call in progress. CSI allows only
-   * one concurrent call per volume, even if it is published at several paths.
-   */
-  private Optional<V> nextVolume() {
-    for (V volume : waiting) {
-      if (!running.containsKey(id(volume)) && !unanswered.contains(id(volume))) {
-        return Optional.of(volume);
-      }
-    }
-    return Optional.empty();
   }
 
   private String id(V volume) {
@@ -166,11 +225,15 @@ public final class GetCalls<V> {
       options.onFailure().accept(id(volume));
       return;
     }
+    Call<V> call = send(volume, secrets);
+    running.put(id(volume), call);
+    call.response.addListener(() -> ended.add(call), MoreExecutors.directExecutor());
+  }
+
+  private Call<V> send(V volume, Map<String, String> secrets) {
     problems.hide(secrets);
     var response = rpc.sender.send(volume, secrets, options.deadline());
-    var call = new Call<>(volume, secrets, response);
-    running.put(id(volume), call);
-    response.addListener(() -> ended.add(call), MoreExecutors.directExecutor());
+    return new Call<>(brake.start(), volume, secrets, response);
   }
 
   private void end(Call<V> call) {
@@ -178,21 +241,22 @@ public final class GetCalls<V> {
     try {
       answer = Futures.getDone(call.response);
     } catch (ExecutionException e) {
-      fail(call.volume, Status.fromThrowable(e));
+      Status status = Status.fromThrowable(e);
+      problems.add(rpc.name, status, id(call.volume));
+      fail(call, Failure.of(status));
       return;
     }
-    unansweredInARow = 0;
     String fault = fault(id(call.volume), answer);
     if (fault == null) {
+      brake.answered(call.number);
       order.succeeded(call.volume);
       VolumeHealth health = new RedactedHealth(call.secrets).of(answer.orElseThrow());
       VolumeHealthReport report = HealthMapping.toReport(health);
       reports.put(call.volume, report);
       onReport.accept(call.volume, report);
     } else {
-      order.failed(call.volume);
       problems.add(rpc.name, fault, id(call.volume));
-      options.onFailure().accept(id(call.volume));
+      fail(call, Failure.OTHER);
     }
   }
 
@@ -205,24 +269,24 @@ public final class GetCalls<V> {
         : "the response names no volume or another one";
   }
 
-  private void fail(V volume, Status status) {
-    problems.add(rpc.name, status, id(volume));
+  private void fail(Call<V> call, Failure failure) {
+    V volume = call.volume;
+    failed.put(call.number, volume);
     options.onFailure().accept(id(volume));
-    Failure failure = Failure.of(status);
+    if (failure.isOverload()) {
+      brake.overloaded(call.number);
+    }
     if (failure == Failure.NO_ANSWER) {
       unanswered.add(id(volume));
-      unansweredInARow++;
-    } else {
-      unansweredInARow = 0;
     }
-    isBusy |= failure == Failure.BUSY;
     if (failure == Failure.NOT_FOUND) {
+      brake.answered(call.number);
       notFound.add(volume);
     }
     if (failure == Failure.NOT_IMPLEMENTED) {
       unimplemented.add(volume); // No backoff: an unimplemented call puts no load on the backend.
     } else {
-      order.failed(volume);
+      order.failed(volume, failure.isOverload());
     }
   }
 }

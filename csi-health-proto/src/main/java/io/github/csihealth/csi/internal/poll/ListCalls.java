@@ -8,6 +8,7 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -24,14 +25,12 @@ final class ListCalls {
 
   private final ControllerBlockingStub controller;
   private final Options options;
-  private final Problems problems;
   private final ListedHealth listed = new ListedHealth();
   private int pageSize = MAX_PAGE_SIZE;
 
-  ListCalls(ControllerBlockingStub controller, Options options, Problems problems) {
+  ListCalls(ControllerBlockingStub controller, Options options) {
     this.controller = controller;
     this.options = options;
-    this.problems = problems;
   }
 
   enum Outcome {
@@ -61,6 +60,16 @@ final class ListCalls {
           && withoutHealth.equals(other.withoutHealth);
     }
 
+    /** Returns this result, with the entries of an earlier failed list if this one failed too. */
+    Result after(Result failed) {
+      if (outcome == Outcome.COMPLETE) {
+        return this;
+      }
+      var both = new LinkedHashMap<>(failed.reports);
+      reports.forEach((volume, report) -> both.merge(volume, report, VolumeHealthReport::plus));
+      return new Result(ImmutableMap.copyOf(both), withoutHealth, outcome);
+    }
+
     boolean isEmpty() {
       return reports.isEmpty() && withoutHealth.isEmpty();
     }
@@ -70,7 +79,7 @@ final class ListCalls {
    * Lists all volumes. If a token expires, the list starts again once. If a page is too large for a
    * message, the list starts again with smaller ones.
    */
-  Result list(HealthRpcs rpcs) {
+  Result list(HealthRpcs rpcs, Problems problems) {
     Map<String, String> secrets;
     try {
       secrets = rpcs.hasSecrets ? Map.copyOf(options.listSecrets().get()) : Map.of();

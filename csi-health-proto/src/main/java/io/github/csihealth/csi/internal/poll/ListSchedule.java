@@ -12,7 +12,11 @@ final class ListSchedule {
    */
   private static final int SKIPS_WITHOUT_HEALTH = 60;
 
+  private boolean hasFailedBefore;
+
+  /** How many polls in a row have fallen back to per-volume calls after their list. */
   private int failures;
+
   private int skips;
 
   /** Begins a poll, and returns whether it lists. */
@@ -23,11 +27,21 @@ final class ListSchedule {
   }
 
   void completed(boolean carriesHealth) {
+    hasFailedBefore = false;
     failures = 0;
     skips = carriesHealth ? 0 : SKIPS_WITHOUT_HEALTH;
   }
 
-  void failed() {
+  void attemptFailed() {
+    hasFailedBefore = true;
+  }
+
+  /** Whether a list has failed since the last complete one. */
+  boolean hasFailedBefore() {
+    return hasFailedBefore;
+  }
+
+  void fellBack() {
     failures = IntMath.saturatedAdd(failures, 1);
     skips = PollOrder.skipsAfter(failures);
   }

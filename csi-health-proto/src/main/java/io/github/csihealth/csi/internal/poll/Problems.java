@@ -61,6 +61,14 @@ public final class Problems {
     this.secrets.addAll(secrets.entrySet());
   }
 
+  /** Adds the problems and the secrets of a part of this poll. */
+  void addAll(Problems part) {
+    secrets.addAll(part.secrets);
+    part.groups.forEach(
+        (kind, group) ->
+            put(kind.call, kind.what, group.detail, group.volumes.toArray(String[]::new)));
+  }
+
   public void add(String what) {
     add(what, "");
   }

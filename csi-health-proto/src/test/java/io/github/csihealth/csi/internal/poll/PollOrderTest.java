@@ -10,15 +10,19 @@ class PollOrderTest {
 
   private final PollOrder<String> order = new PollOrder<>();
 
+  private List<String> next(List<String> volumes) {
+    return order.next(volumes).toList();
+  }
+
   @Test
   void aFailingVolumeIsRetriedWithExponentialBackoff() {
     var polls = new ArrayList<Integer>();
     for (int poll = 1; poll <= 32; poll++) {
-      if (order.next(List.of("v1")).isEmpty()) {
+      if (next(List.of("v1")).isEmpty()) {
         assertThat(order.skipped()).containsExactly("v1");
       } else {
         assertThat(order.skipped()).isEmpty();
-        order.failed("v1");
+        order.failed("v1", false);
         polls.add(poll);
       }
     }
@@ -28,35 +32,35 @@ class PollOrderTest {
   @Test
   void aSuccessfulCallResetsTheBackoff() {
     for (int poll = 1; poll <= 3; poll++) {
-      if (!order.next(List.of("v1")).isEmpty()) {
-        order.failed("v1");
+      if (!next(List.of("v1")).isEmpty()) {
+        order.failed("v1", false);
       }
     }
-    assertThat(order.next(List.of("v1"))).containsExactly("v1");
+    assertThat(next(List.of("v1"))).containsExactly("v1");
     order.succeeded("v1");
-    assertThat(order.next(List.of("v1"))).containsExactly("v1");
-    order.failed("v1");
-    assertThat(order.next(List.of("v1"))).containsExactly("v1");
+    assertThat(next(List.of("v1"))).containsExactly("v1");
+    order.failed("v1", false);
+    assertThat(next(List.of("v1"))).containsExactly("v1");
   }
 
   @Test
   void unreachedVolumesComeFirstAndFailedOnesLast() {
     List<String> volumes = List.of("v1", "v2", "v3", "v4", "v5");
-    assertThat(order.next(volumes)).containsExactlyElementsOf(volumes);
-    order.failed("v1");
+    assertThat(next(volumes)).containsExactlyElementsOf(volumes);
+    order.failed("v1", false);
     order.notReached(List.of("v3", "v4", "v5"));
-    assertThat(order.next(volumes)).containsExactly("v3", "v4", "v5", "v2", "v1");
+    assertThat(next(volumes)).containsExactly("v3", "v4", "v5", "v2", "v1");
     order.notReached(List.of("v5", "v2", "v1"));
-    assertThat(order.next(volumes)).containsExactly("v5", "v2", "v3", "v4", "v1");
+    assertThat(next(volumes)).containsExactly("v5", "v2", "v3", "v4", "v1");
   }
 
   @Test
   void aVolumeThatIsGoneIsForgotten() {
-    order.next(List.of("v1", "v2"));
-    order.failed("v1");
+    next(List.of("v1", "v2"));
+    order.failed("v1", false);
     order.notReached(List.of("v2"));
-    assertThat(order.next(List.of("v3"))).containsExactly("v3");
+    assertThat(next(List.of("v3"))).containsExactly("v3");
     order.notReached(List.of());
-    assertThat(order.next(List.of("v1", "v2", "v1"))).containsExactly("v1", "v2");
+    assertThat(next(List.of("v1", "v2", "v1"))).containsExactly("v1", "v2");
   }
 }
