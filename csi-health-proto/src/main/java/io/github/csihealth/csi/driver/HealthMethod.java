@@ -6,17 +6,20 @@ import io.github.csihealth.csi.v1.ControllerServiceCapability;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
+import java.io.InputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * A method that tells health.
@@ -56,7 +59,8 @@ record HealthMethod(ServerMethodDefinition<?, ?> definition, int capability) {
     return changing(
         own,
         ControllerGrpc.getControllerGetCapabilitiesMethod(),
-        capabilities -> CompletableFuture.completedFuture(announce(health, capabilities)));
+        (request, capabilities) ->
+            CompletableFuture.completedFuture(announce(health, capabilities)));
   }
 
   private static ControllerGetCapabilitiesResponse announce(
@@ -80,45 +84,73 @@ record HealthMethod(ServerMethodDefinition<?, ?> definition, int capability) {
   /**
    * The driver's own method with other answers.
    *
-   * @param ours the same method with the classes that the change works with
+   * @param ours the same method with the classes that the change works with. Messages are
+   *     serialized and parsed again to convert them
+   * @param change takes the request and the driver's response
    */
-  static <Q, A, B> ServerMethodDefinition<Q, A> changing(
+  static <Q, A, P, B> ServerMethodDefinition<Q, A> changing(
       ServerMethodDefinition<Q, A> own,
-      MethodDescriptor<?, B> ours,
-      Function<B, CompletableFuture<B>> change) {
-    MethodDescriptor<Q, A> method = own.getMethodDescriptor();
+      MethodDescriptor<P, B> ours,
+      BiFunction<P, B, CompletableFuture<B>> change) {
     return own.withServerCallHandler(
-        (call, headers) ->
-            own.getServerCallHandler()
-                .startCall(
-                    new SimpleForwardingServerCall<>(call) {
-                      // The driver may respond from a thread that has another context.
-                      private final Executor inContext =
-                          Context.current().fixedContextExecutor(Runnable::run);
-                      private CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
+        (call, headers) -> {
+          var changed = new ChangedCall<>(call, own.getMethodDescriptor(), ours, change);
+          ServerCall.Listener<Q> listener = own.getServerCallHandler().startCall(changed, headers);
+          return new SimpleForwardingServerCallListener<>(listener) {
+            @Override
+            public void onMessage(Q request) {
+              changed.received(request);
+              super.onMessage(request);
+            }
+          };
+        });
+  }
 
-                      @Override
-                      public void sendMessage(A answer) {
-                        sent =
-                            CompletableFuture.completedFuture(
-                                    ours.parseResponse(method.streamResponse(answer)))
-                                .thenComposeAsync(change, inContext)
-                                .thenAccept(
-                                    changed ->
-                                        super.sendMessage(
-                                            method.parseResponse(ours.streamResponse(changed))));
-                      }
+  /** A call whose response is changed before it is sent. */
+  private static final class ChangedCall<Q, A, P, B> extends SimpleForwardingServerCall<Q, A> {
+    private final MethodDescriptor<Q, A> own;
+    private final MethodDescriptor<P, B> ours;
+    private final BiFunction<P, B, CompletableFuture<B>> change;
 
-                      @Override
-                      public void close(Status status, Metadata trailers) {
-                        var unused =
-                            sent.whenComplete(
-                                (nothing, error) ->
-                                    super.close(
-                                        error == null ? status : Status.fromThrowable(error),
-                                        trailers));
-                      }
-                    },
-                    headers));
+    /** The driver may respond from a thread that has another context. */
+    private final Executor inContext = Context.current().fixedContextExecutor(Runnable::run);
+
+    /** It is empty until the request arrives, in case the driver responds without reading it. */
+    private volatile P request;
+
+    private CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
+
+    ChangedCall(
+        ServerCall<Q, A> call,
+        MethodDescriptor<Q, A> own,
+        MethodDescriptor<P, B> ours,
+        BiFunction<P, B, CompletableFuture<B>> change) {
+      super(call);
+      this.own = own;
+      this.ours = ours;
+      this.change = change;
+      this.request = ours.parseRequest(InputStream.nullInputStream());
+    }
+
+    void received(Q message) {
+      request = ours.parseRequest(own.streamRequest(message));
+    }
+
+    @Override
+    public void sendMessage(A answer) {
+      sent =
+          CompletableFuture.completedFuture(ours.parseResponse(own.streamResponse(answer)))
+              .thenComposeAsync(response -> change.apply(request, response), inContext)
+              .thenAccept(
+                  changed -> super.sendMessage(own.parseResponse(ours.streamResponse(changed))));
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      var unused =
+          sent.whenComplete(
+              (nothing, error) ->
+                  super.close(error == null ? status : Status.fromThrowable(error), trailers));
+    }
   }
 }

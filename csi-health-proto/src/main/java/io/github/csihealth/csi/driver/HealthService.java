@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableList;
 import io.github.csihealth.csi.HealthMapping;
+import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.csi.internal.libraries.Libraries;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.NodeGrpc;
@@ -65,7 +66,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The secrets of a request are redacted from its response or error, and from the log. The logger
  * named after this class logs the exceptions that sources throw, and the changes that were needed
- * to make a report valid, once for each problem.
+ * to make a report valid. It logs each kind of problem once while it lasts, whatever its message.
+ * After five lines about one source, it logs at most one more every ten minutes.
  *
  * <p>Instances are immutable and thread-safe, so each method that sets an option returns a new one.
  *
@@ -78,12 +80,17 @@ public final class HealthService {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
   private final SourceThreads threads;
+  private final Duration timeout;
   private final ImmutableList<HealthMethod> methods;
   private final VolumeConditions conditions;
 
   private HealthService(
-      SourceThreads threads, ImmutableList<HealthMethod> methods, VolumeConditions conditions) {
+      SourceThreads threads,
+      Duration timeout,
+      ImmutableList<HealthMethod> methods,
+      VolumeConditions conditions) {
     this.threads = threads;
+    this.timeout = timeout;
     this.methods = methods;
     this.conditions = conditions;
   }
@@ -111,7 +118,8 @@ public final class HealthService {
     checkArgument(
         timeout.compareTo(Duration.ZERO) > 0, "the timeout must be positive, not %s", timeout);
     return new HealthService(
-        new SourceThreads(threads, timeout),
+        new SourceThreads(threads),
+        timeout,
         ImmutableList.of(),
         new VolumeConditions(false, null, null, null));
   }
@@ -166,9 +174,9 @@ public final class HealthService {
    * RPCs.
    *
    * <p>{@code ControllerGetVolume} waits for the {@link #volumes} source. {@code ListVolumes} waits
-   * for the {@link #list} source. Without one, it calls the {@code volumes} source for each volume,
-   * on at most 128 threads, and waits for one timeout in total. The sources receive no secrets from
-   * these RPCs.
+   * for the {@link #list} source, whose result also serves the later pages for up to a minute.
+   * Without one, it calls the {@code volumes} source for each volume, on at most 128 threads, and
+   * waits for one timeout in total. The sources receive no secrets from these RPCs.
    *
    * <p>If a source fails, the volume is abnormal with a message that starts with {@code
    * HealthUnknown}, because the sidecar reads a missing condition as a recovery. The RPC still
@@ -179,7 +187,7 @@ public final class HealthService {
   }
 
   private HealthService with(VolumeConditions changed) {
-    return new HealthService(threads, methods, changed);
+    return new HealthService(threads, timeout, methods, changed);
   }
 
   /**
@@ -232,7 +240,8 @@ public final class HealthService {
           R result = source.get(request);
           return () -> finish.apply(request, result);
         },
-        threads);
+        threads,
+        timeout);
   }
 
   private SourceCalls<Optional<VolumeHealth>> volumeCalls(
@@ -268,6 +277,7 @@ public final class HealthService {
             });
     return new HealthService(
         threads,
+        timeout,
         ImmutableList.<HealthMethod>builder()
             .addAll(methods)
             .add(new HealthMethod(ServerMethodDefinition.create(method, handler), capability))

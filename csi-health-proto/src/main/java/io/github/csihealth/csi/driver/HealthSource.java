@@ -18,7 +18,7 @@ public interface HealthSource<T> {
    * {@code StatusRuntimeException}, directly or as the cause of another exception. Trailers are not
    * sent. {@code UNIMPLEMENTED}, {@code UNKNOWN} and {@code OK} become {@code INTERNAL}, because
    * they could be read as a driver without health support, or as success. For any other exception,
-   * the caller receives {@code INTERNAL} and the name of the exception's class.
+   * the caller receives {@code INTERNAL} and the name of the class of its root cause.
    *
    * @throws Exception if the health cannot be determined
    */

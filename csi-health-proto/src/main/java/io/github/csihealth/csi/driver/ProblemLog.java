@@ -1,15 +1,18 @@
 package io.github.csihealth.csi.driver;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.Ticker;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
  * Logs the problems of a health source for the driver's developer. A problem is logged once,
- * however many volumes have it, and again only if it recurs after no volume had it.
+ * however many volumes have it, and again only if it recurs after no volume had it. Because
+ * problems can differ or recur without end, the rate of lines is limited too.
  */
 final class ProblemLog {
 
@@ -18,7 +21,15 @@ final class ProblemLog {
   private static final int MAX_VOLUMES = 1000;
   private static final int MAX_LENGTH = 1000;
 
+  private static final int BURST_OF_LINES = 5;
+  private static final long NANOS_PER_LINE = Duration.ofMinutes(10).toNanos();
+
   private final String source;
+  private final Ticker ticker;
+
+  /** When the lines that were logged so far no longer count against the rate. */
+  @GuardedBy("problems")
+  private long paidOff;
 
   /**
    * The last problem of each volume, by volume ID. Above {@link #MAX_VOLUMES}, the least recently
@@ -39,7 +50,13 @@ final class ProblemLog {
    * @param source the name of the method to which the source or its result is passed
    */
   ProblemLog(String source) {
+    this(source, Ticker.systemTicker());
+  }
+
+  ProblemLog(String source, Ticker ticker) {
     this.source = source;
+    this.ticker = ticker;
+    this.paidOff = ticker.read();
   }
 
   /**
@@ -51,18 +68,31 @@ final class ProblemLog {
    * @param text the message to log
    */
   void add(String volumeId, String problem, String text) {
-    // Remove the volume ID, because the problems of different volumes often differ only in it.
-    String named = volumeId.isEmpty() ? problem : problem.replace(volumeId, "");
-    String common = Ascii.truncate(named, MAX_LENGTH, "");
-    boolean isKnown;
+    String common = Ascii.truncate(problem, MAX_LENGTH, "");
     synchronized (problems) {
-      isKnown = problems.containsValue(common);
+      boolean isKnown = problems.containsValue(common);
+      if (!isKnown && !takeLine()) {
+        return; // It is not recorded, so that it is logged later if it lasts.
+      }
       problems.put(volumeId, common);
+      if (isKnown) {
+        return;
+      }
     }
-    if (!isKnown) {
-      String about = volumeId.isEmpty() ? "" : " for volume " + volumeId;
-      LOGGER.log(Level.WARNING, source + "()" + about + ": " + text);
+    String about = volumeId.isEmpty() ? "" : " for volume " + volumeId;
+    LOGGER.log(Level.WARNING, source + "()" + about + ": " + text);
+  }
+
+  /** Returns whether the rate allows another line, and counts it if so. */
+  @GuardedBy("problems")
+  private boolean takeLine() {
+    long now = ticker.read();
+    long debt = Math.max(0, paidOff - now);
+    if (debt > (BURST_OF_LINES - 1) * NANOS_PER_LINE) {
+      return false;
     }
+    paidOff = now + debt + NANOS_PER_LINE;
+    return true;
   }
 
   /** Clears the problem of a volume. */

@@ -88,7 +88,9 @@ final class SafeReports {
       return;
     }
     String changes = problems.stream().map(this::redactProblem).collect(joining("; "));
-    log.add(volumeId, changes, "the report was changed to make it valid: " + changes);
+    // The problems of different volumes often differ only in the volume ID.
+    String kind = changes.replace(volumeId, "");
+    log.add(volumeId, kind, "the report was changed to make it valid: " + changes);
   }
 
   private String redactProblem(String problem) {

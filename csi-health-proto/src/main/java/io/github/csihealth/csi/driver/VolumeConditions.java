@@ -3,6 +3,7 @@ package io.github.csihealth.csi.driver;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Ticker;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import io.github.csihealth.csi.HealthMapping;
@@ -11,6 +12,7 @@ import io.github.csihealth.csi.v1.ControllerGetVolumeResponse;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerServiceCapability;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.csi.v1.ListVolumesRequest;
 import io.github.csihealth.csi.v1.ListVolumesResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -37,9 +39,9 @@ record VolumeConditions(
     boolean areOffered,
     @Nullable SourceCalls<Optional<VolumeHealth>> volumes,
     @Nullable SourceCalls<Optional<VolumeHealth>> listedVolumes,
-    @Nullable SourceCalls<ImmutableMap<String, VolumeHealthReport>> list) {
+    @Nullable SharedScan list) {
 
-  private static final MethodDescriptor<?, ListVolumesResponse> LIST_VOLUMES =
+  private static final MethodDescriptor<ListVolumesRequest, ListVolumesResponse> LIST_VOLUMES =
       ControllerGrpc.getListVolumesMethod();
   private static final MethodDescriptor<?, ControllerGetVolumeResponse> GET_VOLUME =
       ControllerGrpc.getControllerGetVolumeMethod();
@@ -60,7 +62,8 @@ record VolumeConditions(
   }
 
   VolumeConditions withList(SourceCalls<ImmutableMap<String, VolumeHealthReport>> source) {
-    return new VolumeConditions(areOffered, volumes, listedVolumes, source);
+    return new VolumeConditions(
+        areOffered, volumes, listedVolumes, new SharedScan(source, Ticker.systemTicker()));
   }
 
   ServerServiceDefinition addTo(ServerServiceDefinition driver) {
@@ -80,9 +83,9 @@ record VolumeConditions(
     if (name.equals(LIST_VOLUMES.getFullMethodName())) {
       return HealthMethod.changing(own, LIST_VOLUMES, this::addTo);
     } else if (name.equals(GET_VOLUME.getFullMethodName())) {
-      return HealthMethod.changing(own, GET_VOLUME, this::addTo);
+      return HealthMethod.changing(own, GET_VOLUME, (request, answer) -> addTo(answer));
     } else if (name.equals(GET_CAPABILITIES.getFullMethodName())) {
-      return HealthMethod.changing(own, GET_CAPABILITIES, VolumeConditions::announce);
+      return HealthMethod.changing(own, GET_CAPABILITIES, (request, answer) -> announce(answer));
     }
     return own;
   }
@@ -100,9 +103,12 @@ record VolumeConditions(
             : answer);
   }
 
-  private CompletableFuture<ListVolumesResponse> addTo(ListVolumesResponse answer) {
+  private CompletableFuture<ListVolumesResponse> addTo(
+      ListVolumesRequest request, ListVolumesResponse answer) {
     Function<String, CompletableFuture<VolumeHealth>> health =
-        list == null ? volumeId -> get(listedVolumes, volumeId) : list(list);
+        list == null
+            ? volumeId -> get(listedVolumes, volumeId)
+            : lookUpIn(list.forPage(request.getStartingToken()));
     var entries =
         answer.getEntriesList().stream()
             .map(
@@ -157,9 +163,8 @@ record VolumeConditions(
   }
 
   /** The health of volumes by one call of the source for all of them. */
-  private static Function<String, CompletableFuture<VolumeHealth>> list(
-      SourceCalls<ImmutableMap<String, VolumeHealthReport>> source) {
-    var unhealthy = source.get(new HealthRequest("", "", "", Map.of()));
+  private static Function<String, CompletableFuture<VolumeHealth>> lookUpIn(
+      CompletableFuture<ImmutableMap<String, VolumeHealthReport>> unhealthy) {
     return volumeId ->
         unhealthy.thenApply(
             reports ->

@@ -20,7 +20,6 @@ import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.grpc.Status;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -228,36 +227,22 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   }
 
   /**
-   * Returns a source that runs the driver's own check, and then the mount checks. The results are
+   * Returns a source that runs the driver's own check beside the mount checks. The results are
    * {@linkplain VolumeHealthReport#combine combined}: a fault that either finds is reported, and a
    * check that fails clears no conditions.
    *
-   * @param own the driver's check, which returns empty if the volume does not exist. If it throws,
-   *     the RPC fails unless the mount checks find a fault. {@code NOT_FOUND} and an {@link
-   *     InterruptedException} always fail the RPC
+   * <p>A fault of the mount is reported even if the driver's check throws, hangs, or does not find
+   * the volume. The source then waits for that check until nine tenths of the {@code HealthService}
+   * timeout have passed, or for the {@linkplain #withTimeout timeout of the mount checks} if you
+   * call it yourself. If the mount has no fault, the outcome of the driver's check decides.
+   *
+   * @param own the driver's check, which returns empty if the volume does not exist. It runs on
+   *     another thread, in the caller's gRPC {@code Context}. Its hung calls are interrupted,
+   *     retried and limited like those of any source
    */
   public HealthSource<Optional<VolumeHealthReport>> and(
       HealthSource<Optional<VolumeHealthReport>> own) {
-    return request -> {
-      Optional<VolumeHealthReport> ofDriver;
-      try {
-        ofDriver = own.get(request);
-      } catch (InterruptedException e) {
-        throw e;
-      } catch (Exception e) {
-        boolean isGone = Status.fromThrowable(e).getCode() == Status.Code.NOT_FOUND;
-        VolumeHealthReport ofMounts = isGone ? VolumeHealthReport.HEALTHY : mountsOf(request);
-        if (ofMounts.conditions().isEmpty()) {
-          throw e;
-        }
-        // The exception's message is left out, because it may hold a secret.
-        var failed =
-            MountFault.CHECK_FAILED.report(
-                "the driver's own check threw " + e.getClass().getName());
-        return Optional.of(VolumeHealthReport.combine(List.of(failed, ofMounts)));
-      }
-      return ofDriver.map(report -> VolumeHealthReport.combine(List.of(report, mountsOf(request))));
-    };
+    return new CombinedSource(own, this::mountsOf, options.timeout());
   }
 
   /**

@@ -1,12 +1,11 @@
 package io.github.csihealth.csi.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.github.csihealth.csi.driver.SourceThreads.Subject;
+import io.github.csihealth.csi.internal.calls.SourceThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,10 +36,9 @@ class HungSourceTest {
   private volatile boolean isBackendHung = true;
 
   private final SourceThreads threads =
-      new SourceThreads(
-          this::startThread, TIMEOUT, (future, delay) -> timers.add(new Timer(future, delay)));
+      new SourceThreads(this::startThread, (future, delay) -> timers.add(new Timer(future, delay)));
   private SourceCalls<String> calls =
-      new SourceCalls<>("volumes", request -> callBackend(), threads);
+      new SourceCalls<>("volumes", request -> callBackend(), threads, TIMEOUT);
 
   private void startThread(Runnable task) {
     var thread = new Thread(task);
@@ -107,7 +105,7 @@ class HungSourceTest {
   @Test
   void theBackoffDoublesUpToItsCapAndTheThreadsOfAVolumeAreLimited() throws Exception {
     var backoffs = new ArrayList<Long>();
-    for (int i = 0; i < SourceThreads.MAX_PER_SUBJECT; i++) {
+    for (int i = 0; i < 16; i++) {
       hangAndTimeOut("vol-1");
       backoffs.add(fireTimer().dividedBy(TIMEOUT));
     }
@@ -161,23 +159,5 @@ class HungSourceTest {
     assertThat(queued).isCompletedExceptionally();
     assertThat(get("vol-2")).isCompletedExceptionally();
     assertThat(get("vol-1").get()).isEqualTo("in time");
-  }
-
-  @Test
-  void retriesLeaveHalfOfAllThreadsToOtherVolumes() throws Exception {
-    for (int i = 0; i < SourceThreads.MAX_FOR_RETRIES; i++) {
-      threads.acquire(new Subject("volumes", "vol-" + i));
-    }
-    assertThatThrownBy(() -> threads.acquire(new Subject("volumes", "vol-0")))
-        .hasMessageContaining("limit of 500 threads");
-
-    for (int i = SourceThreads.MAX_FOR_RETRIES; i < SourceThreads.MAX_IN_ALL; i++) {
-      threads.acquire(new Subject("volumes", "vol-" + i));
-    }
-    assertThatThrownBy(() -> threads.acquire(new Subject("list", "")))
-        .hasMessageContaining("limit of 1000 threads");
-
-    threads.release(new Subject("volumes", "vol-0"));
-    assertThatCode(() -> threads.acquire(new Subject("list", ""))).doesNotThrowAnyException();
   }
 }

@@ -2,6 +2,7 @@ package io.github.csihealth.csi.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeResponse;
@@ -103,7 +104,8 @@ class InterceptorsTest {
               mayReturn.await();
               return () -> "healthy";
             },
-            new SourceThreads(threads, Duration.ofMinutes(1)));
+            new SourceThreads(threads),
+            Duration.ofMinutes(1));
     HealthRequest request = HealthRequest.of(REQUEST);
     Context.CancellableContext first = Context.current().withCancellation();
     CompletableFuture<String> abandoned = first.call(() -> calls.get(request));

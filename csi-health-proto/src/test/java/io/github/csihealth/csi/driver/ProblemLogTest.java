@@ -3,6 +3,8 @@ package io.github.csihealth.csi.driver;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Ticker;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -11,8 +13,11 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -22,6 +27,14 @@ import org.junit.jupiter.api.parallel.Isolated;
 class ProblemLogTest {
 
   private final DriverLog log = new DriverLog();
+  private long nanos;
+  private final Ticker ticker =
+      new Ticker() {
+        @Override
+        public long read() {
+          return nanos;
+        }
+      };
   private HealthSource<Optional<VolumeHealthReport>> source =
       request -> Optional.of(VolumeHealthReport.HEALTHY);
   private final DriverServer driver =
@@ -123,26 +136,54 @@ class ProblemLogTest {
   }
 
   @Test
-  void theMemoryForProblemsIsBounded() {
-    var problems = new ProblemLog("volumes");
-    for (int i = 0; i < 1001; i++) {
-      problems.add("vol-" + i, "problem " + i + "x", "");
+  void anOutageIsOneLineHoweverItsMessagesVary() {
+    source =
+        request -> {
+          throw new ExecutionException(new IOException("429, request " + UUID.randomUUID()));
+        };
+    for (int i = 0; i < 100; i++) {
+      assertThat(get("vol-" + i)).isEqualTo("the driver failed with java.io.IOException");
     }
-    assertThat(log.lines).hasSize(1001);
-    problems.add("vol-1000", "problem 1000x", "");
-    assertThat(log.lines).hasSize(1001);
-    problems.add("vol-0", "problem 0x", "");
-    assertThat(log.lines).hasSize(1002);
+    assertThat(log.lines).singleElement().asString().contains("429, request");
   }
 
-  private void get(String volumeId) {
+  @Test
+  void theRateOfLinesIsLimitedAndAProblemThatLastsIsLoggedLater() {
+    var problems = new ProblemLog("volumes", ticker);
+    for (int i = 0; i < 100; i++) {
+      problems.add("vol-" + i, "problem " + i, "");
+    }
+    assertThat(log.lines).hasSize(5);
+
+    nanos += Duration.ofMinutes(10).toNanos();
+    problems.add("vol-99", "problem 99", "");
+    problems.add("vol-98", "problem 98", "");
+    assertThat(log.lines).hasSize(6).last().asString().contains("vol-99");
+  }
+
+  @Test
+  void theMemoryForProblemsIsBounded() {
+    var problems = new ProblemLog("volumes", ticker);
+    problems.add("vol-0", "first", "");
+    for (int i = 1; i <= 1000; i++) {
+      problems.add("vol-" + i, "second", "");
+    }
+    assertThat(log.lines).hasSize(2);
+    problems.add("vol-0", "first", "");
+    assertThat(log.lines).hasSize(3);
+  }
+
+  /** Returns the description of the error, if the call fails. */
+  @CanIgnoreReturnValue
+  private String get(String volumeId) {
     try {
       var unused =
           ControllerGrpc.newBlockingStub(driver.channel)
               .controllerGetVolumeHealth(
                   ControllerGetVolumeHealthRequest.newBuilder().setVolumeId(volumeId).build());
+      return "";
     } catch (StatusRuntimeException e) {
-      // The log is what counts here.
+      return e.getStatus().getDescription();
     }
   }
 }

@@ -6,10 +6,13 @@ import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.google.common.base.Ticker;
+import com.google.common.collect.ImmutableMap;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import csi.v1.ControllerGrpc;
 import csi.v1.Csi;
 import csi.v1.Csi.ControllerServiceCapability.RPC.Type;
+import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.ServerServiceDefinition;
@@ -23,10 +26,14 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A driver tells health to callers from before CSI v1.13, here with the classes of CSI v1.5. */
 @Isolated("It captures a logger that other tests use.")
@@ -87,6 +94,56 @@ class VolumeConditionsTest {
       assertThat(list(driver, "sick", "other")).containsExactly(ABNORMAL, NORMAL);
       assertThat(asked).isEmpty();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void thePagesOfAListShareOneCallOfTheSource(boolean fails) {
+    var scans = new AtomicInteger();
+    HealthService health =
+        health()
+            .list(
+                request -> {
+                  scans.incrementAndGet();
+                  if (fails) {
+                    throw Status.UNAVAILABLE.asException();
+                  }
+                  return Map.of("sick", SLOW);
+                });
+    try (var driver = driver(health)) {
+      for (int lists = 1; lists <= 2; lists++) {
+        assertThat(list(driver, "")).hasSize(1);
+        assertThat(list(driver, "well")).hasSize(1);
+        assertThat(list(driver, "sick")).containsExactly(fails ? unknown("UNAVAILABLE") : ABNORMAL);
+        assertThat(scans).hasValue(lists);
+      }
+    }
+  }
+
+  @Test
+  void aPageThatIsRequestedAMinuteLaterGetsANewScan() {
+    var nanos = new AtomicLong();
+    var source =
+        new SourceCalls<ImmutableMap<String, VolumeHealthReport>>(
+            "list",
+            request -> ImmutableMap::of,
+            new SourceThreads(Runnable::run),
+            Duration.ofDays(1));
+    var scan =
+        new SharedScan(
+            source,
+            new Ticker() {
+              @Override
+              public long read() {
+                return nanos.get();
+              }
+            });
+    var first = scan.forPage("");
+
+    nanos.set(Duration.ofSeconds(60).toNanos());
+    assertThat(scan.forPage("next")).isSameAs(first);
+    nanos.incrementAndGet();
+    assertThat(scan.forPage("next")).isNotSameAs(first);
   }
 
   @Test

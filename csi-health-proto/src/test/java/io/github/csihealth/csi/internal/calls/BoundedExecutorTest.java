@@ -1,4 +1,4 @@
-package io.github.csihealth.csi.driver;
+package io.github.csihealth.csi.internal.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

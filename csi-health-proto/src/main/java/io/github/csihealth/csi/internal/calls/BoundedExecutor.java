@@ -1,4 +1,4 @@
-package io.github.csihealth.csi.driver;
+package io.github.csihealth.csi.internal.calls;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;

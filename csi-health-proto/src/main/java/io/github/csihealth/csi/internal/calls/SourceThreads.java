@@ -1,4 +1,4 @@
-package io.github.csihealth.csi.driver;
+package io.github.csihealth.csi.internal.calls;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
@@ -13,10 +13,10 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
 /**
- * The threads on which the sources of one {@link HealthService} run, and their limits. A call that
+ * The threads on which the sources of one {@code HealthService} run, and their limits. A call that
  * ignores its interrupt keeps its thread, so without limits each retry could leak one.
  */
-final class SourceThreads {
+public final class SourceThreads {
   static final int MAX_PER_SUBJECT = 16;
   static final int MAX_IN_ALL = 1000;
 
@@ -24,30 +24,34 @@ final class SourceThreads {
   static final int MAX_FOR_RETRIES = MAX_IN_ALL / 2;
 
   /** What a call is about. The volume ID is empty for a list or the storage. */
-  record Subject(String source, String volumeId) {}
+  public record Subject(String source, String volumeId) {}
 
-  final Executor executor;
-  final Duration timeout;
-
-  /** Fails a future with a {@code TimeoutException} after a delay. */
-  final BiConsumer<CompletableFuture<?>, Duration> timer;
+  private final Executor executor;
+  private final BiConsumer<CompletableFuture<?>, Duration> timer;
 
   @GuardedBy("this")
   private final Multiset<Subject> running = HashMultiset.create();
 
-  SourceThreads(Executor executor, Duration timeout) {
-    this(executor, timeout, SourceThreads::failAfter);
+  public SourceThreads(Executor executor) {
+    this(executor, SourceThreads::setTimeout);
   }
 
-  SourceThreads(
-      Executor executor, Duration timeout, BiConsumer<CompletableFuture<?>, Duration> timer) {
+  /** Creates threads whose timer fails a future with a {@code TimeoutException} after a delay. */
+  public SourceThreads(Executor executor, BiConsumer<CompletableFuture<?>, Duration> timer) {
     this.executor = executor;
-    this.timeout = timeout;
     this.timer = timer;
   }
 
-  private static void failAfter(CompletableFuture<?> future, Duration delay) {
+  private static void setTimeout(CompletableFuture<?> future, Duration delay) {
     var unused = future.orTimeout(NANOSECONDS.convert(delay), NANOSECONDS);
+  }
+
+  Executor executor() {
+    return executor;
+  }
+
+  void failAfter(CompletableFuture<?> future, Duration delay) {
+    timer.accept(future, delay);
   }
 
   /**

@@ -1,0 +1,8 @@
+/**
+ * Runs a driver's code, which may hang, on a limited number of threads and for a limited time. Not
+ * API; may change in any release.
+ */
+@NullMarked
+package io.github.csihealth.csi.internal.calls;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,29 @@
+package io.github.csihealth.csi.internal.calls;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.csihealth.csi.internal.calls.SourceThreads.Subject;
+import org.junit.jupiter.api.Test;
+
+class SourceThreadsTest {
+  private final SourceThreads threads = new SourceThreads(Runnable::run);
+
+  @Test
+  void retriesLeaveHalfOfAllThreadsToOtherVolumes() throws Exception {
+    for (int i = 0; i < SourceThreads.MAX_FOR_RETRIES; i++) {
+      threads.acquire(new Subject("volumes", "vol-" + i));
+    }
+    assertThatThrownBy(() -> threads.acquire(new Subject("volumes", "vol-0")))
+        .hasMessageContaining("limit of 500 threads");
+
+    for (int i = SourceThreads.MAX_FOR_RETRIES; i < SourceThreads.MAX_IN_ALL; i++) {
+      threads.acquire(new Subject("volumes", "vol-" + i));
+    }
+    assertThatThrownBy(() -> threads.acquire(new Subject("list", "")))
+        .hasMessageContaining("limit of 1000 threads");
+
+    threads.release(new Subject("volumes", "vol-0"));
+    assertThatCode(() -> threads.acquire(new Subject("list", ""))).doesNotThrowAnyException();
+  }
+}
