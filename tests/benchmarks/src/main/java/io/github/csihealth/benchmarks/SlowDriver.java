@@ -17,16 +17,11 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.io.IOException;
-import java.net.MalformedURLException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -99,7 +94,7 @@ public final class SlowDriver {
 
   /** Runs the poller of the first release, whose reports are known when it returns. */
   private static void pollAsReleased(Channel channel, Runnable known) {
-    try (var released = new Released()) {
+    try (var released = new Released("1b3f7fe")) {
       Class<?> type = released.loadClass("io.github.csihealth.csi.HealthPoller");
       Object poller =
           type.getMethod("on", Channel.class, Duration.class).invoke(null, channel, TIMEOUT);
@@ -109,37 +104,6 @@ public final class SlowDriver {
       ((Map<?, ?>) reports).keySet().forEach(volume -> known.run());
     } catch (ReflectiveOperationException | IOException e) {
       throw new IllegalStateException(e);
-    }
-  }
-
-  /** Has the classes of the first release, on the gRPC of today. */
-  private static final class Released extends URLClassLoader {
-
-    private Released() throws MalformedURLException {
-      super(
-          new URL[] {jar("model"), jar("reconcile"), jar("proto")},
-          SlowDriver.class.getClassLoader());
-    }
-
-    private static URL jar(String module) throws MalformedURLException {
-      String baselines =
-          Objects.requireNonNull(
-              System.getenv("CSI_HEALTH_BASELINES"),
-              "set CSI_HEALTH_BASELINES to the folder that .ci/released/build prints");
-      return Path.of(baselines, "1b3f7fe", "csi-health-" + module + ".jar").toUri().toURL();
-    }
-
-    @Override
-    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-      synchronized (getClassLoadingLock(name)) {
-        Class<?> loaded = findLoadedClass(name);
-        if (loaded != null) {
-          return loaded;
-        }
-        return name.startsWith("io.github.csihealth.")
-            ? findClass(name)
-            : super.loadClass(name, resolve);
-      }
     }
   }
 

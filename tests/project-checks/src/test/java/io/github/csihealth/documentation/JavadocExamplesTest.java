@@ -68,7 +68,7 @@ class JavadocExamplesTest {
   }
 
   private static String asMember(String code, int id) {
-    if (code.matches("(?s)(@|class ).*")) {
+    if (code.matches("(?s)(@|class |private ).*")) {
       return code;
     }
     return "%s example%d() throws Exception {\n%s}\n"

@@ -1,0 +1,131 @@
+package io.github.csihealth.benchmarks;
+
+import io.github.csihealth.csi.HealthPoller;
+import io.github.csihealth.csi.driver.HealthService;
+import io.github.csihealth.csi.unix.UnixChannel;
+import io.github.csihealth.csi.unix.UnixEndpoint;
+import io.github.csihealth.csi.unix.UnixServer;
+import io.github.csihealth.csi.v1.ControllerGetCapabilitiesRequest;
+import io.github.csihealth.csi.v1.ControllerGetCapabilitiesResponse;
+import io.github.csihealth.csi.v1.ControllerGrpc;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.LogManager;
+
+/**
+ * Counts the requests that reach a storage backend in each poll of a driver with {@code
+ * HealthService}, today and in a release. The backend lists 10,000 volumes in 21 requests. Timeouts
+ * and delays are a tenth of the real ones.
+ */
+public final class BackendLoad {
+
+  private static final String RELEASE = "315081a7";
+  private static final int VOLUMES = 10_000;
+  private static final int REQUESTS_PER_LIST = 21;
+  private static final int POLLS = 4;
+  private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration SLOW_LIST = Duration.ofMillis(1200);
+
+  private enum Trouble {
+    NONE,
+    REFUSES_EVERYTHING,
+    FAILS_ONE_PAGE_ONCE,
+    NEEDS_12_SECONDS_FOR_A_LIST
+  }
+
+  private final Trouble trouble;
+  private final AtomicInteger requests = new AtomicInteger();
+  private final AtomicBoolean hasFailedAPage = new AtomicBoolean();
+
+  private BackendLoad(Trouble trouble) {
+    this.trouble = trouble;
+  }
+
+  public static void main(String[] args) throws Exception {
+    LogManager.getLogManager().reset();
+    try (var released = new Released(RELEASE)) {
+      released
+          .loadClass(BackendLoad.class.getName())
+          .getMethod("print", String.class)
+          .invoke(null, RELEASE);
+    }
+    print("today");
+  }
+
+  /** Prints the counts for the version of the library that this class was loaded with. */
+  public static void print(String version) throws Exception {
+    for (Trouble trouble : Trouble.values()) {
+      System.out.printf("%-9s %-28s %s%n", version, trouble, new BackendLoad(trouble).measure());
+    }
+  }
+
+  private List<Integer> measure() throws Exception {
+    ExecutorService threads = Executors.newCachedThreadPool();
+    HealthService health =
+        HealthService.on(threads, SOURCE_TIMEOUT).volumes(request -> get()).list(request -> list());
+    Path folder = Files.createTempDirectory("driver");
+    var endpoint = UnixEndpoint.parse("unix://" + folder + "/csi.sock");
+    UnixServer server =
+        UnixServer.builder(endpoint).service(health.addTo(new Controller().bindService())).start();
+    try (server;
+        var channel = UnixChannel.dial(endpoint)) {
+      var poller = HealthPoller.on(channel.channel());
+      var counts = new ArrayList<Integer>();
+      for (int i = 0; i < POLLS; i++) {
+        poller.poll(CannedDriver.volumeIds(VOLUMES), List.of());
+        counts.add(requests.getAndSet(0));
+      }
+      return counts;
+    } finally {
+      threads.shutdownNow();
+      Files.delete(folder);
+    }
+  }
+
+  private Optional<VolumeHealthReport> get() throws IOException {
+    request();
+    return Optional.of(VolumeHealthReport.HEALTHY);
+  }
+
+  private Map<String, VolumeHealthReport> list() throws IOException, InterruptedException {
+    for (int page = 0; page < REQUESTS_PER_LIST; page++) {
+      request();
+      if (trouble == Trouble.FAILS_ONE_PAGE_ONCE && page == 10 && !hasFailedAPage.getAndSet(true)) {
+        throw new IOException("HTTP 503");
+      }
+      if (trouble == Trouble.NEEDS_12_SECONDS_FOR_A_LIST) {
+        Thread.sleep(SLOW_LIST.dividedBy(REQUESTS_PER_LIST).toMillis());
+      }
+    }
+    return Map.of();
+  }
+
+  private void request() throws IOException {
+    requests.incrementAndGet();
+    if (trouble == Trouble.REFUSES_EVERYTHING) {
+      throw new IOException("HTTP 429");
+    }
+  }
+
+  private static final class Controller extends ControllerGrpc.ControllerImplBase {
+    @Override
+    public void controllerGetCapabilities(
+        ControllerGetCapabilitiesRequest request,
+        StreamObserver<ControllerGetCapabilitiesResponse> response) {
+      response.onNext(ControllerGetCapabilitiesResponse.getDefaultInstance());
+      response.onCompleted();
+    }
+  }
+}
