@@ -460,14 +460,16 @@ public class HealthWatcher implements AutoCloseable {
       if (e.status() != 403 || !mayBeOptional) {
         throw e;
       }
-      log.warnThrottled("no permission to list " + resource + ": " + e.getMessage());
+      String problem = "no permission to list " + resource;
+      log.warnThrottled(problem, problem + ": " + e.getMessage());
       return snapshot.withForbidden(resource);
     }
   }
 
   /** The cause of a failed connection varies from call to call, so it goes only to the log. */
   private Decision unreadable(Decision incomplete, Resource resource, ApiException error) {
-    log.warnThrottled("cannot list " + resource + ": " + error.getMessage());
+    String problem = "cannot list " + resource;
+    log.warnThrottled(problem + error.status(), problem + ": " + error.getMessage());
     String cause = error.status() == 0 ? "the API server does not respond" : error.getMessage();
     String remedy = error.status() == 403 ? ". Grant the permission to list them" : "";
     return new Decision(

@@ -1,6 +1,7 @@
 package io.github.csihealth.runtime;
 
 import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -162,6 +164,78 @@ class HealthMonitorTest {
           "its end is logged",
           () -> log.lines.stream().filter(line -> line.contains("succeed")).count() == expected);
     }
+  }
+
+  @Test
+  void aSourceThatIsDownFromTheStartIsAFewLinesHoweverItsErrorsVary() {
+    var calls = new AtomicInteger();
+    vendor =
+        () -> {
+          throw new ExecutionException(new IOException("request " + calls.incrementAndGet()));
+        };
+    start(builder().interval(Duration.ofMillis(1)));
+    eventually("an hour's worth of polls", () -> calls.get() > 120);
+    assertThat(log.lines)
+        .filteredOn(line -> line.startsWith("WARNING"))
+        .hasSize(4)
+        .allMatch(line -> line.contains("last known status: java.io.IOException: request"));
+
+    vendor =
+        () -> {
+          throw new ExecutionException(new IllegalStateException("the token has expired"));
+        };
+    eventually("another kind of problem is logged", () -> log.has("the token has expired"));
+    vendor = () -> OFFLINE;
+    eventually("polling resumes", () -> !isHealthy() && log.has("health polls succeed again"));
+    vendor =
+        () -> {
+          throw new IOException("down again");
+        };
+    eventually("the next outage is logged", () -> log.has("down again"));
+  }
+
+  @Test
+  void aSourceThatFailsEveryOtherPollIsAFewLines() {
+    var calls = new AtomicInteger();
+    vendor =
+        () -> {
+          if (calls.incrementAndGet() % 2 == 0) {
+            throw new IOException("refused");
+          }
+          return OFFLINE;
+        };
+    start(builder().interval(Duration.ofMillis(1)));
+    eventually("many polls", () -> calls.get() > 50);
+    assertThat(log.lines).filteredOn(line -> line.contains("health poll")).hasSize(6);
+  }
+
+  @Test
+  void aSourceThatOmitsEverMoreVolumesIsAFewLines() {
+    var calls = new AtomicInteger();
+    for (int i = 0; i < 10; i++) {
+      server.boundClaim("shop", "pvc-" + i, DRIVER, "handle-" + i);
+    }
+    VolumeSource shrinking =
+        handles ->
+            handles.stream()
+                .sorted()
+                .skip(calls.incrementAndGet())
+                .collect(toMap(handle -> handle, handle -> VolumeHealthReport.HEALTHY));
+    HealthMonitor monitor = start(builder().interval(Duration.ofMillis(1)).source(shrinking));
+    eventually("all are counted", () -> monitor.metrics().contains(omittedVolumes(11)));
+    assertThat(log.lines).filteredOn(line -> line.contains("had no report")).hasSize(3);
+  }
+
+  @Test
+  void varyingErrorsOfTheLeaseAreAFewLines() {
+    start(builder().leaderElection(PATIENT));
+    eventually("it leads", () -> !isHealthy());
+    for (int request = 0; request < 10; request++) {
+      server.failNext(1, ELECTION, Fault.status(500, "Error").withMessage("request " + request));
+    }
+    server.failNext(1, ELECTION, Fault.status(502, "Error").withMessage("another kind"));
+    eventually("another kind of problem is logged", () -> log.has("another kind"));
+    assertThat(log.lines).filteredOn(line -> line.contains("cannot be used")).hasSize(4);
   }
 
   @Test

@@ -31,6 +31,7 @@ public final class MonitorRig {
   public static final VolumeHealthEntry SLOW = FakeDriver.entry(DEGRADED, "DiskSlow", "");
 
   public final FakeDriver fake = FakeDriver.start();
+  public final RecordingLogger log = new RecordingLogger();
   public final InMemoryApiServer server;
   private final KubernetesClient client;
   private final CompletableFuture<MonitorException> end = new CompletableFuture<>();
@@ -44,6 +45,9 @@ public final class MonitorRig {
 
   /** Between two polls. */
   public Duration interval = Duration.ofMillis(10);
+
+  /** The timeout of each call. By default, it is longer than any test. */
+  public Duration timeout = Duration.ofMinutes(5);
 
   public CsiSource source = CsiSource.of(fake.channel()).withVolumeSecrets();
 
@@ -71,13 +75,13 @@ public final class MonitorRig {
         HealthMonitor.builder(Fabric8.api(client), fake.name())
             .source(source.withPoller(poller -> poller.withMaxCalls(WORKERS)))
             .interval(interval)
-            .timeout(Duration.ofMinutes(5)) // Longer than any test.
+            .timeout(timeout)
             .claimSelector(claimSelector)
             .annotations(annotates)
             .heartbeat("storage")
             .controller(options -> options.explicitHealth(reportsHealthy).rateLimit(qps, qps))
             .onFailure(end::complete)
-            .logger(new RecordingLogger())
+            .logger(log)
             .start();
     eventually("it leads", () -> monitor.isLeader() || end.isDone());
     return monitor;

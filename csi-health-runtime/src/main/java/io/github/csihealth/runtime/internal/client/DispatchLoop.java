@@ -126,7 +126,7 @@ public final class DispatchLoop implements AutoCloseable {
           .map(time -> Comparators.min(Duration.between(Instant.now(), time), MAX_SLEEP))
           .orElse(MAX_SLEEP);
     } catch (RuntimeException e) {
-      log.error("a request could not be planned", e);
+      log.errorThrottled("a request could not be planned", e);
       return MAX_SLEEP;
     }
   }
@@ -142,7 +142,7 @@ public final class DispatchLoop implements AutoCloseable {
       try {
         outcome.run();
       } catch (RuntimeException e) {
-        log.error("a response could not be processed", e);
+        log.errorThrottled("a response could not be processed", e);
       }
     }
   }

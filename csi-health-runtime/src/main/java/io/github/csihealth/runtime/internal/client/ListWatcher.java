@@ -215,7 +215,8 @@ public final class ListWatcher implements AutoCloseable {
     boolean isRetried = listed.isDone() || retriesRejections || startup.shouldRetry(error);
     if (isRetried) {
       lastError = String.valueOf(error.getMessage());
-      log.warnThrottled(resource + " cannot be watched: " + lastError);
+      log.warnThrottled(
+          "watch " + path + error.status(), resource + " cannot be watched: " + lastError);
     }
     return isRetried;
   }
@@ -417,6 +418,7 @@ public final class ListWatcher implements AutoCloseable {
           throw e;
         }
         log.warnThrottled(
+            "throttling " + path,
             "the API server throttles requests for " + resource + "; retrying: " + e.getMessage());
         Thread.sleep(Comparators.max(firstRetry, retryAfter).toMillis());
       }

@@ -315,7 +315,8 @@ public final class LeaderElector implements AutoCloseable {
   }
 
   private void warn(Exception error) {
-    log.warnThrottled(problem(ApiException.of(error)));
+    ApiException failure = ApiException.of(error);
+    log.warnThrottled("election " + failure.status(), problem(failure));
   }
 
   private String problem(ApiException error) {

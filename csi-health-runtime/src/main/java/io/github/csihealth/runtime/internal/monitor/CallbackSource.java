@@ -3,9 +3,7 @@ package io.github.csihealth.runtime.internal.monitor;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import com.google.common.base.Ascii;
 import com.google.common.base.Stopwatch;
-import com.google.common.base.Throwables;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -30,8 +28,6 @@ public final class CallbackSource extends Source {
 
   private static final String BLOCKED =
       MAX_HUNG_CALLS + " earlier calls of the source still hang; give its I/O a timeout";
-
-  private static final int MAX_PROBLEM_LENGTH = 300;
 
   private final VolumeSource callback;
 
@@ -66,10 +62,9 @@ public final class CallbackSource extends Source {
         reports = call(handles, settings.timeout());
         metrics.setOmittedVolumes(omitted.polled(handles, reports.keySet()));
       } catch (TimeoutException e) {
-        problem = Optional.of(Problem.of(requireNonNull(e.getMessage())));
+        problem = Optional.of(Problem.of("timeout", requireNonNull(e.getMessage())));
       } catch (ExecutionException e) {
-        Throwable cause = requireNonNull(e.getCause());
-        problem = Optional.of(new Problem(describe(cause), Optional.of(cause)));
+        problem = Optional.of(Problem.of(requireNonNull(e.getCause())));
       }
       metrics.probed("poll", problem.isEmpty(), Duration.ofNanos(time.elapsed(NANOSECONDS)));
       term.controller.report(reports, Instant.now());
@@ -102,14 +97,5 @@ public final class CallbackSource extends Source {
         requireNonNull(reports, "the source returned null").entrySet().stream()
             .filter(entry -> entry.getKey() != null && entry.getValue() != null)
             .toList());
-  }
-
-  private static String describe(Throwable error) {
-    Throwable root = Throwables.getRootCause(error);
-    String text = error.toString();
-    if (!text.contains(root.toString())) {
-      text += ", caused by " + root;
-    }
-    return Ascii.truncate(text, MAX_PROBLEM_LENGTH, "...");
   }
 }

@@ -28,7 +28,7 @@ final class DriverSecrets {
     this.usesVolumeSecrets = usesVolumeSecrets;
     this.listSecret = listSecret;
     driver = settings.driver();
-    secrets = new Secrets(settings.api(), Ticker.systemTicker(), settings.log()::warn);
+    secrets = new Secrets(settings.api(), Ticker.systemTicker(), settings.log()::warnThrottled);
   }
 
   synchronized void observe(PersistentVolume volume, JsonNode json) {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Polls the controller plugin of a CSI driver. */
 public final class DriverSource extends Source {
@@ -81,6 +82,18 @@ public final class DriverSource extends Source {
     return new DriverPoller(settings, term, metrics);
   }
 
+  /**
+   * Takes the status codes in a poller's problem as its kind, since the rest of the text varies.
+   */
+  private static Problem problemOf(String text) {
+    List<String> codes =
+        Stream.of(Status.Code.values())
+            .filter(code -> text.contains(": " + code))
+            .map(Status.Code::name)
+            .toList();
+    return Problem.of(codes.toString(), text);
+  }
+
   private final class DriverPoller implements Poller {
     private final Settings settings;
     private final ClaimHealthController controller;
@@ -129,7 +142,8 @@ public final class DriverSource extends Source {
       isFirst = false;
       boolean isCounted =
           poller.problem().isEmpty() || handles.stream().anyMatch(poller::isConfirmed);
-      return new Poll(poller::isConfirmed, isCounted, poller.problem().map(Problem::of), pause);
+      return new Poll(
+          poller::isConfirmed, isCounted, poller.problem().map(DriverSource::problemOf), pause);
     }
 
     /** Another driver's reports must not reach these PVCs. One that is down may come back. */

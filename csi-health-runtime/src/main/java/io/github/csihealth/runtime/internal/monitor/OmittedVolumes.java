@@ -36,7 +36,8 @@ final class OmittedVolumes {
     }
     pollsByHandle = next;
     if (!added.isEmpty()) {
-      log.warn(
+      log.warnThrottled(
+          "omitted volumes",
           "the last %d polls had no report, or null, for %d volumes, such as %s, so their health is stale. Return VolumeHealthReport.HEALTHY for a healthy volume, with its spec.csi.volumeHandle as the key"
               .formatted(POLLS, added.size(), added.stream().limit(NAMES_IN_LOG).toList()));
     }

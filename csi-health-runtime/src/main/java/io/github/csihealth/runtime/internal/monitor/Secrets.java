@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * Reads and caches the Secrets for a driver's health calls. It gets each by name, so the monitor
@@ -32,8 +32,18 @@ final class Secrets {
   /** Many volumes share a Secret, and a poll may take long. */
   private static final Duration CACHE_TIME = Duration.ofMinutes(1);
 
+  /** How long the last content of a Secret is used while the API server cannot return it. */
+  private static final Duration MAX_AGE_IN_OUTAGE = Duration.ofHours(1);
+
   private final ApiCaller api;
-  private final Consumer<String> problems;
+  private final Ticker clock;
+  private final BiConsumer<String, String> problems;
+
+  /** What each Secret contained at its last successful read. */
+  private final Cache<SecretName, Map<String, String>> lastContent;
+
+  /** Until this time of the clock, a Secret whose last content is known is not read again. */
+  private volatile long pausedUntil;
 
   /** Empty for an unusable Secret, so that it is not read again for each volume. */
   private final Cache<SecretName, Optional<Map<String, String>>> cache;
@@ -41,12 +51,20 @@ final class Secrets {
   /**
    * Creates an empty cache.
    *
-   * @param problems receives a message with the cause and the remedy for each unusable Secret
+   * @param problems receives a topic, and a message with the cause and the remedy for each unusable
+   *     Secret
    */
   @SuppressWarnings("deprecation") // Guava's Android flavor lacks the overload for a Duration.
-  Secrets(ApiCaller api, Ticker clock, Consumer<String> problems) {
+  Secrets(ApiCaller api, Ticker clock, BiConsumer<String, String> problems) {
     this.api = api;
+    this.clock = clock;
     this.problems = problems;
+    pausedUntil = clock.read();
+    lastContent =
+        CacheBuilder.newBuilder()
+            .expireAfterWrite(MAX_AGE_IN_OUTAGE.toNanos(), NANOSECONDS)
+            .ticker(clock)
+            .build();
     cache =
         CacheBuilder.newBuilder()
             .expireAfterWrite(CACHE_TIME.toNanos(), NANOSECONDS)
@@ -55,7 +73,8 @@ final class Secrets {
   }
 
   /**
-   * The content of a Secret, as it was at most a minute ago.
+   * The content of a Secret, as it was at most a minute ago. While the API server fails, the
+   * content may be up to an hour old, so that the driver is still polled.
    *
    * @param user what needs it, for the message
    * @throws IllegalStateException if it cannot be used
@@ -71,6 +90,10 @@ final class Secrets {
   }
 
   private Optional<Map<String, String>> read(SecretName name, String user) {
+    Optional<Map<String, String>> last = Optional.ofNullable(lastContent.getIfPresent(name));
+    if (last.isPresent() && clock.read() - pausedUntil < 0) {
+      return last;
+    }
     String problem;
     try {
       String path = "/api/v1/namespaces/%s/secrets/%s";
@@ -82,11 +105,13 @@ final class Secrets {
               "",
               404);
       if (response.status() != 404) {
-        return Optional.of(decode(ApiCaller.JSON.readTree(response.body())));
+        Map<String, String> content = decode(ApiCaller.JSON.readTree(response.body()));
+        lastContent.put(name, content);
+        return Optional.of(content);
       }
       problem = "it does not exist: create it";
     } catch (ApiException e) {
-      problem = e.getMessage() + (e.status() == 403 ? ": allow get on this Secret" : "");
+      return readFailed(name, user, e);
     } catch (JsonProcessingException e) {
       problem = "the response is not JSON"; // The message may quote what was read.
     } catch (InterruptedException e) {
@@ -95,7 +120,33 @@ final class Secrets {
     } catch (IllegalArgumentException e) {
       problem = "its values are not all text, which CSI requires";
     }
-    problems.accept("Secret %s for %s cannot be used: %s".formatted(name, user, problem));
+    return unusable(name, user, problem, problem);
+  }
+
+  /** Returns the last content of a Secret if the API server is only failing or unreachable. */
+  private Optional<Map<String, String>> readFailed(
+      SecretName name, String user, ApiException error) {
+    if (error.status() == 0) {
+      // Otherwise the poll would wait for one timeout after another, once for each Secret.
+      pausedUntil = clock.read() + CACHE_TIME.toNanos();
+    }
+    Map<String, String> last = lastContent.getIfPresent(name);
+    if (last != null && error.isRetryable()) {
+      problems.accept(
+          "outdated Secrets",
+          "Secret %s cannot be read; using its last content for up to an hour: %s"
+              .formatted(name, error.getMessage()));
+      return Optional.of(last);
+    }
+    String remedy = error.status() == 403 ? ": allow get on this Secret" : "";
+    return unusable(name, user, String.valueOf(error.status()), error.getMessage() + remedy);
+  }
+
+  private Optional<Map<String, String>> unusable(
+      SecretName name, String user, String kind, String problem) {
+    lastContent.invalidate(name);
+    problems.accept(
+        "Secrets " + kind, "Secret %s for %s cannot be used: %s".formatted(name, user, problem));
     return Optional.empty();
   }
 

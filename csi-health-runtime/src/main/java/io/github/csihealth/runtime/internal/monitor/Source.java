@@ -2,6 +2,7 @@ package io.github.csihealth.runtime.internal.monitor;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.runtime.internal.supervision.Causes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -35,11 +36,16 @@ public abstract class Source {
   /**
    * Why a poll failed.
    *
+   * @param kind what stays the same during an outage, even if the text varies
    * @param cause what the user's code threw
    */
-  record Problem(String text, Optional<Throwable> cause) {
-    static Problem of(String text) {
-      return new Problem(text, Optional.empty());
+  record Problem(String kind, String text, Optional<Throwable> cause) {
+    static Problem of(String kind, String text) {
+      return new Problem(kind, text, Optional.empty());
+    }
+
+    static Problem of(Throwable error) {
+      return new Problem(Causes.kindOf(error), Causes.describe(error), Optional.of(error));
     }
   }
 

@@ -41,6 +41,7 @@ final class Term implements AutoCloseable {
   private volatile Supervisor.@Nullable Task polling;
 
   private int failedPolls;
+  private boolean isOutageLogged;
   private volatile boolean hasListed;
 
   /**
@@ -145,7 +146,7 @@ final class Term implements AutoCloseable {
     try {
       poll = poller.poll();
     } catch (RuntimeException e) {
-      var problem = new Source.Problem(e.toString(), Optional.of(e));
+      var problem = Source.Problem.of(e);
       poll = new Source.Poll(volume -> false, false, Optional.of(problem), settings.interval());
     }
     if (Thread.interrupted()) {
@@ -161,22 +162,28 @@ final class Term implements AutoCloseable {
     return poll.pause();
   }
 
+  /**
+   * Logs a failed poll. The first failure of an outage has a topic of its own, so that it is logged
+   * even after a long outage, and so that a flapping source is throttled too.
+   */
   private void logFailure(Source.Problem problem) {
     failedPolls++;
-    String message = POLL_FAILED + problem.text();
-    problem
-        .cause()
-        .ifPresentOrElse(
-            cause -> settings.log().warnThrottled(message, cause),
-            () -> settings.log().warnThrottled(message));
+    String topic = POLL_FAILED + problem.kind();
+    if (failedPolls == 1) {
+      topic += " at first";
+    }
+    if (settings.log().warnThrottled(topic, POLL_FAILED + problem.text(), problem.cause())) {
+      isOutageLogged = true;
+    }
   }
 
   private void logRecovery() {
-    if (failedPolls > 0) {
+    if (isOutageLogged) {
       settings.log().info("health polls succeed again, after " + failedPolls + " failed");
       settings.log().reset(POLL_FAILED);
-      failedPolls = 0;
     }
+    isOutageLogged = false;
+    failedPolls = 0;
   }
 
   /** Takes a report from a poll that is still running. */

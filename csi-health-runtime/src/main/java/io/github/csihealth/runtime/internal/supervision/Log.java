@@ -1,11 +1,10 @@
 package io.github.csihealth.runtime.internal.supervision;
 
-import static java.util.concurrent.TimeUnit.MINUTES;
-
 import com.google.common.base.CharMatcher;
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
+import com.google.common.base.Ticker;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.lang.System.Logger.Level;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Writes one line per message, and keeps a lasting problem from filling the log. */
@@ -16,9 +15,7 @@ public final class Log {
 
   private final System.Logger logger;
 
-  @SuppressWarnings("deprecation") // Guava's Android flavor lacks the overload for a Duration.
-  private final Cache<String, Boolean> recentWarnings =
-      CacheBuilder.newBuilder().maximumSize(1000).expireAfterWrite(10, MINUTES).build();
+  private final LogThrottle throttle = new LogThrottle(Ticker.systemTicker());
 
   public Log(System.Logger logger) {
     this.logger = logger;
@@ -46,39 +43,51 @@ public final class Log {
     log(Level.WARNING, () -> message);
   }
 
-  /** Logs the same message at most every 10 minutes. */
+  /** Logs a message whose text never varies at most every 10 minutes. */
   public void warnThrottled(String message) {
-    if (isDue(message)) {
+    warnThrottled(message, message);
+  }
+
+  /**
+   * Logs a warning, unless the {@link LogThrottle} holds it back.
+   *
+   * @param topic the kind of problem, such as the operation and its status code. It must not
+   *     contain text that varies during an outage
+   */
+  public void warnThrottled(String topic, String message) {
+    warnThrottled(topic, message, Optional.empty());
+  }
+
+  /** Logs a throttled warning with the stack trace of its cause, and returns whether it did. */
+  @CanIgnoreReturnValue
+  public boolean warnThrottled(String topic, String message, Optional<Throwable> cause) {
+    if (!throttle.isDue(topic, message)) {
+      debug(message);
+      return false;
+    }
+    if (cause.isPresent()) {
+      logger.log(Level.WARNING, oneLine(message), cause.get());
+    } else {
       warn(message);
     }
+    return true;
   }
 
-  /** Like {@link #warnThrottled(String)}, with a stack trace. */
-  public void warnThrottled(String message, Throwable cause) {
-    if (isDue(message)) {
-      logger.log(Level.WARNING, oneLine(message), cause);
-    }
-  }
-
-  /** Logs the same message and error at most every 10 minutes, with a stack trace. */
+  /** Logs a throttled error with a stack trace. Each class of root cause is a topic of its own. */
   public void errorThrottled(String message, Throwable cause) {
     errorThrottled(message, "", cause);
   }
 
-  /** Logs the same message and error at most every 10 minutes, whatever the appended detail. */
+  /** Logs a throttled error, and appends a detail that does not make it a different message. */
   public void errorThrottled(String message, String detail, Throwable cause) {
-    if (isDue(message + cause)) {
+    if (throttle.isDue(message + Causes.kindOf(cause), message + cause)) {
       error(message + detail, cause);
     }
   }
 
   /** Lets the messages with this beginning be logged again, because their problem has ended. */
   public void reset(String prefix) {
-    recentWarnings.asMap().keySet().removeIf(message -> message.startsWith(prefix));
-  }
-
-  private boolean isDue(String message) {
-    return recentWarnings.asMap().putIfAbsent(message, true) == null;
+    throttle.forget(prefix);
   }
 
   /** For a bug, with its stack trace. */

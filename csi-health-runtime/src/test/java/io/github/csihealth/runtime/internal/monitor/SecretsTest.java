@@ -27,7 +27,8 @@ class SecretsTest {
 
   private final ManualTicker ticker = new ManualTicker();
 
-  private final Secrets secrets = new Secrets(TestCallers.of(server.url()), ticker, problems::add);
+  private final Secrets secrets =
+      new Secrets(TestCallers.of(server.url()), ticker, (topic, problem) -> problems.add(problem));
 
   private void later() {
     ticker.advance(Duration.ofSeconds(61));
@@ -84,5 +85,51 @@ class SecretsTest {
         "{\"kind\":\"Secret\",\"metadata\":{\"namespace\":\"storage\",\"name\":\"backend\"},\"data\":{\"key\":\"w7/D\"}}");
     isRefused("not all text");
     assertThat(problems.get(0)).doesNotContain("w7/D", "\u00ff");
+  }
+
+  @Test
+  void theLastContentIsUsedForAnHourOfAnOutage() {
+    TestSecrets.secret(server, NAME.name(), "key", "old");
+    secrets.get(NAME, "volume vol-1");
+    server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(500, "InternalError"));
+    for (int read = 0; read < 5; read++) {
+      ticker.advance(Duration.ofMinutes(11));
+      assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "old"));
+    }
+    assertThat(problems).isNotEmpty().allMatch(line -> line.contains("using its last content"));
+    ticker.advance(Duration.ofMinutes(11));
+    isRefused("500");
+    server.clearFaults();
+    later();
+    assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "old"));
+  }
+
+  @Test
+  void aSecretThatWasForbiddenIsNotUsedInALaterOutage() {
+    TestSecrets.secret(server, NAME.name(), "key", "old");
+    secrets.get(NAME, "volume vol-1");
+    for (int status : List.of(403, 500)) {
+      later();
+      server.failNext(1, request -> true, Fault.status(status, "Injected"));
+      isRefused(String.valueOf(status));
+    }
+  }
+
+  @Test
+  void aReadWithoutAResponsePausesOnlyTheReadsOfKnownSecrets() {
+    var known = new SecretName("storage", "known");
+    var added = new SecretName("storage", "added");
+    List.of(NAME, known, added)
+        .forEach(name -> TestSecrets.secret(server, name.name(), "key", "value"));
+    List.of(NAME, known).forEach(name -> secrets.get(name, "lists"));
+    later();
+    server.failNext(Integer.MAX_VALUE, request -> request.name().equals(NAME.name()), Fault.cut());
+    for (SecretName name : List.of(NAME, known, added)) {
+      assertThat(secrets.get(name, "lists")).isEqualTo(Map.of("key", "value"));
+    }
+    assertThat(server.requests()).filteredOn(request -> request.name().equals("known")).hasSize(1);
+    later();
+    secrets.get(known, "lists");
+    assertThat(server.requests()).filteredOn(request -> request.name().equals("known")).hasSize(2);
   }
 }
