@@ -397,7 +397,8 @@ public final class ClaimHealthController extends HealthController {
 
     /**
      * Sets how many PVC patches may be in flight at once. The same limit applies separately to
-     * Events. The default is 10.
+     * Events. The default is 10. Retries after a timeout or a server error get half of these slots,
+     * rounded up, so that they cannot hold up other PVCs.
      */
     public Builder maxConcurrentRequests(int max) {
       checkArgument(max > 0, "maxConcurrentRequests must be positive, not %s", max);

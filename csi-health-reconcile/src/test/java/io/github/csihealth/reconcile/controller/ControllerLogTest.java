@@ -8,8 +8,10 @@ import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.ControllerSnapshot;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.SimulatedApi;
@@ -269,5 +271,39 @@ class ControllerLogTest {
       rig.run(60);
     }
     assertThat(rig.warnings).isEmpty();
+  }
+
+  @Test
+  void failedChecksWithARequestIdAreAFewLines() {
+    for (int poll = 0; poll < 120; poll++) {
+      var failed =
+          new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "Failed", "id " + poll);
+      rig.report("data", VolumeHealthReport.of(failed));
+      rig.run(30);
+    }
+    assertThat(rig.warnings).hasSize(15).allMatch(line -> line.contains("its check failed"));
+    store(degraded("path-lost"));
+    store(degraded("disk-lost"));
+    assertThat(rig.warnings).last().asString().contains("is not valid", "disk-lost");
+  }
+
+  @Test
+  void varyingMessagesOfAFaultAreAFewLinesButEachTransitionIsLogged() {
+    IntStream.range(0, 50).forEach(poll -> store(degraded("Slow:id " + poll)));
+    assertThat(infos).hasSize(11);
+    store(HEALTHY);
+    assertThat(infos).last().isEqualTo("PVC shop/data has recovered");
+  }
+
+  @Test
+  void conflictsAndMissingVolumesOfManyPvcsAreTenLinesEach() {
+    rig.reportMany(30, SLOW);
+    rig.run(10);
+    List<String> names = IntStream.range(0, 30).mapToObj(i -> "many-" + i).toList();
+    names.forEach(rig.api::stripHealth);
+    rig.run(10);
+    assertThat(rig.warnings).hasSize(10).allMatch(line -> line.startsWith("conflict:"));
+    rig.controller.reportMissing(names, rig.now);
+    assertThat(rig.warnings).hasSize(20).last().asString().contains("no longer finds");
   }
 }

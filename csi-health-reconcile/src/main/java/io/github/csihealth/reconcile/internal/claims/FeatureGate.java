@@ -200,6 +200,11 @@ final class FeatureGate {
       if (hasStored && !isPaused()) {
         return Duration.ZERO;
       }
+      if (!isPaused() && !onTrial.isEmpty() && time.hasReached(trialEnds)) {
+        // The trial hangs. With one trial after another, a working PVC would wait for all that
+        // hang.
+        return Duration.ZERO;
+      }
       Turn first = firstInLine == null || turn.isBefore(firstInLine) ? turn : firstInLine;
       firstInLine = first;
       if (isPaused() && !time.hasReached(nextTrial)) {

@@ -313,7 +313,8 @@ public final class TrackedClaims {
   private void refresh(TrackedClaim claim) {
     if (claim.update(isInLastPoll(claim.handle()))) {
       conflicts++;
-      log.warn(
+      log.warnPerObject(
+          "conflict",
           "conflict: another writer removed or replaced the health of PVC "
               + claim
               + "; restoring it with backoff. Look for a second monitor, or an operator that rewrites the PVC");
@@ -364,7 +365,8 @@ public final class TrackedClaims {
     byHandle.computeIfPresent(handle, (key, volume) -> dropReport(volume) ? null : volume);
     for (TrackedClaim claim : claimsOf(handle)) {
       if (!claim.isMissing()) {
-        log.warn(
+        log.warnPerObject(
+            "missing",
             "the driver no longer finds the volume of PVC "
                 + claim
                 + "; check whether it was deleted on the storage backend");
@@ -389,19 +391,31 @@ public final class TrackedClaims {
             default ->
                 (report.isUnknown() ? "is incomplete: " : "is not valid: ") + report.problems();
           };
-      log.warn("the report about PVC " + claim + " " + problem);
+      log.warnPerObject(
+          "report " + report.isUnknown(), "the report about PVC " + claim + " " + problem);
     }
     if (report.isUnknown() && !claim.isUnknown()) {
       unknownReports++;
     }
-    if (claim.report(report, now) != HealthChange.NONE) {
-      log.info(
-          "PVC "
-              + claim
-              + " has "
-              + (claim.health().isHealthy() ? "recovered" : claim.health().conditions()));
-    }
+    logChange(claim, claim.report(report, now));
     refresh(claim);
+  }
+
+  /** Logs each transition. Messages can differ in every poll, so their changes are throttled. */
+  private void logChange(TrackedClaim claim, HealthChange change) {
+    if (change == HealthChange.NONE) {
+      return;
+    }
+    String message =
+        "PVC "
+            + claim
+            + " has "
+            + (claim.health().isHealthy() ? "recovered" : claim.health().conditions());
+    if (change == HealthChange.MESSAGES) {
+      log.infoPerObject("messages", message);
+    } else {
+      log.info(message);
+    }
   }
 
   /** Records which volumes the last poll checked, for the heartbeat. */

@@ -212,6 +212,11 @@ public final class EventRecorder {
     }
 
     @Override
+    public boolean isRetrying() {
+      return retry.failures() > 0 && !isRejected;
+    }
+
+    @Override
     public Optional<Request> nextRequest() {
       EventOccurrence next =
           unconfirmed == null ? occurrence(missed == null ? wanted : missed) : unconfirmed;

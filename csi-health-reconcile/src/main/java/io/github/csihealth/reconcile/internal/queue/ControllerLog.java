@@ -2,22 +2,28 @@ package io.github.csihealth.reconcile.internal.queue;
 
 import com.google.common.base.CharMatcher;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** Passes messages to the caller's log. */
 public final class ControllerLog {
-  private static final Duration THROTTLE = Duration.ofMinutes(10);
+  /** A throttled topic gets one line in 10 minutes. */
+  private static final double LINES_PER_SECOND = 1.0 / 600;
+
+  /** How many objects with the same problem are logged before their topic is throttled. */
+  private static final int NAMED_OBJECTS = 10;
+
   private static final CharMatcher LINE_BREAKS =
       CharMatcher.javaIsoControl().or(CharMatcher.inRange('\u2028', '\u2029'));
 
   private final BiConsumer<Level, Supplier<String>> log;
   private final Timeline time;
-  private final Map<String, Instant> quietUntil = new HashMap<>();
+  private final Map<String, RateLimit> limits = new HashMap<>();
+  private final Set<String> loggedOnce = new HashSet<>();
 
   public ControllerLog(BiConsumer<Level, Supplier<String>> log, Timeline time) {
     this.log = log;
@@ -41,9 +47,27 @@ public final class ControllerLog {
    * never forgotten, so use only a few.
    */
   public void warnThrottled(String topic, String message) {
-    if (time.hasReached(quietUntil.getOrDefault(topic, Instant.MIN))) {
-      quietUntil.put(topic, time.after(THROTTLE));
-      warn(message);
+    logThrottled(Level.WARNING, topic, 1, message);
+  }
+
+  /**
+   * Logs a warning about one object. An outage can affect thousands, so a topic gets ten lines at
+   * once, and is then throttled as by {@link #warnThrottled}.
+   */
+  public void warnPerObject(String topic, String message) {
+    logThrottled(Level.WARNING, topic, NAMED_OBJECTS, message);
+  }
+
+  /** Logs at INFO, with the limit of {@link #warnPerObject}. */
+  public void infoPerObject(String topic, String message) {
+    logThrottled(Level.INFO, topic, NAMED_OBJECTS, message);
+  }
+
+  private void logThrottled(Level level, String topic, int burst, String message) {
+    RateLimit limit = limits.computeIfAbsent(topic, key -> new RateLimit(LINES_PER_SECOND, burst));
+    if (time.hasReached(limit.nextToken())) {
+      limit.take(1, time.now());
+      log(level, () -> message);
     } else {
       debug(() -> message);
     }
@@ -53,7 +77,7 @@ public final class ControllerLog {
    * Logs a warning only the first time for a topic. Topics are never forgotten, so use only a few.
    */
   public void warnOnce(String topic, String message) {
-    if (quietUntil.put(topic, Instant.MAX) == null) {
+    if (loggedOnce.add(topic)) {
       warn(message);
     }
   }

@@ -6,10 +6,14 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns scheduled tasks into requests, within a rate limit and a concurrency limit. A task has one
  * request in flight at most.
+ *
+ * <p>Retries have a queue of their own, which takes turns with the other and gets at most half of
+ * the slots. Objects whose requests keep failing or hanging therefore cannot crowd out the others.
  */
 public final class RequestQueue {
   /** A request without a response counts as failed after this time. */
@@ -25,6 +29,11 @@ public final class RequestQueue {
      * the task may have more to do.
      */
     Optional<Request> nextRequest();
+
+    /** Whether the last request failed because the API server was unavailable. */
+    default boolean isRetrying() {
+      return false;
+    }
   }
 
   /** A request that awaits its response. */
@@ -35,7 +44,9 @@ public final class RequestQueue {
   private final RateLimit rate;
   private final int maxConcurrent;
   private final WorkQueue<Task> tasks = new WorkQueue<>();
+  private final WorkQueue<Task> retries = new WorkQueue<>();
   private final Map<Task, InFlight> inFlight = new LinkedHashMap<>();
+  private boolean isTurnOfRetries;
 
   public RequestQueue(Timeline time, ControllerLog log, RateLimit rate, int maxConcurrent) {
     this.time = time;
@@ -48,13 +59,21 @@ public final class RequestQueue {
    * Sets the priority and due time of a task. Does nothing while the task has a request in flight.
    */
   public void schedule(Task task, Priority priority, Instant due) {
-    if (!inFlight.containsKey(task)) {
+    if (inFlight.containsKey(task)) {
+      return;
+    }
+    if (task.isRetrying()) {
+      tasks.remove(task);
+      retries.add(task, priority, due, time.now());
+    } else {
+      retries.remove(task);
       tasks.add(task, priority, due, time.now());
     }
   }
 
   public void cancel(Task task) {
     tasks.remove(task);
+    retries.remove(task);
   }
 
   /** Slows the queue down as if this many requests had been sent. */
@@ -66,16 +85,32 @@ public final class RequestQueue {
     if (inFlight.size() >= maxConcurrent || !time.hasReached(rate.nextToken())) {
       return Optional.empty();
     }
-    for (Task task = tasks.poll(time.now()); task != null; task = tasks.poll(time.now())) {
+    for (Task task = poll(); task != null; task = poll()) {
       Optional<Request> request = task.nextRequest();
       if (request.isPresent()) {
         rate.take(1, time.now());
         var sent = new InFlight(task, request.get(), time.after(TIMEOUT));
         inFlight.put(task, sent);
+        isTurnOfRetries = !task.isRetrying();
         return Optional.of(sent);
       }
     }
     return Optional.empty();
+  }
+
+  private @Nullable Task poll() {
+    boolean isRetryDue = time.hasReached(nextRetry());
+    boolean isOtherDue = time.hasReached(tasks.nextDue(time.now()));
+    if (isRetryDue && (isTurnOfRetries || !isOtherDue)) {
+      return retries.poll(time.now());
+    }
+    return tasks.poll(time.now());
+  }
+
+  /** Returns when a retry is due; {@link Instant#MAX} while retries have their share of slots. */
+  private Instant nextRetry() {
+    long running = inFlight.keySet().stream().filter(Task::isRetrying).count();
+    return 2 * running < maxConcurrent ? retries.nextDue(time.now()) : Instant.MAX;
   }
 
   /** Passes a response to its handler, unless the request is not in flight in this queue. */
@@ -103,7 +138,10 @@ public final class RequestQueue {
    * scheduled or in flight.
    */
   public Instant nextWakeUp() {
-    Instant due = inFlight.size() < maxConcurrent ? tasks.nextDue(time.now()) : Instant.MAX;
+    if (inFlight.size() >= maxConcurrent) {
+      return firstDeadline();
+    }
+    Instant due = Comparators.min(tasks.nextDue(time.now()), nextRetry());
     return Comparators.min(Comparators.max(due, rate.nextToken()), firstDeadline());
   }
 }

@@ -43,6 +43,11 @@ public final class WriteTask<W extends Write> implements RequestQueue.Task {
   }
 
   @Override
+  public boolean isRetrying() {
+    return state == Reason.UNAVAILABLE;
+  }
+
+  @Override
   public Optional<Request> nextRequest() {
     Step<W> step = writer.next();
     log(step);
@@ -81,9 +86,9 @@ public final class WriteTask<W extends Write> implements RequestQueue.Task {
     if (problem.isEmpty() || reason == Reason.GATE_CLOSED) {
       return; // The controller explains the feature gate.
     } else if (reason == Reason.STORED) {
-      queue.log.warn("conflict: " + writer + ": " + problem);
+      queue.log.warnPerObject("undone", "conflict: " + writer + ": " + problem);
     } else if (isNewRefusal) {
-      queue.log.warn(writer + " is not written: " + problem);
+      queue.log.warnPerObject("newly rejected", writer + " is not written: " + problem);
     } else {
       queue.log.warnThrottled(reason.name(), writer + " is not written: " + problem);
     }
