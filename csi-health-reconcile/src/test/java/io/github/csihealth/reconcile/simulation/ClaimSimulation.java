@@ -13,6 +13,7 @@ import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.ControllerSnapshot;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.HealthChange;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A history of driver faults, failing checks, admission webhooks, selector changes, stale informers
@@ -60,10 +62,40 @@ final class ClaimSimulation extends Simulation<ControllerRig> {
   }
 
   @Override
+  boolean isOfFailingHalf(ControllerRequest request) {
+    return request.path().contains("/shop/");
+  }
+
+  /** The check is of Events, because admission or the feature gate may keep health from a PVC. */
+  @Override
+  Runnable reportAll() {
+    NAMES.forEach(name -> truth.put(name, pick(REPORTS)));
+    poll(volume -> true);
+    return () ->
+        Stream.of("bank.d", "lab.e")
+            .filter(name -> !rig.deselected.contains(name))
+            .forEach(this::checkLastEvent);
+  }
+
+  @Override
+  void sourceIsDownForAnHour() {
+    rig.deliver();
+    var before = Maps.toMap(NAMES, this::reported);
+    for (int minute = 0; minute < 60; minute += 5) {
+      poll(volume -> false);
+      rig.run(300);
+    }
+    for (String name : NAMES) {
+      assertThat(reported(name)).as("after the outage " + name).isEqualTo(before.get(name));
+      assertThat(rig.freshness(name)).as("freshness " + name).isNotEqualTo(Freshness.FRESH);
+    }
+  }
+
+  @Override
   void step() {
     String name = pick(NAMES);
     String scope = pick(ADMISSION_SCOPES);
-    switch (random.nextInt(21)) {
+    switch (random.nextInt(22)) {
       case 0 -> run("restart", rig::restart);
       case 1 -> run("toggle the watch", () -> rig.isWatching = !rig.isWatching);
       case 2 ->
@@ -81,6 +113,7 @@ final class ClaimSimulation extends Simulation<ControllerRig> {
       case 11 -> run("toggle rejection of " + scope, () -> toggle(rig.api.rejected, scope));
       case 12 -> run("toggle the selection of " + name, () -> select(name));
       case 13 -> run("a check of " + name + " fails", () -> failOneCheck(name));
+      case 14 -> run("half of the volumes fail", () -> poll(volume -> volume.contains(".")));
       default -> {
         truth.put(name, pick(REPORTS));
         run(name + " is " + truth.get(name), () -> poll(volume -> random.nextInt(5) > 0));

@@ -19,6 +19,7 @@ import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.fixtures.NodeRig;
 import io.github.csihealth.reconcile.fixtures.Rig;
 import io.github.csihealth.reconcile.internal.queue.Response;
@@ -93,6 +94,42 @@ final class NodeSimulation extends Simulation<NodeRig> {
     }
   }
 
+  @Override
+  boolean isOfFailingHalf(ControllerRequest request) {
+    return request.path().contains("/db") || subjectOf(request).equals("db");
+  }
+
+  @Override
+  Runnable reportAll() {
+    var checks = Map.of("mount", pick(OF_MOUNTS), "driver", pick(OF_DRIVERS));
+    for (String pod : PODS) {
+      VOLUMES.forEach(volume -> rig.report(pod, volume, checks));
+    }
+    var expected = VolumeHealthReport.combine(List.copyOf(checks.values())).conditions();
+    return () -> {
+      if (!rig.api.rejected.contains("web")) {
+        VOLUMES.forEach(
+            volume ->
+                assertThat(stored("web", volume)).as("stored web/" + volume).isEqualTo(expected));
+      }
+    };
+  }
+
+  @Override
+  void sourceIsDownForAnHour() {
+    for (int minute = 0; minute < 60; minute += 5) {
+      for (String pod : PODS) {
+        VOLUMES.forEach(volume -> failDriver(pod, volume));
+      }
+      rig.run(300);
+    }
+  }
+
+  private List<VolumeHealthCondition> stored(String pod, String volume) {
+    var health = annotates ? rig.pod(pod).annotatedHealth() : rig.pod(pod).volumeHealth();
+    return health.getOrDefault(volume, VolumeHealthStatus.ABSENT).conditions();
+  }
+
   private void strip(String pod) {
     rig.api.patchNodeObject(
         pod,
@@ -138,9 +175,8 @@ final class NodeSimulation extends Simulation<NodeRig> {
     rig.run(700);
 
     for (String pod : PODS.stream().filter(name -> !rig.api.rejected.contains(name)).toList()) {
-      var stored = annotates ? rig.pod(pod).annotatedHealth() : rig.pod(pod).volumeHealth();
       for (String volume : VOLUMES) {
-        assertThat(stored.getOrDefault(volume, VolumeHealthStatus.ABSENT).conditions())
+        assertThat(stored(pod, volume))
             .as("stored " + pod + "/" + volume)
             .isEqualTo(truth.get(pod + "/" + volume));
       }

@@ -7,6 +7,8 @@ import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.T0;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthReport;
@@ -15,14 +17,19 @@ import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.fixtures.Reachable;
 import io.github.csihealth.reconcile.fixtures.Rig;
 import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import io.github.csihealth.reconcile.internal.queue.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 
-/** A seeded history on an API server that fails, and whose responses get lost or come late. */
+/**
+ * A seeded history on an API server that fails, and whose responses get lost or come late. It also
+ * has outages: from the start, for an hour, and for half of the objects.
+ */
 abstract class Simulation<R extends Rig> {
   static final List<VolumeHealthReport> REPORTS =
       List.of(
@@ -33,6 +40,12 @@ abstract class Simulation<R extends Rig> {
           LOST,
           SLOW.plus(OFFLINE),
           degraded("Slow:other message"));
+
+  /** How a peer behaves in an outage. */
+  enum Trouble {
+    REFUSING,
+    SILENT
+  }
 
   final List<String> steps = new ArrayList<>();
   final List<Runnable> lateResponses = new ArrayList<>();
@@ -45,6 +58,15 @@ abstract class Simulation<R extends Rig> {
   }
 
   abstract void step();
+
+  /** Whether a request is about the half of the objects that a partial outage affects. */
+  abstract boolean isOfFailingHalf(ControllerRequest request);
+
+  /** Reports new health for all objects, and returns the check of those in the working half. */
+  abstract Runnable reportAll();
+
+  /** Lets the source of health fail for an hour, and checks that nothing is cleared. */
+  abstract void sourceIsDownForAnHour();
 
   /** Ends the faults, and checks that all is stored and announced, and that writes stop. */
   abstract void checkConvergence();
@@ -93,10 +115,67 @@ abstract class Simulation<R extends Rig> {
   }
 
   void play() {
+    if (random.nextInt(4) == 0) {
+      outage(); // The controller has not had a report or sent a write yet.
+    }
     for (int left = random.nextInt(5, 50); left > 0; left--) {
+      if (random.nextInt(30) == 0) {
+        outage();
+      }
       step();
       rig.run(pick(List.of(0, 0, 1, 1, 3, 40, 100)));
     }
+  }
+
+  private void outage() {
+    Trouble trouble = pick(List.of(Trouble.values()));
+    switch (random.nextInt(3)) {
+      case 0 -> run("the source is down for an hour", this::sourceIsDownForAnHour);
+      case 1 -> run("the API server is " + trouble + " for an hour", () -> apiIsDown(trouble));
+      default -> run("the API server is " + trouble + " for half", () -> halfIsDown(trouble));
+    }
+    rig.network = this::unreliably;
+  }
+
+  private void failRequests(Trouble trouble, Predicate<ControllerRequest> isAffected) {
+    rig.network =
+        request -> {
+          if (!isAffected.test(request)) {
+            return rig.api.handle(request);
+          }
+          return trouble == Trouble.SILENT ? null : SimulatedApi.status(503);
+        };
+  }
+
+  /** Each request is retried with backoff, and the log has a few lines for each kind of request. */
+  private void apiIsDown(Trouble trouble) {
+    failRequests(trouble, request -> true);
+    reportAll();
+    int requests = rig.sent.size();
+    int warnings = rig.warnings.size();
+    rig.run(3600);
+    Map<String, Long> attempts =
+        rig.sent.stream()
+            .skip(requests)
+            .filter(sent -> !sent.request().path().contains(LEASES))
+            .collect(
+                groupingBy(sent -> sent.request().path() + subjectOf(sent.request()), counting()));
+    assertThat(attempts.values()).as("attempts " + attempts).allMatch(count -> count <= 50);
+    assertThat(rig.warnings.size() - warnings).as("warnings in an hour").isLessThanOrEqualTo(30);
+  }
+
+  private void halfIsDown(Trouble trouble) {
+    failRequests(trouble, this::isOfFailingHalf);
+    rig.isWatching = true;
+    rig.deliver();
+    Runnable checkWorkingHalf = reportAll();
+    rig.run(1200);
+    checkWorkingHalf.run();
+  }
+
+  /** Returns the name of the object that a request creates an Event for; empty for any other. */
+  static String subjectOf(ControllerRequest request) {
+    return Response.parse(request.body()).at("/involvedObject/name").asText();
   }
 
   void run(String step, Runnable action) {
