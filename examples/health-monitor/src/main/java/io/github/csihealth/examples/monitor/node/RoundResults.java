@@ -47,7 +47,7 @@ final class RoundResults implements VolumeDiscovery.Listener {
         Stream.concat(controller.health(pod.uid(), name).conditions().stream(), unknown.stream())
             .toList());
     for (VolumeHealthCondition cause : unknown) {
-      if (reminder.isDue(cause.message())) {
+      if (reminder.isDue(cause.reason(), cause.message())) {
         LOG.warn(
             "cannot check volume {} of Pod {}/{}: {}",
             name,

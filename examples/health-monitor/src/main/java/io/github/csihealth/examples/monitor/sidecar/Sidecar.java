@@ -151,21 +151,21 @@ public final class Sidecar {
         if (wait.exitsAfterTimeout) {
           return new Driver(socket, wait.timeout);
         }
-        return Driver.await(socket, wait.timeout, reason -> waitFor("the driver: " + reason));
+        return Driver.await(socket, wait.timeout, reason -> waitFor("the driver", reason));
       } catch (ExitException e) {
         boolean hasHealth = e.code != Code.NO_CAPABILITY && e.code != Code.LIST_WITHOUT_GET;
         if (hasHealth || !wait.waitsForHealth) {
           throw e;
         }
-        waitFor("a driver that reports health: " + e.getMessage());
+        waitFor("a driver that reports health", String.valueOf(e.getMessage()));
         Thread.sleep(wait.retryInterval.toMillis());
       }
     }
   }
 
-  private void waitFor(String reason) {
-    state = "waiting for " + reason;
-    if (reminder.isDue(reason)) {
+  private void waitFor(String what, String reason) {
+    state = "waiting for " + what + ": " + reason;
+    if (reminder.isDue(what, state)) {
       LOG.warn("{}", state);
     }
   }

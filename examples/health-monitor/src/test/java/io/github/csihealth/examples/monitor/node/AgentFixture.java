@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.csi.mount.MountHealth;
+import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.examples.monitor.node.discovery.Exclusions;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -43,6 +44,11 @@ abstract class AgentFixture {
   Future<?> result;
 
   NodeAgent.Settings settings(Duration interval, boolean annotatesPods) {
+    return settings(interval, annotatesPods, Map.of("polled", driver.endpoint()));
+  }
+
+  NodeAgent.Settings settings(
+      Duration interval, boolean annotatesPods, Map<String, UnixEndpoint> sockets) {
     return new NodeAgent.Settings(
         "node",
         kubelet,
@@ -50,7 +56,7 @@ abstract class AgentFixture {
         MountHealth.defaults().withTimeout(Duration.ofMinutes(1)),
         annotatesPods,
         new Exclusions(Set.of("excluded"), Set.of("health=off")),
-        Map.of("polled", driver.endpoint()),
+        sockets,
         Duration.ofMinutes(5));
   }
 

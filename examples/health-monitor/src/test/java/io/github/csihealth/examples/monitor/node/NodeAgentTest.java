@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.csi.v1.IdentityGrpc;
 import io.github.csihealth.csi.v1.NodeGrpc;
+import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.model.PodHealthAnnotation;
@@ -15,6 +16,7 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.runtime.ProbeResult;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.driver.DriverFault;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.IOException;
@@ -32,6 +34,8 @@ import org.junit.jupiter.api.condition.OS;
 
 @EnabledOnOs(OS.LINUX)
 class NodeAgentTest extends AgentFixture {
+  private static final VolumeHealthEntry PATH_DOWN =
+      FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "PathDown", "");
 
   @BeforeEach
   void create() {
@@ -121,7 +125,7 @@ class NodeAgentTest extends AgentFixture {
   void aDriverIsPolledAndItsFailureClearsNothing() throws IOException {
     Path mount = publish("web", "polled");
     link(mount, "/proc");
-    driver.setHealth("web", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "PathDown", ""));
+    driver.setHealth("web", PATH_DOWN);
     start();
     eventually("it is stored", () -> reasons("web").equals(List.of("PathDown")));
     assertThat(
@@ -131,6 +135,68 @@ class NodeAgentTest extends AgentFixture {
     awaitRounds();
     eventually("it is unknown too", () -> metrics().contains("HealthUnknown"));
     assertThat(metrics()).contains("PathDown");
+  }
+
+  @Test
+  void aSilentDriverHidesNeitherALostMountNorAnotherDriverAndGetsOneCall() throws IOException {
+    try (var other = FakeDriver.start().named("other")) {
+      var sockets = Map.of("polled", driver.endpoint(), "other", other.endpoint());
+      agent.close();
+      agent = new NodeAgent(connection, settings(Duration.ofMillis(50), true, sockets));
+      driver.fail(IdentityGrpc.getGetPluginInfoMethod(), DriverFault.hang());
+      other.setHealth("db", PATH_DOWN);
+      publish("web", "polled");
+      link(publish("db", "other"), "/proc");
+      start();
+      eventually("the lost mount is stored", () -> reasons("web").equals(List.of("MountMissing")));
+      eventually("the other driver counts", () -> reasons("db").equals(List.of("PathDown")));
+      eventually("it is called", () -> driver.calls(IdentityGrpc.getGetPluginInfoMethod()) > 0);
+      awaitRounds();
+      assertThat(driver.calls(IdentityGrpc.getGetPluginInfoMethod())).isOne();
+    }
+  }
+
+  @Test
+  void aDriverThatFailsForHalfOfItsVolumesIsPolledForTheOthersAndThenResumes() throws IOException {
+    link(publish("db", "polled"), "/proc");
+    link(publish("web", "polled"), "/proc");
+    driver.setHealth("db", PATH_DOWN).healthy("web");
+    start();
+    eventually("it is stored", () -> reasons("db").equals(List.of("PathDown")));
+    driver.fail(
+        NodeGrpc.getNodeGetVolumeHealthMethod(),
+        DriverFault.status(io.grpc.Status.UNAVAILABLE),
+        request -> request.getVolumeId().equals("db"));
+    eventually("it is unknown", () -> metrics().contains("HealthUnknown"));
+    driver.healthy("db").setHealth("web", PATH_DOWN);
+    eventually("the new fault is found", () -> reasons("web").equals(List.of("PathDown")));
+    assertThat(reasons("db")).containsExactly("PathDown");
+    driver.recover(NodeGrpc.getNodeGetVolumeHealthMethod());
+    eventually("it recovers", () -> reasons("db").isEmpty());
+  }
+
+  @Test
+  void aDriverThatStartsLateIsPolled() throws IOException {
+    driver.setHealth("web", PATH_DOWN).stop();
+    link(publish("web", "polled"), "/proc");
+    start();
+    awaitRounds();
+    driver.restart();
+    eventually("it is stored", () -> reasons("web").equals(List.of("PathDown")));
+  }
+
+  @Test
+  void aSilentApiServerDoesNotKeepALostMountOutOfTheMetrics() throws IOException {
+    Path mount = publish("web", "plain");
+    link(mount, "/proc");
+    start();
+    awaitRounds();
+    server.failNext(Integer.MAX_VALUE, request -> true, Fault.hang());
+    Files.delete(mount);
+    Files.createDirectory(mount);
+    eventually("it is exposed", () -> metrics().contains("MountMissing"));
+    awaitRounds();
+    server.close(); // This ends the hung requests, which the agent would wait for.
   }
 
   @Test

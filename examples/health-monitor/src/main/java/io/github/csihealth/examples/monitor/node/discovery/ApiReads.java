@@ -3,15 +3,20 @@ package io.github.csihealth.examples.monitor.node.discovery;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Stopwatch;
+import com.google.common.base.Ticker;
 import io.github.csihealth.model.KubernetesJson;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.KubernetesApi;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Reads from the API server for a limited time in each round, so that it cannot delay the checks.
+ * If that time runs out, the reads that have failed are skipped until the others have had their
+ * turn.
  */
 final class ApiReads {
   private static final Duration TIME_PER_ROUND = Duration.ofSeconds(10);
@@ -32,22 +37,57 @@ final class ApiReads {
   }
 
   private final KubernetesApi api;
-  private final Stopwatch round = Stopwatch.createUnstarted();
+  private final Stopwatch round;
+
+  /** The paths that are not read in this round, because they have failed in an earlier one. */
+  private final Set<String> skipped = new HashSet<>();
+
+  private final Set<String> failedInRound = new HashSet<>();
+  private boolean hasRunOutOfTime;
 
   ApiReads(KubernetesApi api) {
+    this(api, Ticker.systemTicker());
+  }
+
+  ApiReads(KubernetesApi api, Ticker clock) {
     this.api = api;
+    round = Stopwatch.createUnstarted(clock);
   }
 
   void startRound() {
+    if (hasRunOutOfTime && !failedInRound.isEmpty()) {
+      skipped.addAll(failedInRound);
+    } else {
+      skipped.clear();
+    }
+    failedInRound.clear();
+    hasRunOutOfTime = false;
     round.reset().start();
   }
 
   /** Reads a path below {@code /api/v1/}. Errors call the object {@code what}. */
   JsonNode get(String what, String path) throws IOException, InterruptedException {
-    if (round.elapsed().compareTo(TIME_PER_ROUND) > 0) {
-      throw new IOException(
-          "the API server is slow; reading the " + what + " is retried in a later round");
+    if (skipped.contains(path)) {
+      throw postponed(what);
     }
+    if (round.elapsed().compareTo(TIME_PER_ROUND) > 0) {
+      hasRunOutOfTime = true;
+      throw postponed(what);
+    }
+    try {
+      return read(what, path);
+    } catch (IOException e) {
+      failedInRound.add(path);
+      throw e;
+    }
+  }
+
+  private static IOException postponed(String what) {
+    return new IOException(
+        "the API server is slow; reading the " + what + " is retried in a later round");
+  }
+
+  private JsonNode read(String what, String path) throws IOException, InterruptedException {
     ApiAnswer response;
     try {
       response = api.send("GET", "/api/v1/" + path, "", "");

@@ -39,6 +39,19 @@ class ReportPublisherTest {
   }
 
   @Test
+  void anOutageFromTheStartCostsOneRequestInEachRoundAndEndsByItself() throws Exception {
+    server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(500, "InternalError"));
+    ReportPublisher publisher = start("agent");
+    for (int round = 1; round < 20; round++) {
+      publisher.publish(report("unchanged"));
+    }
+    assertThat(server.requests()).hasSize(20);
+    server.clearFaults();
+    publisher.publish(report("unchanged"));
+    assertThat(lease()).contains("unchanged");
+  }
+
+  @Test
   void theOldAgentNeitherOverwritesNorReleasesTheLeaseOfItsSuccessor() throws Exception {
     ReportPublisher old = start("old");
     start("new");

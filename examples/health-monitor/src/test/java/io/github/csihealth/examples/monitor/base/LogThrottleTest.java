@@ -1,0 +1,58 @@
+package io.github.csihealth.examples.monitor.base;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Ticker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+import org.junit.jupiter.api.Test;
+
+class LogThrottleTest {
+  private int minute;
+
+  private final LogThrottle throttle =
+      new LogThrottle(
+          Duration.ofMinutes(10),
+          new Ticker() {
+            @Override
+            public long read() {
+              return Duration.ofMinutes(minute).toNanos();
+            }
+          });
+
+  private List<Integer> loggedMinutes(IntPredicate isDue) {
+    var minutes = new ArrayList<Integer>();
+    for (minute = 0; minute <= 60; minute++) {
+      if (isDue.test(minute)) {
+        minutes.add(minute);
+      }
+    }
+    return minutes;
+  }
+
+  @Test
+  void theSameMessageIsLoggedOnceInEachPause() {
+    assertThat(loggedMinutes(now -> throttle.isDue("refused")))
+        .containsExactly(0, 10, 20, 30, 40, 50, 60);
+  }
+
+  @Test
+  void varyingMessagesAreLoggedFiveTimesAndThenOnceInEachPause() {
+    assertThat(loggedMinutes(now -> throttle.isDue("topic", "request " + now)))
+        .containsExactly(0, 1, 2, 3, 4, 10, 20, 30, 40, 50, 60);
+    assertThat(throttle.isDue("another topic", "refused")).isTrue();
+  }
+
+  @Test
+  void oldProblemsDoNotHideANewOne() {
+    List<Integer> minutes =
+        loggedMinutes(
+            now -> {
+              List.of("a", "b", "c", "d", "e").forEach(old -> throttle.isDue("topic", old));
+              return now >= 45 && throttle.isDue("topic", "new");
+            });
+    assertThat(minutes).startsWith(45);
+  }
+}

@@ -1,0 +1,98 @@
+package io.github.csihealth.examples.monitor.node.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Ticker;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.KubernetesApi;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The agent's reads on a simulated clock, while the API server is silent for some objects. */
+class ApiReadsTest {
+  private Duration now = Duration.ZERO;
+  private boolean isDown = true;
+  private int requests;
+
+  private final KubernetesApi api =
+      new KubernetesApi() {
+        @Override
+        public String server() {
+          return "simulated";
+        }
+
+        @Override
+        public ApiAnswer send(String method, String path, String contentType, String body)
+            throws IOException {
+          requests++;
+          if (isDown && path.contains("silent")) {
+            now = now.plusMillis(10_001);
+            throw new SocketTimeoutException();
+          }
+          return new ApiAnswer(isDown && path.contains("refused") ? 503 : 200, Map.of(), "{}");
+        }
+
+        @Override
+        public StreamingResponse stream(String path) {
+          throw new UnsupportedOperationException();
+        }
+      };
+
+  private final ApiReads reads =
+      new ApiReads(
+          api,
+          new Ticker() {
+            @Override
+            public long read() {
+              return now.toNanos();
+            }
+          });
+
+  /** Reads these objects in one round, and returns those that could be read. */
+  private List<String> round(String... names) throws InterruptedException {
+    reads.startRound();
+    var found = new ArrayList<String>();
+    for (String name : names) {
+      try {
+        reads.get("PVC", name);
+        found.add(name);
+      } catch (IOException e) {
+        assertThat(e).hasMessageContaining("the PVC");
+      }
+    }
+    return found;
+  }
+
+  @Test
+  void silentObjectsDoNotKeepLaterOnesFromBeingRead() throws InterruptedException {
+    String[] names = {"silent-1", "silent-2", "working"};
+    assertThat(round(names)).isEmpty();
+    assertThat(round(names)).isEmpty();
+    assertThat(round(names)).containsExactly("working");
+    isDown = false;
+    assertThat(round(names)).containsExactly(names);
+  }
+
+  @Test
+  void refusedObjectsDelayNothingAndAreRetriedInEachRound() throws InterruptedException {
+    assertThat(round("refused", "working")).containsExactly("working");
+    isDown = false;
+    assertThat(round("refused", "working")).containsExactly("refused", "working");
+  }
+
+  @Test
+  void anHourOfSilenceCostsOneTimeoutInEachRound() throws InterruptedException {
+    String[] names = {"silent-1", "silent-2", "silent-3", "silent-4", "silent-5", "silent-6"};
+    for (int round = 1; round <= 120; round++) {
+      assertThat(round(names)).isEmpty();
+      assertThat(requests).isEqualTo(round);
+    }
+    isDown = false;
+    assertThat(round(names)).containsExactly(names);
+  }
+}
