@@ -1,6 +1,5 @@
 package io.github.csihealth.reconcile.controller;
 
-import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
@@ -115,12 +114,25 @@ class ApiOutageTest {
   }
 
   @Test
+  void aRetryDoesNotWaitForABacklogOfFirstAttempts() {
+    rig.create("data");
+    rig.restart();
+    fail(PATCHES, 500);
+    rig.report("data", LOST);
+    rig.run(0);
+    rig.heal();
+    rig.reportMany(100, SLOW);
+    rig.run(3);
+    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
+  }
+
+  @Test
   void aSingleSlotServesRetriesToo() {
     rig.options.maxConcurrentRequests(1);
     rig.create("data");
     rig.restart();
     rig.fail(PATCHES, SimulatedApi.status(500));
-    rig.report("data", degraded("Slow"));
+    rig.report("data", SLOW);
     rig.run(10);
     rig.heal();
     rig.run(30);

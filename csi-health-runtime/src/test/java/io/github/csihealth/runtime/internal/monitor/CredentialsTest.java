@@ -63,6 +63,17 @@ class CredentialsTest {
   }
 
   @Test
+  void manyUnusableSecretsAreAFewLines() {
+    rig.fake.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
+    for (int i = 0; i < 10; i++) {
+      claim("data-" + i, "missing-" + i);
+    }
+    rig.start();
+    rig.awaitPolls(1);
+    assertThat(rig.log.lines).filteredOn(line -> line.startsWith("WARNING Secret")).hasSize(3);
+  }
+
+  @Test
   void aVolumeWhoseSecretIsMissingKeepsItsHealthAndOthersGoOn() {
     rig.fake.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
     TestSecrets.secret(rig.server, BACKEND, "userKey", "s3cret");

@@ -34,6 +34,9 @@ class ApiReadsTest {
             now = now.plusMillis(10_001);
             throw new SocketTimeoutException();
           }
+          if (path.contains("slow")) {
+            now = now.plusMillis(10_001);
+          }
           return new ApiAnswer(isDown && path.contains("refused") ? 503 : 200, Map.of(), "{}");
         }
 
@@ -83,6 +86,15 @@ class ApiReadsTest {
     assertThat(round("refused", "working")).containsExactly("working");
     isDown = false;
     assertThat(round("refused", "working")).containsExactly("refused", "working");
+  }
+
+  @Test
+  void aFailedReadIsRetriedEvenIfEveryRoundRunsOutOfTime() throws InterruptedException {
+    String[] names = {"refused", "slow", "last"};
+    assertThat(round(names)).containsExactly("slow");
+    isDown = false;
+    assertThat(round(names)).containsExactly("slow");
+    assertThat(round(names)).containsExactly("refused", "slow");
   }
 
   @Test
