@@ -86,6 +86,7 @@ class HealthMetricsTest {
     try (var monitor = failing.start()) {
       new HealthMetrics(monitor).bindTo(registry);
       awaitSeries("method=\"poll\",result=\"success\"} 0.0");
+      awaitSeries("method=\"poll\",result=\"error\"}"); // Meters are registered one by one.
       awaitSeries("csi_volume_health_probe_duration_seconds_count{");
       assertThat(registry.scrape()).containsPattern("method=\"poll\",result=\"error\"} [1-9]");
       assertThat(registry.scrape()).doesNotContain("polls_total");
