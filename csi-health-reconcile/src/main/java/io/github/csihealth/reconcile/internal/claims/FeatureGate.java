@@ -201,8 +201,7 @@ final class FeatureGate {
         return Duration.ZERO;
       }
       if (!isPaused() && !onTrial.isEmpty() && time.hasReached(trialEnds)) {
-        // The trial hangs. With one trial after another, a working PVC would wait for all that
-        // hang.
+        // The trial hangs. If trials went on one by one, a working PVC could wait for thousands.
         return Duration.ZERO;
       }
       Turn first = firstInLine == null || turn.isBefore(firstInLine) ? turn : firstInLine;
