@@ -1,5 +1,7 @@
 package io.github.csihealth.benchmarks;
 
+import static java.util.Objects.requireNonNull;
+
 import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.csi.driver.HealthService;
 import io.github.csihealth.csi.unix.UnixChannel;
@@ -22,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.LogManager;
 
 /**
@@ -42,7 +45,9 @@ public final class BackendLoad {
     NONE,
     REFUSES_EVERYTHING,
     FAILS_ONE_PAGE_ONCE,
-    NEEDS_12_SECONDS_FOR_A_LIST
+    NEEDS_12_SECONDS_FOR_A_LIST,
+    /** The driver scans once between two polls, and its list source returns that snapshot. */
+    THE_SAME_WITH_A_SNAPSHOT
   }
 
   private final Trouble trouble;
@@ -73,8 +78,12 @@ public final class BackendLoad {
 
   private List<Integer> measure() throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
+    boolean hasSnapshot = trouble == Trouble.THE_SAME_WITH_A_SNAPSHOT;
+    var snapshot = new AtomicReference<Map<String, VolumeHealthReport>>(Map.of());
     HealthService health =
-        HealthService.on(threads, SOURCE_TIMEOUT).volumes(request -> get()).list(request -> list());
+        HealthService.on(threads, SOURCE_TIMEOUT)
+            .volumes(request -> get())
+            .list(request -> hasSnapshot ? requireNonNull(snapshot.get()) : list());
     Path folder = Files.createTempDirectory("driver");
     var endpoint = UnixEndpoint.parse("unix://" + folder + "/csi.sock");
     UnixServer server =
@@ -84,6 +93,9 @@ public final class BackendLoad {
       var poller = HealthPoller.on(channel.channel());
       var counts = new ArrayList<Integer>();
       for (int i = 0; i < POLLS; i++) {
+        if (hasSnapshot) {
+          snapshot.set(list());
+        }
         poller.poll(CannedDriver.volumeIds(VOLUMES), List.of());
         counts.add(requests.getAndSet(0));
       }
@@ -105,7 +117,8 @@ public final class BackendLoad {
       if (trouble == Trouble.FAILS_ONE_PAGE_ONCE && page == 10 && !hasFailedAPage.getAndSet(true)) {
         throw new IOException("HTTP 503");
       }
-      if (trouble == Trouble.NEEDS_12_SECONDS_FOR_A_LIST) {
+      if (trouble == Trouble.NEEDS_12_SECONDS_FOR_A_LIST
+          || trouble == Trouble.THE_SAME_WITH_A_SNAPSHOT) {
         Thread.sleep(SLOW_LIST.dividedBy(REQUESTS_PER_LIST).toMillis());
       }
     }
