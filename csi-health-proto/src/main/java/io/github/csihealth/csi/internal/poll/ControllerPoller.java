@@ -320,8 +320,8 @@ public final class ControllerPoller {
   private Result fallBackToGet(Poll poll, ListCalls.Result list) {
     listSchedule.fellBack();
     if (list.outcome() == ListCalls.Outcome.THROTTLED) {
-      listSchedule
-          .listInNextPoll(); // A rejected list is cheap, and ends the per-volume calls soonest.
+      // A rejected list is cheap, and only a list can end the per-volume calls.
+      listSchedule.listInNextPoll();
     }
     Map<String, VolumeHealthReport> responses = getEach(poll);
     Map<String, VolumeHealthReport> reports =

@@ -2,6 +2,8 @@ package io.github.csihealth.csi.internal.poll;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
@@ -17,6 +19,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -67,7 +70,6 @@ public final class GetCalls<V> {
   private final PollOrder<V> order;
   private final Problems problems;
   private final BiConsumer<V, VolumeHealthReport> onReport;
-
   private final Brake brake;
 
   private final Map<String, Call<V>> running = new LinkedHashMap<>();
@@ -112,17 +114,7 @@ public final class GetCalls<V> {
       do {
         callUntilBraked(waiting, pause);
       } while (brake.isEngaged() && !waiting.hasOnlyOverloaded() && probe());
-      notReached.addAll(waiting.toList());
-      if (brake.isEngaged() && !notReached.isEmpty()) {
-        reportSkipped(notReached, "too many calls have failed");
-        if (isRpcUnimplemented()) {
-          unimplemented.addAll(notReached);
-        }
-        // If the outage began in this poll, its victims go first next time. Otherwise others do.
-        notReached.addAll(reports.isEmpty() ? notReached.size() : 0, excuseLastFailures());
-      } else {
-        reportSkipped(notReached, "the driver does not respond");
-      }
+      notReached.addAll(skip(waiting.toList()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       running.values().forEach(call -> notReached.add(call.volume));
@@ -194,6 +186,25 @@ public final class GetCalls<V> {
     } finally {
       call.response.cancel(true);
     }
+  }
+
+  /** Skips the volumes that are left, and returns those with which the next poll begins. */
+  private List<V> skip(List<V> left) {
+    if (!brake.isEngaged() || left.isEmpty()) {
+      // These are other paths of volumes whose call got no response.
+      reportSkipped(left, "the driver does not respond");
+      return left;
+    }
+    reportSkipped(left, "too many calls have failed");
+    if (isRpcUnimplemented()) {
+      unimplemented.addAll(left);
+    }
+    Collection<V> victims = excuseLastFailures();
+    // If the outage began in this poll, its victims go first. Otherwise the calls rotate.
+    if (reports.isEmpty()) {
+      return ImmutableList.copyOf(Iterables.concat(left, victims));
+    }
+    return ImmutableList.copyOf(Iterables.concat(victims, left));
   }
 
   /** Whether every call returned UNIMPLEMENTED, so that the remaining ones would too. */
