@@ -55,6 +55,17 @@ class PollOrderTest {
   }
 
   @Test
+  void volumesThatTimedOutComeLastAndTheNewestFailureFirstAmongThem() {
+    List<String> volumes = List.of("old", "new", "error");
+    next(volumes);
+    order.failed("old", true);
+    next(volumes);
+    order.failed("new", true);
+    order.failed("error", false);
+    assertThat(next(volumes)).containsExactly("error", "new", "old");
+  }
+
+  @Test
   void aVolumeThatIsGoneIsForgotten() {
     next(List.of("v1", "v2"));
     order.failed("v1", false);
