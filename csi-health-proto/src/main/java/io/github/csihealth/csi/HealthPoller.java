@@ -49,8 +49,8 @@ import java.util.function.Supplier;
  * they exceed gRPC's message size limit, and grow again later.
  *
  * <p>A failed list is fetched again at once, or in the next poll if the driver was throttling. If
- * that fails too, the poll calls the driver for each volume. While those calls succeed in its
- * place, the list is retried with backoff.
+ * that fails too, the poll calls the driver for each volume. Each later poll tries the list first,
+ * except that a list that times out is retried with backoff while those calls succeed in its place.
  *
  * <p>{@code ListVolumes} includes healthy volumes, so a volume or a condition that it omits proves
  * no recovery. If it has no conditions at all, it is fetched again only after 60 polls, or to

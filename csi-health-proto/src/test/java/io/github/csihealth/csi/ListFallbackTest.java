@@ -54,8 +54,8 @@ class ListFallbackTest {
   }
 
   @Test
-  void failingListsBackOffAndResume() {
-    driver.lists(Status.INTERNAL);
+  void listsThatTimeOutBackOffAndResume() {
+    driver.lists(Status.DEADLINE_EXCEEDED);
     poll(23);
     assertThat(driver.lists).hasSize(6);
     assertThat(driver.gets).hasSize(46);

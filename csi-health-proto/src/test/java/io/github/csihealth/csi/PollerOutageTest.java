@@ -249,6 +249,20 @@ class PollerOutageTest {
   }
 
   @Test
+  void theFirstListAfterAPartialOutageEndsThePerVolumeCalls() {
+    driver.capabilities = List.of(GET, LIST);
+    driver.lists(Status.INTERNAL);
+    fail(volumes(i -> i < 1000), Code.INTERNAL);
+    for (int i = 0; i < 8; i++) {
+      poll();
+    }
+    driver.lists(page("", degraded("v7", "A")));
+
+    assertThat(poll()).containsOnlyKeys("v7");
+    assertThat(driver.gets).isEmpty();
+  }
+
+  @Test
   void theFaultsInBothFailedListsAreReported() {
     driver.capabilities = List.of(GET, LIST);
     driver.lists(

@@ -194,7 +194,8 @@ public final class ControllerPoller {
   private ListCalls.Result listWithRetry(Poll poll) {
     var firstProblems = new Problems();
     ListCalls.Result first = listCalls.list(poll.rpcs, firstProblems);
-    if (first.outcome() != ListCalls.Outcome.FAILED
+    if (first.outcome() == ListCalls.Outcome.COMPLETE
+        || first.outcome() == ListCalls.Outcome.THROTTLED
         || listSchedule.hasFailedBefore()
         || Thread.currentThread().isInterrupted()) {
       problems.addAll(firstProblems);
@@ -318,11 +319,7 @@ public final class ControllerPoller {
 
   /** Calls the driver for each volume, after two lists in a row have failed. */
   private Result fallBackToGet(Poll poll, ListCalls.Result list) {
-    listSchedule.fellBack();
-    if (list.outcome() == ListCalls.Outcome.THROTTLED) {
-      // A rejected list is cheap, and only a list can end the per-volume calls.
-      listSchedule.listInNextPoll();
-    }
+    listSchedule.fellBack(/* hasTimedOut= */ list.outcome() == ListCalls.Outcome.TIMED_OUT);
     Map<String, VolumeHealthReport> responses = getEach(poll);
     Map<String, VolumeHealthReport> reports =
         health.failed(list.reports(), responses, poll.volumes.toSet(), poll.unhealthy);

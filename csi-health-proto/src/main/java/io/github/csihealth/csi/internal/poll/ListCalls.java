@@ -36,6 +36,7 @@ final class ListCalls {
   enum Outcome {
     COMPLETE,
     FAILED,
+    TIMED_OUT,
     THROTTLED
   }
 
@@ -115,13 +116,17 @@ final class ListCalls {
           hasExpired = true;
         } else {
           problems.add(rpcs.listName, status);
-          return new Result(
-              listed.abandon(),
-              Set.of(),
-              Failure.of(status) == Failure.BUSY ? Outcome.THROTTLED : Outcome.FAILED);
+          return new Result(listed.abandon(), Set.of(), outcomeOf(status));
         }
       }
     }
+  }
+
+  private static Outcome outcomeOf(Status failure) {
+    if (failure.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+      return Outcome.TIMED_OUT;
+    }
+    return Failure.of(failure) == Failure.BUSY ? Outcome.THROTTLED : Outcome.FAILED;
   }
 
   private ControllerListVolumeHealthResponse page(

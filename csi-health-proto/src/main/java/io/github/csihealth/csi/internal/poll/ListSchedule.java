@@ -2,7 +2,7 @@ package io.github.csihealth.csi.internal.poll;
 
 import com.google.common.math.IntMath;
 
-/** Decides which polls skip the list, because it fails or carries no health. */
+/** Decides which polls skip the list, because it times out or carries no health. */
 final class ListSchedule {
 
   /**
@@ -41,9 +41,13 @@ final class ListSchedule {
     return hasFailedBefore;
   }
 
-  void fellBack() {
+  /**
+   * Backs off only after a timeout, which delays the poll. Any other failed list costs little, and
+   * only a list can end the per-volume calls.
+   */
+  void fellBack(boolean hasTimedOut) {
     failures = IntMath.saturatedAdd(failures, 1);
-    skips = PollOrder.skipsAfter(failures);
+    skips = hasTimedOut ? PollOrder.skipsAfter(failures) : 0;
   }
 
   boolean isFailing() {
