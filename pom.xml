@@ -55,7 +55,7 @@
     <!-- .ci/released/run sets it, because released examples may use API that has since been deprecated. -->
     <csihealth.lintExceptions/>
     <!-- Exists if the last build skipped the linters. .ci/run then fails. -->
-    <csihealth.lintSkipped>${project.basedir}/target/linters-skipped</csihealth.lintSkipped>
+    <csihealth.lintSkipped>${project.build.directory}/linters-skipped</csihealth.lintSkipped>
     <!-- For the JVMs of tests. Most end before the second compiler would pay off.
          Without nodelay, the JDK's HTTP server may wait 40 ms for an acknowledgement in each answer. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m -Dsun.net.httpserver.nodelay=true</argLine>
@@ -341,7 +341,7 @@
                 <configuration>
                   <target combine.self="override" xmlns:if="ant:if">
                     <available property="wereSkipped" file="${csihealth.lintSkipped}"/>
-                    <delete if:set="wereSkipped" dir="${project.basedir}" includes="*/target/maven-status/**,*/*/target/maven-status/**"/>
+                    <delete if:set="wereSkipped" dir="${project.basedir}" includes="*/target/*classes/**/*.class,*/*/target/*classes/**/*.class"/>
                     <delete file="${csihealth.lintSkipped}"/>
                   </target>
                 </configuration>
