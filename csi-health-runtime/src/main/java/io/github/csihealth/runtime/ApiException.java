@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Signals that the API server rejected a request, or did not respond to it. The message is a single
- * line, and ends with the request, as in {@code 403 pods is forbidden [GET /api/v1/pods]}.
+ * line. {@link #toString}, and so the stack trace, also names the request, as in {@code 403 pods is
+ * forbidden [GET /api/v1/pods]}.
  */
 public final class ApiException extends IOException {
   private static final long serialVersionUID = 1L;
@@ -33,10 +34,12 @@ public final class ApiException extends IOException {
 
   private final int status;
   private final Duration retryAfter;
-  private final boolean namesRequest;
+
+  /** The method and the path of the request; null if they are not known. */
+  private final @Nullable String request;
 
   private ApiException(int status, Duration retryAfter, String message, @Nullable Throwable cause) {
-    this(status, retryAfter, message, cause, false);
+    this(status, retryAfter, message, cause, null);
   }
 
   private ApiException(
@@ -44,11 +47,11 @@ public final class ApiException extends IOException {
       Duration retryAfter,
       String message,
       @Nullable Throwable cause,
-      boolean namesRequest) {
+      @Nullable String request) {
     super(Log.oneLine(message), cause);
     this.status = status;
     this.retryAfter = retryAfter;
-    this.namesRequest = namesRequest;
+    this.request = request;
   }
 
   /** Returns an exception with the status code and the message of an error response. */
@@ -109,21 +112,30 @@ public final class ApiException extends IOException {
   }
 
   /**
-   * Returns a copy whose message names the request that failed, or this exception if it names one
-   * already. Use it after {@code of} if you call a {@link KubernetesApi} yourself.
+   * Returns a copy whose {@link #toString} names the request that failed, or this exception if it
+   * names one already. Use it after {@code of} if you call a {@link KubernetesApi} yourself.
    *
    * @param path the path of the request. Its query is left out, except for {@code watch=true}, so
-   *     that the retries of a request have the same message
+   *     that the retries of a request have the same text
    */
   @CheckReturnValue
   public ApiException forRequest(String method, String path) {
-    if (namesRequest) {
+    if (request != null) {
       return this;
     }
-    String message = "%s [%s %s]".formatted(getMessage(), method, withoutQuery(path));
-    var named = new ApiException(status, retryAfter, message, getCause(), true);
+    String message = requireNonNull(getMessage());
+    var named =
+        new ApiException(
+            status, retryAfter, message, getCause(), method + " " + withoutQuery(path));
     named.setStackTrace(getStackTrace());
     return named;
+  }
+
+  /** Returns the class name and the message, followed by the request if it is known. */
+  @Override
+  @SuppressWarnings("OverrideThrowableToString") // Released programs compare the message.
+  public String toString() {
+    return request == null ? super.toString() : super.toString() + " [" + request + "]";
   }
 
   private static String withoutQuery(String path) {

@@ -16,7 +16,6 @@ import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.WorkloadHealth;
-import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementPolicy;
@@ -28,7 +27,6 @@ import io.github.csihealth.testkit.apiserver.FakeMonitor;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -321,7 +319,7 @@ class HealthWatcherTest {
     awaitReason(Reason.SAFE);
     var list = ApiRequest.matching("list", resource, "");
     server.failNext(1, list, Fault.status(500, "InternalError").withMessage("etcd is down"));
-    assertThat(decide().message()).contains("cannot be read: 500 etcd is down [GET /api");
+    assertThat(decide().message()).endsWith("cannot be read: 500 etcd is down");
     server.failNext(1, list, Fault.status(403, "Forbidden").withMessage("RBAC does not allow it"));
     assertThat(decide().message()).contains("RBAC does not allow");
     assertThat(server.unusedFaults()).isEmpty();
@@ -355,9 +353,11 @@ class HealthWatcherTest {
         ApiRequest.matching(verb, "csinodes", ""),
         Fault.status(403, "Forbidden").withMessage("cannot " + verb));
     assertThatThrownBy(builder(Clients.plain(server.url()))::start)
-        .hasMessage(
-            "403 cannot %s [GET /apis/storage.k8s.io/v1/csinodes%s]",
-            verb, verb.equals("watch") ? "?watch=true" : "");
+        .hasMessage("403 cannot " + verb)
+        .asString()
+        .endsWith(
+            "403 cannot %s [GET /apis/storage.k8s.io/v1/csinodes%s]"
+                .formatted(verb, verb.equals("watch") ? "?watch=true" : ""));
   }
 
   /** fabric8's mock server responds like this to a watch that is not a WebSocket. */
@@ -365,29 +365,21 @@ class HealthWatcherTest {
   void aRejectedWatchWithoutAMessagePointsToTheInMemoryApiServer() {
     KubernetesApi real = Clients.plain(server.url());
     var mock =
-        new KubernetesApi() {
-          @Override
-          public String server() {
-            return real.server();
-          }
-
-          @Override
-          public ApiAnswer send(String method, String path, String contentType, String body)
-              throws IOException, InterruptedException {
-            return real.send(method, path, contentType, body);
-          }
-
-          @Override
-          public StreamingResponse stream(String path) throws IOException, InterruptedException {
-            return path.contains("watch=true")
-                ? new StreamingResponse(
-                    400, Map.of(), new ByteArrayInputStream("{}".getBytes(UTF_8)), () -> {}, false)
-                : real.stream(path);
-          }
-        };
+        new StreamInterceptor(
+            real,
+            path ->
+                path.contains("watch=true")
+                    ? new KubernetesApi.StreamingResponse(
+                        400,
+                        Map.of(),
+                        new ByteArrayInputStream("{}".getBytes(UTF_8)),
+                        () -> {},
+                        false)
+                    : real.stream(path));
     assertThatThrownBy(builder(mock)::start)
         .hasMessageContainingAll("400", "mock server", "InMemoryApiServer")
-        .hasMessageEndingWith("instead [GET /api/v1/persistentvolumes?watch=true]");
+        .asString()
+        .endsWith("instead [GET /api/v1/persistentvolumes?watch=true]");
   }
 
   @Test

@@ -258,8 +258,7 @@ class MonitorLivenessTest {
                 .interval(Duration.ofMillis(20))
                 .logger(faults.logger())
                 .stallTimeout(SHORT_STALL_TIMEOUT));
-    eventually(
-        "it says so", () -> monitor.liveness().message().contains("500 cannot convert [GET"));
+    eventually("it says so", () -> monitor.liveness().message().endsWith("500 cannot convert"));
     faults.repair();
     awaitStored(addFailedVolume());
     eventually("it is live", () -> monitor.liveness().isOk());

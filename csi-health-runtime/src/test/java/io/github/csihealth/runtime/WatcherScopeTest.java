@@ -452,7 +452,6 @@ class WatcherScopeTest {
   void watchesThatOpenOnlyToFailEndTheLiveness() throws Exception {
     faults.watchContent = "{\"type\": \"ERROR\", \"object\": {\"code\": 500, \"message\": \"no\"}}";
     start(builder -> builder.stallTimeout(Duration.ofSeconds(1)));
-    eventually(
-        "it says so", () -> watcher.liveness().message().contains("watched: 500 no [GET /api"));
+    eventually("it says so", () -> watcher.liveness().message().endsWith("watched: 500 no"));
   }
 }

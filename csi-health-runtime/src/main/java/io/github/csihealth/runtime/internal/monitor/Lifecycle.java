@@ -182,7 +182,7 @@ public final class Lifecycle {
         }
         String message = "waiting for the API server: " + failure.getMessage();
         waiting = () -> ProbeResults.failing(message);
-        log.warnOncePerTopic("startup " + e.status(), message);
+        log.warnThrottled("startup " + e.status(), message);
         Thread.sleep(Comparators.max(pause, settings.api().retryAfter(e)).toMillis());
       }
     }

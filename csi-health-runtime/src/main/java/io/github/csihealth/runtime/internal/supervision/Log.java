@@ -58,13 +58,6 @@ public final class Log {
     warnThrottled(topic, message, Optional.empty());
   }
 
-  /** Logs one warning of a topic every 10 minutes, even if the messages differ. */
-  public void warnOncePerTopic(String topic, String message) {
-    if (throttle.isDue(topic, topic)) {
-      warn(message);
-    }
-  }
-
   /** Logs a throttled warning with the stack trace of its cause, and returns whether it did. */
   @CanIgnoreReturnValue
   public boolean warnThrottled(String topic, String message, Optional<Throwable> cause) {

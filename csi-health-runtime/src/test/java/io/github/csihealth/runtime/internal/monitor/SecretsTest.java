@@ -65,8 +65,7 @@ class SecretsTest {
     isRefused("it does not exist: create it");
     later();
     server.failNext(1, request -> true, Fault.status(403, "Forbidden").withMessage("may not get"));
-    isRefused(
-        "403 may not get [GET /api/v1/namespaces/storage/secrets/backend]: allow get on this Secret");
+    isRefused("403 may not get: allow get on this Secret");
     later();
     server.failNext(1, request -> true, Fault.status(500, "InternalError"));
     isRefused("500");

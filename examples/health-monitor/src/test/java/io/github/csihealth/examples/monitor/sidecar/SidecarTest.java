@@ -137,7 +137,7 @@ class SidecarTest {
     start(server.url(), "--leader-election");
     Program program = monitor.end();
     assertThat(program.code()).isEqualTo(9);
-    assertThat(program.err()).contains("system:anonymous\" cannot [", "]): check --kubeconfig");
+    assertThat(program.err()).contains("system:anonymous\" cannot): check --kubeconfig");
   }
 
   @Test
