@@ -32,7 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A Java Operator SDK reconciler that writes health to PVCs. It emits no Events. */
-@ControllerConfiguration(generationAwareEventProcessing = false) // Health is in the status.
+@ControllerConfiguration(
+    generationAwareEventProcessing = false, // Health is in the status.
+    triggerReconcilerOnAllEvents = true) // A Terminating PVC is still in use.
 @GradualRetry(maxAttempts = -1, maxInterval = 30_000) // By default, it gives up after five retries.
 final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
 
@@ -92,6 +94,9 @@ final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
   @Override
   public UpdateControl<PersistentVolumeClaim> reconcile(
       PersistentVolumeClaim claim, Context<PersistentVolumeClaim> context) {
+    if (context.isPrimaryResourceDeleted()) {
+      return UpdateControl.noUpdate();
+    }
     // A PV that was retained after a PVC of the same name was deleted also references this PVC.
     Duration next =
         context.getSecondaryResources(PersistentVolume.class).stream()
