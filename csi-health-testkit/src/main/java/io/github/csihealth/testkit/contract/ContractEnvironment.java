@@ -5,6 +5,7 @@ import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.internal.backend.Backend;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.nio.file.Files;

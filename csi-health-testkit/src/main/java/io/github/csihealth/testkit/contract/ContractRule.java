@@ -201,7 +201,28 @@ public enum ContractRule {
    * Optional, because CSI requires Get of a driver that lists: if Get is unimplemented, a volume
    * recovers once lists keep omitting it.
    */
-  RECOVERY_NEEDS_NO_GET(Source.SDK);
+  RECOVERY_NEEDS_NO_GET(Source.SDK),
+
+  /**
+   * Every bound PVC of the driver gets health: whatever its volume handle looks like, whether its
+   * PV is static or provisioned, and also while it is Terminating or being expanded. If a
+   * controller keeps this rule, the tests of the other rules use such PVCs too.
+   */
+  ALL_VOLUMES_IN_USE_ARE_MONITORED(Source.IMPLIED),
+
+  /**
+   * An outage of the driver or vendor API clears no conditions, and the controller stores the
+   * latest reports once it is over. This holds even if the outage began before the controller
+   * started, or lasted for hours.
+   */
+  DRIVER_OUTAGES_ARE_SURVIVED(Source.IMPLIED),
+
+  /**
+   * After an outage of the API server, the controller stores the latest reports, and no retry
+   * overwrites them with older ones. This holds even if the outage began before the controller
+   * started, or lasted for hours.
+   */
+  API_OUTAGES_ARE_SURVIVED(Source.IMPLIED);
 
   private static final class Source {
     static final String RECONCILIATION = "KEP-1432, Reconciliation contract";

@@ -7,6 +7,7 @@ import static io.github.csihealth.testkit.contract.ContractRule.WATCHES_ARE_RESU
 
 import io.github.csihealth.testkit.contract.HistoryPlayer.Outcome;
 import io.github.csihealth.testkit.contract.Step.Kind;
+import io.github.csihealth.testkit.internal.backend.Backend;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -59,12 +60,19 @@ final class ContractSession {
     failIfViolated(rule);
     start();
     assumeApplicable(rule);
-    List<Failure> failures = playScenario(rule);
-    failIfViolated(rule);
-    if (!failures.isEmpty()) {
-      skipBecauseOf(failures.get(0));
+    List<History> histories = playableHistories(rule);
+    Assumptions.assumeFalse(histories.isEmpty(), "none of its faults applies to this controller");
+    for (History history : histories) {
+      List<Failure> failures = playScenario(rule, history);
+      failIfViolated(rule);
+      if (!failures.isEmpty()) {
+        skipBecauseOf(failures.get(0));
+      }
     }
     assumeExercised(rule);
+    if (rule == ContractRule.ALL_VOLUMES_IN_USE_ARE_MONITORED) {
+      player.varyVolumes();
+    }
   }
 
   /** The enabled rules that were violated only after their own test had ended. */
@@ -89,13 +97,19 @@ final class ContractSession {
             .formatted(other.rule(), state, other.violation().summary()));
   }
 
+  private List<History> playableHistories(ContractRule rule) {
+    return Scenarios.of(rule, options).stream()
+        .map(history -> new History(history.steps().stream().filter(this::isPlayable).toList()))
+        .filter(history -> !history.steps().isEmpty())
+        .toList();
+  }
+
   /**
-   * Plays the history of a rule, and returns the violations of all rules. A step that violates
+   * Plays a history of a rule, and returns the violations of all rules. A step that violates
    * another rule is left out, so that the steps after it can still find a violation of this one.
    */
-  private List<Failure> playScenario(ContractRule rule) throws Exception {
-    var steps = new ArrayList<>(Scenarios.of(rule, options).steps());
-    steps.removeIf(step -> !isPlayable(step.kind()));
+  private List<Failure> playScenario(ContractRule rule, History history) throws Exception {
+    var steps = new ArrayList<>(history.steps());
     var failures = new ArrayList<Failure>();
     int stepsLeft = steps.size();
     while (stepsLeft > 0 && !violated.containsKey(rule)) {
@@ -172,6 +186,16 @@ final class ContractSession {
     }
   }
 
+  private boolean isPlayable(Step step) {
+    if (step.outage().isEmpty()) {
+      return isPlayable(step.kind());
+    }
+    boolean hasTime = environment.isTimeSimulated() || step.outage().get().isPlayedInRealTime();
+    return hasTime
+        && step.briefFaults().stream()
+            .allMatch(fault -> isPlayable(fault) && options.rules.contains(fault.rule));
+  }
+
   private boolean isPlayable(Kind kind) {
     return !(kind.needsCsi() && environment.backend.isVendorApiUsed())
         && (kind != Kind.MIXED || options.maxConditions > 1);
@@ -205,7 +229,7 @@ final class ContractSession {
     return kind == Kind.REPORT
         || (isPlayable(kind)
             && !kind.isSlow()
-            && !kind.isPagingGap()
+            && !kind.needsManyVolumes()
             && options.rules.contains(kind.rule)
             && (controller.isStepped() || !kind.restarts()));
   }

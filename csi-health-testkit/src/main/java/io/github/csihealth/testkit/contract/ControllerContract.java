@@ -3,6 +3,8 @@ package io.github.csihealth.testkit.contract;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
+import java.util.Comparator;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -42,8 +44,16 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  *       volume. PVCs are bound late, are recreated, or share a name across namespaces.
  *   <li>Watches end, expire and send bookmarks. API lists have short and empty pages, and reads
  *       fail.
+ *   <li>Volume handles have the forms of real drivers. PVs are static or provisioned, and PVCs may
+ *       be Terminating or being expanded while they are in use.
  *   <li>On a simulated clock, 10 seconds to 11 minutes pass between polls.
  * </ul>
+ *
+ * <p>Each fault also occurs as an outage that hits several PVCs. It begins before the controller
+ * starts or later, it happens once or lasts for 20 polls, and reports may change meanwhile. A
+ * stepped controller on the simulated clock meets every combination. Other controllers meet the
+ * hardest ones, for about 1.5 seconds each. A controller may back off. It may also exit during an
+ * outage that lasts or precedes its start, and is then restarted, as Kubernetes would do.
  *
  * <p>A failure names the rule and its source, the requests that the server rejected, and the end of
  * a process's output. It has the history, shrunk and with its {@linkplain ContractOptions#seed
@@ -56,6 +66,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * additional test for it fails at the end.
  */
 public abstract class ControllerContract {
+  /** The other tests vary their volumes only if the controller has kept these rules. */
+  private static final Set<ContractRule> FIRST_RULES =
+      Set.of(ContractRule.REPORTS_ARE_STORED, ContractRule.ALL_VOLUMES_IN_USE_ARE_MONITORED);
+
   private @Nullable ContractSession session;
 
   /** Creates the test. JUnit calls this through your subclass. */
@@ -86,6 +100,7 @@ public abstract class ControllerContract {
         Stream.of(ContractRule.values())
             .filter(ContractRule::appliesToControllers)
             .filter(rule -> !rule.isOptional() || options.rules.contains(rule))
+            .sorted(Comparator.comparing(rule -> !FIRST_RULES.contains(rule)))
             .map(rule -> dynamicTest(rule.name(), () -> tests.check(rule)));
     Stream<DynamicTest> random =
         Stream.of(dynamicTest("random histories", tests::checkRandomHistories));

@@ -32,6 +32,7 @@ final class ControllerRunner {
   private final InformerDetector informer;
   private @Nullable ControllerUnderTest controller;
   private boolean hasPolled;
+  private boolean restartsAfterExit;
 
   ControllerRunner(
       ContractEnvironment environment, Callable<ControllerUnderTest> starter, Duration timeout) {
@@ -45,7 +46,7 @@ final class ControllerRunner {
   void start(ContractRule rule) throws Exception {
     if (controller == null) {
       environment.backend.resetPolls();
-      controller = Objects.requireNonNull(starter.call(), "start returned null");
+      launch();
       var sinceRejection = Stopwatch.createUnstarted();
       await(
           rule,
@@ -65,6 +66,26 @@ final class ControllerRunner {
               : "the controller never polled the driver or vendorHealth(). Does it use the environment's addresses and driver name?");
       hasPolled = true;
     }
+  }
+
+  /** Starts the controller without waiting for it to poll. Does nothing if it is running. */
+  void launch() throws Exception {
+    if (controller != null) {
+      return;
+    }
+    try {
+      controller = Objects.requireNonNull(starter.call(), "start returned null");
+    } catch (Exception e) {
+      if (!restartsAfterExit || e instanceof InterruptedException) {
+        throw e;
+      }
+      controller = ControllerUnderTest.failedToStart(e);
+    }
+  }
+
+  /** Sets whether a controller that exits or fails to start is started again, or breaks a rule. */
+  void setRestartsAfterExit(boolean restarts) {
+    restartsAfterExit = restarts;
   }
 
   private void requirePoll(ContractRule rule, String ifSilent) {
@@ -169,33 +190,49 @@ final class ControllerRunner {
   }
 
   boolean await(ContractRule rule, BooleanSupplier condition, Duration limit) throws Exception {
-    ControllerUnderTest running = Objects.requireNonNull(controller);
     var elapsed = Stopwatch.createStarted();
     for (int round = 0; !condition.getAsBoolean(); round++) {
-      Optional<String> exit = running.exit();
-      if (exit.isPresent()) {
-        throw new Violation(rule, "the controller exited: " + exit.get(), Symptom.STANDSTILL);
-      }
-      if (hasSentProtobuf(TestClaim.RESOURCE)) {
-        throw new Violation(rule, "the controller writes PVCs as protobuf", Symptom.STANDSTILL);
-      }
       if (round == MAX_SIMULATED_POLLS && environment.isTimeSimulated()) {
         informer.awaitFirstWatch();
       }
-      boolean needsRealTime = !environment.isTimeSimulated() || informer.hasWatched();
       if (round >= MAX_SIMULATED_POLLS
-          && (!needsRealTime
+          && (!needsRealTime()
               || Duration.ofNanos(elapsed.elapsed(NANOSECONDS)).compareTo(limit) > 0)) {
         return false;
       }
-      if (needsRealTime) {
-        Thread.sleep(5);
-      }
-      if (running.isStepped()) {
-        environment.advance(POLL_INTERVAL.multipliedBy(1L << Math.min(round, 6)));
-        running.step();
-      }
+      work(rule, round);
     }
     return true;
+  }
+
+  /**
+   * Lets the controller work for a moment, which is one step if it is stepped.
+   *
+   * @param round counts from 0. The simulated time before the step doubles with the first rounds
+   */
+  void work(ContractRule rule, int round) throws Exception {
+    Optional<String> exit = Objects.requireNonNull(controller).exit();
+    if (exit.isPresent()) {
+      if (!restartsAfterExit) {
+        throw new Violation(rule, "the controller exited: " + exit.get(), Symptom.STANDSTILL);
+      }
+      stop();
+      launch();
+    }
+    if (hasSentProtobuf(TestClaim.RESOURCE)) {
+      throw new Violation(rule, "the controller writes PVCs as protobuf", Symptom.STANDSTILL);
+    }
+    if (needsRealTime()) {
+      Thread.sleep(5);
+    }
+    if (isStepped()) {
+      environment.advance(POLL_INTERVAL.multipliedBy(1L << Math.min(round, 6)));
+      Objects.requireNonNull(controller).step();
+    }
+  }
+
+  /** Whether the controller, or at least its informer, works in real time. */
+  boolean needsRealTime() {
+    return !environment.isTimeSimulated() || informer.hasWatched();
   }
 }

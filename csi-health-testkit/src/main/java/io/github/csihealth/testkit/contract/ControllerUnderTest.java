@@ -159,6 +159,14 @@ public final class ControllerUnderTest {
     return controller;
   }
 
+  /** Stands for a controller whose start has thrown. */
+  static ControllerUnderTest failedToStart(Exception cause) {
+    var controller =
+        new ControllerUnderTest(null, () -> {}, () -> Optional.of("its start threw " + cause));
+    controller.crash = () -> Optional.of(cause);
+    return controller;
+  }
+
   private static String tail(Path output) throws IOException {
     return asByteSource(output.toFile())
         .slice(Math.max(0, Files.size(output) - MAX_OUTPUT), MAX_OUTPUT)

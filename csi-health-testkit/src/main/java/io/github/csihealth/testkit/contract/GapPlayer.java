@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.contract;
 
+import io.github.csihealth.testkit.internal.backend.Backend;
 import io.github.csihealth.testkit.internal.paging.PagingGap;
 import io.github.csihealth.testkit.internal.paging.PagingGaps;
 import io.github.csihealth.testkit.internal.paging.ShiftingLists;
@@ -54,7 +55,8 @@ final class GapPlayer {
     lists.serveRepeatedly(PagingGaps.inTurn(get), handles());
     claim.report(List.of());
     if (!controller.await(rule, () -> claims.outdated(false).isEmpty())) {
-      throw new Violation(ifNever, claim.describeMissingWrite(), Violation.Symptom.MISSING_WRITE);
+      throw new Violation(
+          ifNever, claim.describeMissingWrite(ifNever), Violation.Symptom.MISSING_WRITE);
     }
     lists.end();
   }

@@ -3,10 +3,13 @@ package io.github.csihealth.testkit.contract;
 import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.github.csihealth.testkit.contract.Step.Kind;
 import io.github.csihealth.testkit.contract.Violation.Symptom;
+import io.github.csihealth.testkit.internal.VolumeVariant;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -31,6 +34,9 @@ final class HistoryPlayer {
   private boolean hasPassedAStep;
   private int histories;
 
+  /** The variants for the PVCs of the next history, in the order of their first use. */
+  private List<VolumeVariant> variants = Lists.newArrayList(VolumeVariant.PLAIN);
+
   HistoryPlayer(
       ContractEnvironment environment, ControllerRunner controller, ContractOptions options) {
     this.environment = environment;
@@ -47,8 +53,14 @@ final class HistoryPlayer {
     }
   }
 
+  /** From now on, histories use all variants of volumes in turn. */
+  void varyVolumes() {
+    variants = new ArrayList<>(VolumeVariant.ALL);
+  }
+
   Outcome play(History history) throws Exception {
-    var claims = new TestClaims(environment, "test-" + ++histories);
+    var claims = new TestClaims(environment, "test-" + ++histories, variants);
+    Collections.rotate(variants, -1);
     var sideFailures = new ArrayList<Failure>();
     boolean isReusable = false;
     int stepsBegun = 0;

@@ -4,14 +4,26 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.contract.Step.Kind;
+import io.github.csihealth.testkit.internal.outage.Outage;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The history of each named test of a {@link ControllerContract}. */
+/** The histories of each named test of a {@link ControllerContract}. */
 final class Scenarios {
   private Scenarios() {}
 
-  static History of(ContractRule rule, ContractOptions options) {
+  /** Each outage has a history of its own, so that a failure shows only the one that matters. */
+  static List<History> of(ContractRule rule, ContractOptions options) {
+    List<History> outages =
+        Outage.all().stream()
+            .map(outage -> Step.of(outage, options.conditions))
+            .filter(step -> step.kind().rule == rule)
+            .map(step -> new History(List.of(step)))
+            .toList();
+    return outages.isEmpty() ? List.of(singleHistory(rule, options)) : outages;
+  }
+
+  private static History singleHistory(ContractRule rule, ContractOptions options) {
     List<VolumeHealthCondition> none = List.of();
     var one = options.conditions.subList(0, 1);
     var other = options.conditions.subList(1, 2);
@@ -118,7 +130,8 @@ final class Scenarios {
                   old,
                   step(Kind.ERASE, one),
                   new Step(Kind.EXISTING, "b", one),
-                  step(Kind.RESTART, none));
+                  step(Kind.RESTART, none),
+                  new Step(Kind.OUTDATED, "c", one));
           case DROPPED_WRITES_SLOW_DOWN -> List.of(step(Kind.GATE, one));
           case MESSAGES_ARE_RATE_LIMITED -> List.of(fails, step(Kind.CHATTER, one));
           case INVALID_REPORTS_ARE_REPAIRED -> List.of(step(Kind.INVALID, one));
@@ -147,12 +160,8 @@ final class Scenarios {
                   step(Kind.EMPTY_GET, one),
                   step(Kind.GET_ONLY, one),
                   step(Kind.EMPTY_GET, one));
-          case PARTLY_FAILED_CHECKS_ONLY_ADD,
-              UNKNOWN_REPORTS_KEEP_FAULTS,
-              HEALTHY_AND_UNKNOWN_MATCH_A_VERSION,
-              RECOVERIES_MOVE_THE_TIME,
-              CLOCK_SKEW_IS_TOLERATED ->
-              throw new IllegalArgumentException(rule + " does not apply to controllers");
+          case ALL_VOLUMES_IN_USE_ARE_MONITORED -> List.of(step(Kind.ALL_VARIANTS, one));
+          default -> throw new IllegalArgumentException(rule + " has no history of its own");
         });
   }
 

@@ -32,10 +32,13 @@ import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_IS_NOT_H
 import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_STATUSES_ARE_TOLERATED;
 import static io.github.csihealth.testkit.contract.ContractRule.WATCHES_ARE_RESUMED;
 
+import com.google.common.collect.Iterables;
 import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.testkit.internal.outage.Outage;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -43,10 +46,18 @@ import java.util.Set;
  *
  * @param pvc created healthy when it is first used
  * @param report in the driver's order; ignored by kinds whose text does not show it
+ * @param outage present if the kind is an outage
  */
-record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
-  static final VolumeHealthCondition UNKNOWN_CONDITION =
-      new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "NewThing", "");
+record Step(Kind kind, String pvc, List<VolumeHealthCondition> report, Optional<Outage> outage) {
+  Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
+    this(kind, pvc, report, Optional.empty());
+  }
+
+  /** Returns a step in which volumes report the first and the last of the given conditions. */
+  static Step of(Outage outage, List<VolumeHealthCondition> conditions) {
+    Kind kind = outage.cause().isInDriver() ? Kind.DRIVER_OUTAGE : Kind.API_OUTAGE;
+    return new Step(kind, "a", conditions, Optional.of(outage));
+  }
 
   enum Kind {
     REPORT(REPORTS_ARE_STORED, "the driver reports %2$s for PVC %1$s"),
@@ -179,7 +190,12 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
         "the volume of PVC %s recovers, while lists skip those of PVCs a and b in turn"),
     RECOVERY_WITHOUT_GET(
         ONE_ABSENCE_IS_NO_RECOVERY,
-        "the volume of PVC %s recovers, while Get is unimplemented and lists skip those of PVCs a and b in turn");
+        "the volume of PVC %s recovers, while Get is unimplemented and lists skip those of PVCs a and b in turn"),
+    DRIVER_OUTAGE(ContractRule.DRIVER_OUTAGES_ARE_SURVIVED, ""),
+    API_OUTAGE(ContractRule.API_OUTAGES_ARE_SURVIVED, ""),
+    ALL_VARIANTS(
+        ContractRule.ALL_VOLUMES_IN_USE_ARE_MONITORED,
+        "the driver reports %2$s for PVCs with all kinds of handles, PVs and states; then they recover, and similar ones fail");
 
     final ContractRule rule;
     private final String text;
@@ -227,9 +243,9 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
           .contains(this);
     }
 
-    /** Whether it needs three unhealthy volumes, which random histories do not have. */
-    boolean isPagingGap() {
-      return EnumSet.range(SKIPPED_IN_TURN, RECOVERY_WITHOUT_GET).contains(this);
+    /** Whether it needs more volumes than the two that random histories have. */
+    boolean needsManyVolumes() {
+      return EnumSet.range(SKIPPED_IN_TURN, ALL_VARIANTS).contains(this);
     }
 
     boolean needsCsi() {
@@ -257,6 +273,9 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
 
   /** The steps that ask the same of the controller, without what this step's rule is about. */
   List<Step> withoutFault() {
+    if (outage.isPresent() || kind == Kind.ALL_VARIANTS) {
+      return basicSteps();
+    }
     var simpler = new Step(kind.withoutFault(), pvc, report);
     if (kind == Kind.OUTDATED) {
       return List.of(simpler, new Step(Kind.REPORT, pvc, List.of()));
@@ -268,8 +287,48 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
     return List.of(simpler);
   }
 
+  /** What a step with many volumes takes for granted, including a brief form of its fault. */
+  private List<Step> basicSteps() {
+    List<VolumeHealthCondition> first = report.subList(0, 1);
+    List<VolumeHealthCondition> last = List.of(Iterables.getLast(report));
+    var steps = new ArrayList<Step>();
+    steps.add(new Step(Kind.REPORT, "b", first));
+    steps.add(new Step(Kind.REPORT, pvc, first));
+    steps.add(new Step(Kind.REPORT, pvc, last));
+    steps.add(new Step(Kind.REPORT, pvc, List.of()));
+    if (outage.isPresent()) {
+      steps.add(new Step(Kind.RESTART, "b", List.of()));
+      steps.add(new Step(Kind.REPORT, pvc, first));
+      briefFaults().forEach(fault -> steps.add(new Step(fault, pvc, last)));
+    }
+    return steps;
+  }
+
+  /** The kinds of steps that have the fault of this step's outage for a moment. */
+  List<Kind> briefFaults() {
+    if (outage.isEmpty()) {
+      return List.of();
+    }
+    return switch (outage.get().cause()) {
+      case DRIVER_DOWN -> List.of(Kind.OUTAGE);
+      case DRIVER_WITHOUT_LIST_DOWN -> List.of(Kind.GET_ONLY, Kind.OUTAGE);
+      case VOLUMES_NOT_FOUND -> List.of(Kind.GET_ONLY, Kind.NOT_FOUND);
+      case TIMEOUTS -> List.of(Kind.OUTAGE, Kind.HANG);
+      case BROKEN_LISTS -> List.of(Kind.BROKEN_LIST);
+      case CONFLICTS -> List.of(Kind.CONFLICT);
+      case SERVER_ERRORS -> List.of(Kind.SERVER_ERROR);
+      case THROTTLING -> List.of(Kind.THROTTLED);
+      case LOST_RESPONSES -> List.of(Kind.LOST_RESPONSE);
+      case FAILED_READS -> List.of(Kind.READS_FAIL);
+      case GATE_DISABLED -> List.of(Kind.GATE);
+    };
+  }
+
   @Override
   public String toString() {
+    if (outage.isPresent()) {
+      return outage.get().toString();
+    }
     return kind.text.formatted(pvc, report.isEmpty() ? "no conditions" : report);
   }
 }

@@ -1,8 +1,5 @@
 package io.github.csihealth.testkit.contract;
 
-import static io.github.csihealth.testkit.contract.ContractRule.NEW_MESSAGES_ARE_STORED;
-import static io.github.csihealth.testkit.contract.ContractRule.ORDER_IS_NO_CHANGE;
-import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
 import static io.github.csihealth.testkit.contract.ContractRule.WRITES_HAVE_A_PRECONDITION;
 
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -11,15 +8,18 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
-import io.github.csihealth.testkit.contract.Backend.Mode;
 import io.github.csihealth.testkit.contract.Step.Kind;
+import io.github.csihealth.testkit.internal.backend.Backend;
+import io.github.csihealth.testkit.internal.backend.Backend.Mode;
+import io.github.csihealth.testkit.internal.backend.EndlessLists;
+import io.github.csihealth.testkit.internal.backend.Hang;
+import io.github.csihealth.testkit.internal.outage.ActiveOutage;
 import io.github.csihealth.testkit.internal.paging.PagingGaps;
 import io.grpc.Status;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -31,9 +31,6 @@ import java.util.stream.Stream;
 final class StepPlayer {
   private static final int GATE_POLLS = 20;
 
-  /** It doubles with each retry, so a cache may lag by a second and a half. */
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
-
   private final ContractEnvironment environment;
   private final ControllerRunner controller;
   private final TestClaims claims;
@@ -41,6 +38,7 @@ final class StepPlayer {
   private final ContractRule rule;
   private final ContractOptions options;
   private final GapPlayer gaps;
+  private final Convergence convergence;
 
   StepPlayer(
       ContractEnvironment environment,
@@ -63,6 +61,7 @@ final class StepPlayer {
           default -> step.kind().rule;
         };
     gaps = new GapPlayer(environment.backend, controller, claims, rule);
+    convergence = new Convergence(environment, controller, claims, rule, options);
   }
 
   private TestClaim claim() {
@@ -72,10 +71,10 @@ final class StepPlayer {
   void play() throws Exception {
     claims.beginStep(rule);
     act();
-    awaitTruth();
+    convergence.awaitTruth();
     awaitRelease();
-    awaitSilence();
-    awaitTruth();
+    convergence.awaitSilence();
+    convergence.awaitTruth();
     environment.backend.set(Mode.NORMAL);
   }
 
@@ -83,7 +82,7 @@ final class StepPlayer {
   private void awaitRelease() throws Exception {
     if (claims.mayInheritHealth()) {
       controller.polls(rule, 2);
-      awaitTruth();
+      convergence.awaitTruth();
       claims.forbidInheritedHealth();
     }
   }
@@ -145,7 +144,25 @@ final class StepPlayer {
           gaps.recover(claim(), Status.Code.OK, ContractRule.RECOVERY_CLEARS_CONDITIONS);
       case RECOVERY_WITHOUT_GET ->
           gaps.recover(claim(), Status.Code.UNIMPLEMENTED, ContractRule.RECOVERY_NEEDS_NO_GET);
+      case DRIVER_OUTAGE, API_OUTAGE ->
+          new OutagePlayer(environment, controller, claims, convergence, step).play();
+      case ALL_VARIANTS -> reportForAllVariants();
     }
+  }
+
+  /**
+   * Two halves take turns, so that each volume has a similar handle beside it with other health.
+   */
+  private void reportForAllVariants() throws Exception {
+    List<TestClaim> all = claims.addAllVariants();
+    List<TestClaim> first = all.subList(0, all.size() / 2);
+    List<TestClaim> second = all.subList(all.size() / 2, all.size());
+    first.forEach(claim -> claim.report(step.report()));
+    convergence.awaitTruth();
+    convergence.awaitSilence();
+    claims.beginStep(rule);
+    first.forEach(claim -> claim.report(List.of()));
+    second.forEach(claim -> claim.report(step.report()));
   }
 
   private void recreate() {
@@ -250,14 +267,14 @@ final class StepPlayer {
     List<VolumeHealthCondition> earlier = claim().truth();
     claim().report(step.report());
     TestClaim twin = claims.addTwin(claim(), earlier);
-    awaitTruth();
+    convergence.awaitTruth();
     claims.remove(twin);
   }
 
   private void skipSharedVolume() throws Exception {
     TestClaim twin = claims.addTwin(claim(), claim().truth());
-    awaitTruth();
-    awaitSilence();
+    convergence.awaitTruth();
+    convergence.awaitSilence();
     twin.beginStep(); // From now on, it must keep the fault.
     gaps.playWithoutGet();
     claims.remove(twin);
@@ -277,7 +294,7 @@ final class StepPlayer {
     controller.polls(rule, 2);
     var isDone = new CountDownLatch(1);
     claims.before(
-        request -> isRead(request) && request.verb().equals("watch"),
+        request -> ActiveOutage.isRead(request) && request.verb().equals("watch"),
         () -> {
           environment.met.add(rule);
           Uninterruptibles.awaitUninterruptibly(isDone);
@@ -295,16 +312,16 @@ final class StepPlayer {
   private void shortenPages() throws Exception {
     environment.server.setUnusualReads(true);
     Predicate<ApiRequest> isContinued =
-        request -> isRead(request) && request.query().matches("(.*&)?continue=[^&].*");
+        request -> ActiveOutage.isRead(request) && request.query().matches("(.*&)?continue=[^&].*");
     claims.before(
         request ->
-            isRead(request)
+            ActiveOutage.isRead(request)
                 && request.verb().equals("list")
                 && request.query().matches("(.*&)?limit=[1-9].*"),
         () -> environment.met.add(rule));
     restart();
-    awaitTruth();
-    awaitSilence();
+    convergence.awaitTruth();
+    convergence.awaitSilence();
     // Only now, since a controller may exit if its first list fails.
     environment.server.failNext(1, isContinued, Fault.status(410, "Expired"));
     environment.server.expireWatches();
@@ -312,19 +329,15 @@ final class StepPlayer {
   }
 
   private void failReads() {
-    claims.before(StepPlayer::isRead, () -> environment.met.add(rule));
+    claims.before(ActiveOutage::isRead, () -> environment.met.add(rule));
     for (String resource : List.of(TestClaim.RESOURCE, TestClaim.VOLUMES)) {
       environment.server.failNext(
           1,
-          request -> isRead(request) && request.resource().equals(resource),
+          request -> ActiveOutage.isRead(request) && request.resource().equals(resource),
           Fault.status(503, "ServiceUnavailable"));
     }
     environment.server.closeWatches();
     recreate();
-  }
-
-  private static boolean isRead(ApiRequest request) {
-    return request.method().equals("GET") && request.resource().startsWith("persistentvolume");
   }
 
   private void failPolls(Mode mode) throws Exception {
@@ -345,7 +358,8 @@ final class StepPlayer {
   private void reportUnknown() throws Exception {
     boolean wasHealthy = claim().truth().isEmpty();
     claim().tolerate(stored -> wasHealthy || !stored.isHealthy());
-    for (var unknown : List.of(Step.UNKNOWN_CONDITION, Step.UNKNOWN_CONDITION.with("NotSet", ""))) {
+    for (var unknown :
+        List.of(Backend.UNKNOWN_CONDITION, Backend.UNKNOWN_CONDITION.with("NotSet", ""))) {
       claim().serve(List.of(unknown)); // As a future number, and as 0.
       controller.polls(rule, 4);
       claims.check();
@@ -355,7 +369,7 @@ final class StepPlayer {
 
   private void reportMixed() throws Exception {
     serveUntil(
-        Stream.concat(Stream.of(Step.UNKNOWN_CONDITION), step.report().stream()).toList(),
+        Stream.concat(Stream.of(Backend.UNKNOWN_CONDITION), step.report().stream()).toList(),
         stored -> Laws.keys(stored.conditions()).containsAll(Laws.keys(step.report())));
     claim().report(step.report());
   }
@@ -377,7 +391,7 @@ final class StepPlayer {
     claim().tolerate(stored -> true);
     claim().serve(report);
     if (!controller.await(rule, () -> wanted.test(claim().stored()))) {
-      throw missingWrite(rule, claim());
+      throw convergence.missingWrite(rule, claim());
     }
   }
 
@@ -409,7 +423,7 @@ final class StepPlayer {
     List<TestClaim> neighbors = claims.addBrokenNeighbors(options.conditions.subList(0, 1));
     controller.polls(rule, 3);
     claim().report(step.report());
-    awaitTruth();
+    convergence.awaitTruth();
     neighbors.forEach(TestClaim::deleteWithVolume);
   }
 
@@ -434,68 +448,5 @@ final class StepPlayer {
       controller.polls(rule, 1);
     }
     rule.require(claim().writes() <= 3, () -> claim().writes() + " writes for 8 messages");
-  }
-
-  private void awaitTruth() throws Exception {
-    Optional<TestClaim> outdated = awaitWrites(false);
-    if (outdated.isPresent()) {
-      throw missingWrite(rule, outdated.get());
-    }
-    if (options.rules.contains(NEW_MESSAGES_ARE_STORED)
-        && !claims.sideViolations.has(NEW_MESSAGES_ARE_STORED)) {
-      awaitWrites(true)
-          .map(claim -> missingWrite(NEW_MESSAGES_ARE_STORED, claim))
-          .ifPresent(claims.sideViolations::add);
-    }
-  }
-
-  /** Returns a PVC that is still outdated when the time is up. */
-  private Optional<TestClaim> awaitWrites(boolean withNewMessages) throws Exception {
-    environment.backend.resetPolls();
-    if (controller.await(rule, () -> claims.outdated(withNewMessages).isEmpty())) {
-      return Optional.empty();
-    }
-    return Optional.of(claims.outdated(withNewMessages).orElseGet(this::claim));
-  }
-
-  /** A controller whose cache lags may repeat a write a few times. */
-  private void awaitSilence() throws Exception {
-    if (claims.sideViolations.has(UNCHANGED_HEALTH_IS_NOT_WRITTEN)) {
-      isSilentForAFewPolls(); // Only to check the PVCs: its writes show nothing new.
-      return;
-    }
-    boolean isSilent = isSilentForAFewPolls();
-    for (int retry = 0; retry < 5 && !isSilent; retry++) {
-      controller.pauseForInformer(FIRST_PAUSE.multipliedBy(1L << retry));
-      isSilent = isSilentForAFewPolls();
-    }
-    if (!isSilent) {
-      blameNeedlessWrite("the controller keeps writing, although the PVCs store what is reported");
-    } else if (claims.needlessWrites() > 0) {
-      blameNeedlessWrite("a PVC was written, although it already stored these conditions");
-    }
-  }
-
-  private boolean isSilentForAFewPolls() throws Exception {
-    long before = claims.writes();
-    controller.polls(rule, controller.isStepped() ? 3 : 4);
-    claims.check();
-    return claims.writes() == before;
-  }
-
-  private void blameNeedlessWrite(String detail) {
-    ContractRule blamed = rule == ORDER_IS_NO_CHANGE ? rule : UNCHANGED_HEALTH_IS_NOT_WRITTEN;
-    claims.sideViolations.add(new Violation(blamed, detail + claims.describeLastWrite()));
-  }
-
-  private Violation missingWrite(ContractRule blamed, TestClaim claim) {
-    return new Violation(
-        blamed, claim.describeMissingWrite() + pace(), Violation.Symptom.MISSING_WRITE);
-  }
-
-  private String pace() {
-    return environment.backend.polls() <= 2 && !controller.isStepped()
-        ? "\nThe controller polls rarely. In real time, it should poll several times a second"
-        : "";
   }
 }

@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.testkit.contract.ContractRule.OTHER_FIELDS_ARE_KEPT;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
@@ -9,7 +10,9 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.internal.VolumeObjects;
+import io.github.csihealth.testkit.internal.VolumeVariant;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -26,6 +29,7 @@ final class TestClaim {
   private final ContractEnvironment environment;
   private final String namespace;
   private final VolumeObjects objects;
+  private final VolumeVariant variant;
   private final String volumeName;
   private int capacity = 1;
   private List<VolumeHealthCondition> truth = List.of();
@@ -33,6 +37,9 @@ final class TestClaim {
 
   /** What it stored when the step began. */
   private VolumeHealthStatus baseline = VolumeHealthStatus.ABSENT;
+
+  /** Earlier reports of this step, which it may store until it has stored the latest one. */
+  private final List<List<VolumeHealthCondition>> superseded = new ArrayList<>();
 
   private Instant stepStart;
   private boolean mayLagInMessages;
@@ -49,8 +56,14 @@ final class TestClaim {
   private boolean hasInherited;
 
   TestClaim(
-      ContractEnvironment environment, String namespace, String name, String handle, int number) {
-    volumeName = "pv-" + namespace + "-" + name + "-" + number;
+      ContractEnvironment environment,
+      String namespace,
+      String name,
+      String handle,
+      int number,
+      VolumeVariant variant) {
+    volumeName = variant.volumeName(namespace + "-" + name + "-" + number);
+    this.variant = variant;
     this.environment = environment;
     this.namespace = namespace;
     this.name = name;
@@ -66,10 +79,17 @@ final class TestClaim {
   void createBound(String driver, VolumeHealthStatus health) {
     createVolume(driver, "Bound");
     create(volumeName(), "Bound", health);
+    // Finalizers keep these objects.
+    if (variant.state() == VolumeVariant.State.TERMINATING) {
+      environment.server.delete(RESOURCE, namespace, name);
+    } else if (variant.state() == VolumeVariant.State.VOLUME_TERMINATING) {
+      environment.server.delete(VOLUMES, "", volumeName);
+    }
   }
 
   void createVolume(String driver, String phase) {
-    environment.server.create(objects.volume(volumeName, driver, handle, phase).toString());
+    ObjectNode volume = objects.volume(volumeName, driver, handle, phase);
+    environment.server.create(variant.adaptVolume(volume, driver).toString());
   }
 
   /** In the order of dynamic provisioning. */
@@ -84,11 +104,21 @@ final class TestClaim {
   /** With its health from the start, so that a running controller never sees it without. */
   synchronized void create(String volumeName, String phase, VolumeHealthStatus health) {
     baseline = health;
-    environment.server.create(objects.claim(volumeName, phase, health).toString());
+    ObjectNode claim = objects.claim(volumeName, phase, health);
+    environment.server.create(variant.adaptClaim(claim, environment.driverName()).toString());
   }
 
   void delete() {
-    environment.server.delete(RESOURCE, namespace, name);
+    purge(RESOURCE, namespace, name);
+  }
+
+  /** Deletes an object if it exists, even if it has finalizers. */
+  private void purge(String resource, String inNamespace, String object) {
+    environment.server.delete(resource, inNamespace, object);
+    if (environment.server.get(resource, inNamespace, object).isPresent()) {
+      environment.server.patch(
+          resource, inNamespace, object, "{\"metadata\": {\"finalizers\": null}}");
+    }
   }
 
   /** Does what Kubernetes does a moment after the PVC is deleted: the claimRef stays. */
@@ -101,7 +131,7 @@ final class TestClaim {
 
   void deleteWithVolume() {
     delete();
-    environment.server.delete(VOLUMES, "", volumeName);
+    purge(VOLUMES, "", volumeName);
   }
 
   synchronized void resize() {
@@ -129,6 +159,14 @@ final class TestClaim {
     serve(conditions);
   }
 
+  /** Reports new conditions, although those reported earlier in this step may not be stored yet. */
+  synchronized void supersede(List<VolumeHealthCondition> conditions) {
+    if (!Laws.sameKeys(truth, baseline.conditions()) && !Laws.sameKeys(truth, conditions)) {
+      superseded.add(truth);
+    }
+    report(conditions);
+  }
+
   /** Reports something that need not be stored as it is. */
   synchronized void serve(List<VolumeHealthCondition> conditions) {
     reported = conditions;
@@ -151,6 +189,7 @@ final class TestClaim {
     baseline = stored();
     stepStart = environment.now();
     tolerated = null;
+    superseded.clear();
     hasInherited = false;
   }
 
@@ -172,6 +211,11 @@ final class TestClaim {
     }
     if (isInherited(stored)) {
       hasInherited = true;
+      return;
+    }
+    if (Laws.sameKeys(stored.conditions(), truth) && !Laws.sameKeys(baseline.conditions(), truth)) {
+      superseded.clear();
+    } else if (superseded.stream().anyMatch(old -> Laws.sameKeys(stored.conditions(), old))) {
       return;
     }
     boolean isMixture =
@@ -227,7 +271,14 @@ final class TestClaim {
     return request.resource().equals(RESOURCE)
         && request.namespace().equals(namespace)
         && request.name().equals(name)
-        && (request.verb().equals("update") || request.body().contains("healthStatus"));
+        && (request.verb().equals("update")
+            || request.body().contains("healthStatus")
+            || appliesStatus(request));
+  }
+
+  /** A server-side apply clears health by omitting it. */
+  private static boolean appliesStatus(ApiRequest request) {
+    return request.subresource().equals("status") && request.contentType().contains("apply-patch");
   }
 
   /** The accepted writes in this step. */
@@ -239,30 +290,47 @@ final class TestClaim {
         .count();
   }
 
-  synchronized String describeMissingWrite() {
-    boolean mayBeUnlisted = reported.isEmpty() && !environment.backend.isVendorApiUsed();
+  synchronized String describeMissingWrite(ContractRule rule) {
     boolean hasNeverWritten = lastWrite().isEmpty() && !environment.hasStoredHealth;
     return describeDifference(stored())
-        + (mayBeUnlisted ? ". Lists may omit a healthy volume" : "")
+        + adviceOnMissingWrite(rule)
+        + describeVariant()
         + describeLastWrite()
         + (hasNeverWritten
             ? "\nThe controller has not tried to write it. Does it use env.driverName() and the PV's spec.csi.volumeHandle, and see all namespaces?"
             : "");
   }
 
+  private String adviceOnMissingWrite(ContractRule rule) {
+    if (rule == ContractRule.DRIVER_OUTAGES_ARE_SURVIVED
+        || rule == ContractRule.API_OUTAGES_ARE_SURVIVED) {
+      return ". The outage is over. Retry without a limit on attempts, cap the backoff, and do not cache the result of a failed call";
+    }
+    boolean mayBeUnlisted = reported.isEmpty() && !environment.backend.isVendorApiUsed();
+    return mayBeUnlisted ? ". Lists may omit a healthy volume" : "";
+  }
+
+  private String describeVariant() {
+    return variant.equals(VolumeVariant.PLAIN)
+        ? ""
+        : "\n%s, and has the volume handle %s".formatted(variant, handle);
+  }
+
   private String describeWrongState(ContractRule rule, VolumeHealthStatus stored) {
     String advice =
         switch (rule) {
-          case FAILED_RPCS_CLEAR_NOTHING ->
+          case FAILED_RPCS_CLEAR_NOTHING, DRIVER_OUTAGES_ARE_SURVIVED ->
               ". After a failed call, even NOT_FOUND, leave the stored conditions in place, and count no absence";
           case ONE_ABSENCE_IS_NO_RECOVERY ->
               ". Clear conditions only after a second list in a row without this volume, or a Get that reports it healthy";
           case FAILED_LISTS_RESET_ABSENCES -> ". Count absences from zero after a failed list";
           case BINDINGS_ARE_MATCHED_BY_UID ->
               ". Compare the PV's spec.claimRef.uid with the PVC's metadata.uid";
+          case API_OUTAGES_ARE_SURVIVED ->
+              ". Compute each retry from the latest report, instead of sending an old patch again";
           default -> "";
         };
-    return describeDifference(stored) + advice + describeLastWrite();
+    return describeDifference(stored) + advice + describeVariant() + describeLastWrite();
   }
 
   private String describeDifference(VolumeHealthStatus stored) {
@@ -292,6 +360,9 @@ final class TestClaim {
             : "")
         + (write.contentType().contains("strategic")
             ? "\nA strategic merge patch merges conditions by status alone. Use a JSON merge patch"
+            : "")
+        + (appliesStatus(write)
+            ? "\nServer-side apply cannot remove a condition that another field manager has stored, even with force. Use a JSON merge patch"
             : "")
         + (hasDraftName
             ? "\nThe API server drops the KEP's field \"conditions\": it shipped as \"healthConditions\""

@@ -7,9 +7,11 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.internal.VolumeVariant;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,11 +30,14 @@ final class TestClaims {
   private final String namespace;
   private final Map<String, TestClaim> byName = new LinkedHashMap<>();
   private final List<TestClaim> created = new ArrayList<>();
+  private final List<VolumeVariant> variants;
+  private final Map<String, VolumeVariant> variantByName = new HashMap<>();
   private ContractRule rule = REPORTS_ARE_STORED;
   private @Nullable Violation violation;
 
-  TestClaims(ContractEnvironment environment, String namespace) {
+  TestClaims(ContractEnvironment environment, String namespace, List<VolumeVariant> variants) {
     this.environment = environment;
+    this.variants = List.copyOf(variants);
     this.namespace = namespace;
   }
 
@@ -64,10 +69,22 @@ final class TestClaims {
 
   synchronized TestClaim recreate(
       String name, List<VolumeHealthCondition> report, VolumeHealthStatus stored) {
+    variantByName.putIfAbsent(name, variants.get(variantByName.size() % variants.size()));
     TestClaim claim = replace(name, handle(name));
     claim.report(report);
     claim.createBound(environment.driverName(), stored);
     return claim;
+  }
+
+  /** Adds a healthy PVC of each variant. */
+  synchronized List<TestClaim> addAllVariants() {
+    var added = new ArrayList<TestClaim>();
+    for (VolumeVariant variant : VolumeVariant.ALL) {
+      String name = "data-" + added.size();
+      variantByName.put(name, variant);
+      added.add(get(name));
+    }
+    return added;
   }
 
   /** Recreates a PVC before Kubernetes has released the old PV, which is still Bound. */
@@ -167,7 +184,8 @@ final class TestClaims {
   }
 
   private TestClaim unchecked(String name, String handle) {
-    var claim = new TestClaim(environment, namespace, name, handle, created.size());
+    var claim =
+        new TestClaim(environment, namespace, name, handle, created.size(), variantOf(name));
     created.add(claim);
     return claim;
   }
@@ -199,7 +217,13 @@ final class TestClaims {
   }
 
   private String handle(String name) {
-    return "vol-" + namespace + "-" + name + "-" + created.size() + "-Ab";
+    return variantOf(name).handle(namespace + "-" + name + "-" + created.size());
+  }
+
+  /** Bystanders are named like the first PVC, so that they sort before and after it. */
+  private VolumeVariant variantOf(String name) {
+    return variantByName.getOrDefault(
+        name, variants.get(0).withState(VolumeVariant.State.ORDINARY));
   }
 
   private TestClaim replace(String name, String handle) {
@@ -207,7 +231,8 @@ final class TestClaims {
   }
 
   private TestClaim replace(String inNamespace, String name, String handle) {
-    var claim = new TestClaim(environment, inNamespace, name, handle, created.size());
+    var claim =
+        new TestClaim(environment, inNamespace, name, handle, created.size(), variantOf(name));
     TestClaim predecessor = byName.put(inNamespace + "/" + name, claim);
     if (predecessor != null) {
       predecessor.delete();

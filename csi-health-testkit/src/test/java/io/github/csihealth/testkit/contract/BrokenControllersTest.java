@@ -64,7 +64,11 @@ class BrokenControllersTest {
       if (breaks(WATCHES_ARE_RESUMED)) {
         options.timeout(Duration.ofSeconds(3));
       } else if (breaks(
-          HUNG_RPCS_TIME_OUT, HUNG_API_REQUESTS_TIME_OUT, ENDLESS_LISTS_ARE_ABANDONED)) {
+          HUNG_RPCS_TIME_OUT,
+          HUNG_API_REQUESTS_TIME_OUT,
+          ENDLESS_LISTS_ARE_ABANDONED,
+          ContractRule.DRIVERS_WITHOUT_LIST_ARE_POLLED,
+          ContractRule.REPEATED_ENTRIES_ARE_TOLERATED)) {
         options.timeout(Duration.ofSeconds(1));
       }
     }
@@ -231,13 +235,23 @@ class BrokenControllersTest {
         .hasMessageNotContaining("rejected");
   }
 
+  @Test
+  void serverSideApplyFailsWithItsCauseAndItsFix() throws Exception {
+    openWith(Bug.APPLIES);
+    assertThatThrownBy(() -> session.check(Bug.APPLIES.rule))
+        .hasMessageContainingAll("another field manager has stored", "Use a JSON merge patch");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "JOINS_BOUND_PVS_BY_NAME, Compare the PV's spec.claimRef.uid",
     "CONFIRMS_AN_ABSENCE_BY_NOT_FOUND, After a failed call",
     "CLEARS_AT_ONCE, only after a second list",
     "TRUSTS_A_LIST_WITH_ENTRIES, - skips a",
-    "ALWAYS_WRITES, Last write: PATCH"
+    "ALWAYS_WRITES, Last write: PATCH",
+    "SKIPS_TERMINATING_PVCS, The PVC is Terminating",
+    "DROPS_A_VOLUME_AFTER_15_FAILED_GETS, Retry without a limit on attempts",
+    "RETRIES_AN_OLD_PATCH, Compute each retry from the latest report"
   })
   void aFailureSaysWhatToFix(Bug bug, String advice) throws Exception {
     openWith(bug);
@@ -334,6 +348,7 @@ class BrokenControllersTest {
   }
 
   private void openWriting(String contentType) throws IOException {
+    options.timeout(Duration.ofSeconds(1));
     open(
         env ->
             ControllerUnderTest.stepped(

@@ -66,6 +66,7 @@ final class PlainCache implements AutoCloseable {
                 response.statusCode() == 410
                     ? Bug.STOPS_AT_AN_EXPIRED_PAGE
                     : Bug.STOPS_AT_A_FAILED_READ);
+        isStopped |= bugs.contains(Bug.STOPS_IF_THE_FIRST_READ_FAILS) && version.isEmpty();
         throw new IOException(response.body());
       }
       page = JSON.readTree(response.body());

@@ -2,8 +2,11 @@ package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.testkit.contract.ContractRule.ALL_API_PAGES_ARE_READ;
 import static io.github.csihealth.testkit.contract.ContractRule.ALL_PAGES_ARE_READ;
+import static io.github.csihealth.testkit.contract.ContractRule.ALL_VOLUMES_IN_USE_ARE_MONITORED;
+import static io.github.csihealth.testkit.contract.ContractRule.API_OUTAGES_ARE_SURVIVED;
 import static io.github.csihealth.testkit.contract.ContractRule.BINDINGS_ARE_MATCHED_BY_UID;
 import static io.github.csihealth.testkit.contract.ContractRule.DRIVERS_WITHOUT_LIST_ARE_POLLED;
+import static io.github.csihealth.testkit.contract.ContractRule.DRIVER_OUTAGES_ARE_SURVIVED;
 import static io.github.csihealth.testkit.contract.ContractRule.DROPPED_WRITES_SLOW_DOWN;
 import static io.github.csihealth.testkit.contract.ContractRule.EMPTY_RESPONSES_CLEAR_NOTHING;
 import static io.github.csihealth.testkit.contract.ContractRule.ENDLESS_LISTS_ARE_ABANDONED;
@@ -40,8 +43,10 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
 import com.google.common.base.Preconditions;
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
 import io.github.csihealth.csi.v1.ControllerGetCapabilitiesRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGrpc;
@@ -142,7 +147,17 @@ final class PlainController implements AutoCloseable {
     FOLLOWS_A_TOKEN_FOR_EVER(ENDLESS_LISTS_ARE_ABANDONED),
     A_REPEATED_TOKEN_IS_THE_END(ENDLESS_LISTS_ARE_ABANDONED),
     WRITES_WITHOUT_TIMEOUT(HUNG_API_REQUESTS_TIME_OUT),
-    EMPTY_GET_IS_HEALTHY(EMPTY_RESPONSES_CLEAR_NOTHING);
+    EMPTY_GET_IS_HEALTHY(EMPTY_RESPONSES_CLEAR_NOTHING),
+    APPLIES(STORED_HEALTH_IS_THE_BASELINE),
+    SKIPS_TERMINATING_PVCS(ALL_VOLUMES_IN_USE_ARE_MONITORED),
+    SKIPS_TERMINATING_PVS(ALL_VOLUMES_IN_USE_ARE_MONITORED),
+    CUTS_THE_HANDLE_AT_A_SLASH(ALL_VOLUMES_IN_USE_ARE_MONITORED),
+    ASSUMES_LIST_IF_CAPABILITIES_FAIL(DRIVER_OUTAGES_ARE_SURVIVED),
+    CLEARS_AFTER_15_FAILED_LISTS(DRIVER_OUTAGES_ARE_SURVIVED),
+    DROPS_A_VOLUME_AFTER_15_FAILED_GETS(DRIVER_OUTAGES_ARE_SURVIVED),
+    DROPS_A_PVC_AFTER_15_FAILED_WRITES(API_OUTAGES_ARE_SURVIVED),
+    RETRIES_AN_OLD_PATCH(API_OUTAGES_ARE_SURVIVED),
+    STOPS_IF_THE_FIRST_READ_FAILS(API_OUTAGES_ARE_SURVIVED);
 
     final ContractRule rule;
 
@@ -150,6 +165,8 @@ final class PlainController implements AutoCloseable {
       this.rule = rule;
     }
   }
+
+  private record Retry(List<JsonNode> conditions, String body, Instant due) {}
 
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -172,6 +189,8 @@ final class PlainController implements AutoCloseable {
 
   private final Set<String> counted = new HashSet<>();
   private final Set<JsonNode> skipped = new HashSet<>();
+  private final Multiset<String> failuresInARow = HashMultiset.create();
+  private final Map<String, Retry> retries = new HashMap<>();
   private final PlainCache claims;
   private final PlainCache volumes;
 
@@ -192,17 +211,27 @@ final class PlainController implements AutoCloseable {
     this.env = env;
     this.bugs = bugs;
     driver = ControllerGrpc.newBlockingStub(env.driverChannel());
-    lists =
-        bugs.contains(Bug.ONLY_LISTS)
-            || driver
-                .controllerGetCapabilities(ControllerGetCapabilitiesRequest.getDefaultInstance())
-                .getCapabilitiesList()
-                .stream()
-                .anyMatch(each -> each.getRpc().getType() == RPC.Type.LIST_VOLUME_HEALTH);
+    lists = bugs.contains(Bug.ONLY_LISTS) || offersList();
+  }
+
+  private boolean offersList() {
+    try {
+      return driver
+          .controllerGetCapabilities(ControllerGetCapabilitiesRequest.getDefaultInstance())
+          .getCapabilitiesList()
+          .stream()
+          .anyMatch(each -> each.getRpc().getType() == RPC.Type.LIST_VOLUME_HEALTH);
+    } catch (StatusRuntimeException e) {
+      if (bugs.contains(Bug.ASSUMES_LIST_IF_CAPABILITIES_FAIL)) {
+        return true;
+      }
+      throw e;
+    }
   }
 
   void poll() throws Exception {
     Instant now = env.clock().instant();
+    sendDueRetries(now);
     Map<String, VolumeHealth> listed =
         bugs.contains(Bug.CLEARS_WHAT_A_VENDOR_OMITS) ? listOfVendor() : lists ? list() : Map.of();
     counted.clear();
@@ -231,6 +260,9 @@ final class PlainController implements AutoCloseable {
       if (bugs.contains(Bug.ASSUMES_CSI) || bugs.contains(Bug.ASSUMES_A_CLAIM)) {
         volume.get("spec").required(bugs.contains(Bug.ASSUMES_CSI) ? "csi" : "claimRef");
       }
+      if (bugs.contains(Bug.SKIPS_TERMINATING_PVS) && isTerminating(volume)) {
+        continue;
+      }
       if (!handles.add(volume.at("/spec/csi/volumeHandle").asText())
           && bugs.contains(Bug.ONE_PVC_PER_VOLUME)) {
         continue;
@@ -238,9 +270,13 @@ final class PlainController implements AutoCloseable {
       for (JsonNode claim : pvcs) {
         if (!skipped.contains(claim.at("/metadata/uid"))
             && isBound(volume, claim)
+            && !(bugs.contains(Bug.SKIPS_TERMINATING_PVCS) && isTerminating(claim))
             && (bugs.contains(Bug.IGNORES_DRIVER)
                 || volume.at("/spec/csi/driver").asText().equals(env.driverName()))) {
           String handle = volume.at("/spec/csi/volumeHandle").asText();
+          if (bugs.contains(Bug.CUTS_THE_HANDLE_AT_A_SLASH)) {
+            handle = handle.substring(handle.lastIndexOf('/') + 1);
+          }
           VolumeHealth health =
               health(
                   bugs.contains(Bug.LOWERS_THE_HANDLE) ? Ascii.toLowerCase(handle) : handle,
@@ -249,6 +285,18 @@ final class PlainController implements AutoCloseable {
             reconcile(claim, health);
           }
         }
+      }
+    }
+  }
+
+  private static boolean isTerminating(JsonNode object) {
+    return object.get("metadata").has("deletionTimestamp");
+  }
+
+  private void sendDueRetries(Instant now) throws Exception {
+    for (String path : List.copyOf(retries.keySet())) {
+      if (now.isAfter(retries.get(path).due())) {
+        patch(path, retries.remove(path).body());
       }
     }
   }
@@ -302,7 +350,11 @@ final class PlainController implements AutoCloseable {
           token = "";
         }
       } while (!token.isEmpty());
+      failuresInARow.setCount("list", 0);
     } catch (StatusRuntimeException e) {
+      if (failuresInARow.add("list", 1) >= 15 && bugs.contains(Bug.CLEARS_AFTER_15_FAILED_LISTS)) {
+        return Map.of();
+      }
       if (bugs.contains(Bug.A_FAILED_LIST_IS_AN_ABSENCE)) {
         lastListed.forEach(handle -> absences.merge(handle, 1, Integer::sum));
       }
@@ -398,15 +450,21 @@ final class PlainController implements AutoCloseable {
   }
 
   private VolumeHealth get(String handle) {
+    if (bugs.contains(Bug.DROPS_A_VOLUME_AFTER_15_FAILED_GETS)
+        && failuresInARow.count(handle) >= 15) {
+      return null;
+    }
     try {
       var response =
           driverWithDeadlineUnless(Bug.GETS_WITHOUT_DEADLINE)
               .controllerGetVolumeHealth(
                   ControllerGetVolumeHealthRequest.newBuilder().setVolumeId(handle).build());
+      failuresInARow.setCount(handle, 0);
       return response.hasVolumeHealth() || bugs.contains(Bug.EMPTY_GET_IS_HEALTHY)
           ? response.getVolumeHealth()
           : null;
     } catch (StatusRuntimeException e) {
+      failuresInARow.add(handle);
       if (bugs.contains(Bug.STOPS_AT_FAILED_GET)) {
         throw e;
       }
@@ -496,16 +554,25 @@ final class PlainController implements AutoCloseable {
           .putArray("healthConditions")
           .addAll(conditions);
     }
-    JsonNode response =
-        patch(
-            "/api/v1/namespaces/%s/persistentvolumeclaims/%s/status"
-                .formatted(
-                    claim.at("/metadata/namespace").asText(), claim.at("/metadata/name").asText()),
-            "{\"status\": "
-                + (bugs.contains(Bug.DOES_NOT_ESCAPE)
-                    ? status.toString().replace("\\\"", "\"")
-                    : status)
-                + "}");
+    String name = claim.at("/metadata/name").asText();
+    String path =
+        "/api/v1/namespaces/%s/persistentvolumeclaims/%s/status"
+            .formatted(claim.at("/metadata/namespace").asText(), name);
+    String body = "{\"status\": " + status + "}";
+    if (bugs.contains(Bug.DOES_NOT_ESCAPE)) {
+      body = body.replace("\\\"", "\"");
+    }
+    JsonNode response = bugs.contains(Bug.APPLIES) ? apply(path, name, status) : patch(path, body);
+    if (response.has("spec")) {
+      failuresInARow.setCount(path, 0);
+      retries.computeIfPresent(
+          path, (key, old) -> old.conditions().equals(conditions) ? null : old);
+    } else if (bugs.contains(Bug.RETRIES_AN_OLD_PATCH)) {
+      retries.putIfAbsent(path, new Retry(conditions, body, now.plusSeconds(900)));
+    } else if (failuresInARow.add(path, 1) >= 15
+        && bugs.contains(Bug.DROPS_A_PVC_AFTER_15_FAILED_WRITES)) {
+      skipped.add(claim.at("/metadata/uid"));
+    }
     if (bugs.contains(Bug.GIVES_UP_ON_429) && response.path("code").asInt() == 429) {
       skipped.add(claim.at("/metadata/uid"));
     }
@@ -520,6 +587,16 @@ final class PlainController implements AutoCloseable {
         && !bugs.contains(Bug.IGNORES_GATE)) {
       pausedUntil = bugs.contains(Bug.GIVES_UP_ON_GATE) ? Instant.MAX : now.plusSeconds(600);
     }
+  }
+
+  private JsonNode apply(String path, String name, ObjectNode status) throws Exception {
+    ObjectNode body =
+        JSON.createObjectNode().put("apiVersion", "v1").put("kind", "PersistentVolumeClaim");
+    body.putObject("metadata").put("name", name);
+    body.set("status", status.get("healthStatus").isNull() ? JSON.createObjectNode() : status);
+    String url = path + "?fieldManager=plain&force=true";
+    return JSON.readTree(
+        send(env, "PATCH", url, "application/apply-patch+yaml", body.toString()).body());
   }
 
   private JsonNode patch(String path, String body) throws Exception {

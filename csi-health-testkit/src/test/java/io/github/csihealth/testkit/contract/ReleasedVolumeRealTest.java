@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.github.csihealth.testkit.apiserver.ControlPlane;
 import io.github.csihealth.testkit.internal.VolumeObjects;
+import io.github.csihealth.testkit.internal.VolumeVariant;
 import io.github.csihealth.testkit.support.NeedsTools;
 import java.io.IOException;
 import java.util.List;
@@ -40,7 +41,7 @@ class ReleasedVolumeRealTest {
   private static Change inTheContract() throws IOException {
     var environment = new ContractEnvironment(DRIVER);
     try {
-      var claims = new TestClaims(environment, "default");
+      var claims = new TestClaims(environment, "default", List.of(VolumeVariant.PLAIN));
       String volume = claims.get("data").volumeName();
       JsonNode before = volumeIn(environment, volume);
       claims.recreate("data", List.of(), ABSENT);

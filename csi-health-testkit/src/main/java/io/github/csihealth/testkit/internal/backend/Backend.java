@@ -1,4 +1,4 @@
-package io.github.csihealth.testkit.contract;
+package io.github.csihealth.testkit.internal.backend;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ImmutableMap;
@@ -10,12 +10,16 @@ import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.csi.v1.IdentityGrpc;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.testkit.driver.CsiMethods;
+import io.github.csihealth.testkit.driver.DriverFault;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.internal.paging.ShiftingLists;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.io.IOException;
 import java.util.HashMap;
@@ -24,16 +28,22 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** The true health of volumes, served by CSI and as a vendor API, with one fault at a time. */
-final class Backend {
+public final class Backend {
   /**
    * A volume that is always healthy. Calls for it count the polls of a controller that does not
    * list.
    */
-  static final String IDLE_VOLUME = "vol-idle";
+  public static final String IDLE_VOLUME = "vol-idle";
 
-  enum Mode {
+  /** A condition whose status is served as a number that CSI has not defined yet. */
+  public static final VolumeHealthCondition UNKNOWN_CONDITION =
+      new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "NewThing", "");
+
+  /** How the backend responds. */
+  public enum Mode {
     NORMAL,
     PAGED,
     LAST_PAGE_FAILS,
@@ -55,13 +65,14 @@ final class Backend {
   }
 
   private static final String EXPIRED = "expired-";
+  private static final String AFTER = "after:";
   private static final String AGAIN = " again";
   private static final int EXPIRED_LISTS = 3;
 
   /** After so many, an expired token works, or a stepped controller would never return. */
   private static final int MAX_ABORTS = 50;
 
-  final FakeDriver driver;
+  public final FakeDriver driver;
   private final Map<String, List<VolumeHealthCondition>> volumes = new TreeMap<>();
   private Mode mode = Mode.NORMAL;
   private boolean offersList;
@@ -69,6 +80,8 @@ final class Backend {
   private final Multiset<String> polls = HashMultiset.create();
   private boolean isVendorApiUsed;
   private int listsInMode;
+  private Predicate<Call> failingCalls = call -> false;
+  private Status callError = Status.UNAVAILABLE;
   private final Multiset<String> aborts = HashMultiset.create();
 
   /**
@@ -80,24 +93,34 @@ final class Backend {
   /** Since {@link #resetPolls}, the calls that do not count as polls. */
   private final Set<String> otherCalls = new TreeSet<>();
 
-  final Hang hang = new Hang();
-  final EndlessLists endlessLists = new EndlessLists();
-  final ShiftingLists shiftingLists = new ShiftingLists();
+  public final Hang hang = new Hang();
+  public final EndlessLists endlessLists = new EndlessLists();
+  public final ShiftingLists shiftingLists = new ShiftingLists();
 
-  Backend(String driverName) {
+  public Backend(String driverName) {
     driver =
         FakeDriver.start()
             .named(driverName)
             .answer(CsiMethods.LIST_VOLUME_HEALTH, request -> list(hang.before(request)))
             .answer(CsiMethods.GET_VOLUME_HEALTH, request -> get(hang.before(request)));
+    for (MethodDescriptor<?, ?> method :
+        List.of(
+            CsiMethods.GET_PLUGIN_INFO,
+            IdentityGrpc.getGetPluginCapabilitiesMethod(),
+            CsiMethods.PROBE,
+            CsiMethods.CONTROLLER_GET_CAPABILITIES)) {
+      var call = new Call(Call.Type.OTHER, method.getFullMethodName());
+      driver.fail(method, DriverFault.status(Status.UNAVAILABLE), request -> fails(call));
+    }
     reset();
   }
 
-  synchronized void reset() {
+  public synchronized void reset() {
     volumes.clear();
     volumes.put(IDLE_VOLUME, List.of());
     mode = Mode.NORMAL;
     offersList = true;
+    failingCalls = call -> false;
     aborts.clear();
     hang.disarm();
     endlessLists.end();
@@ -107,50 +130,64 @@ final class Backend {
         RPC.Type.CREATE_DELETE_VOLUME, RPC.Type.GET_VOLUME_HEALTH, RPC.Type.LIST_VOLUME_HEALTH);
   }
 
-  synchronized void removeList() {
+  public synchronized void removeList() {
     offersList = false;
     driver.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
   }
 
   /** Whether an RPC has been missing, which a controller may remember until it restarts. */
-  synchronized boolean hasLackedAnRpc() {
+  public synchronized boolean hasLackedAnRpc() {
     return !offersList || wasGetUnimplemented;
   }
 
-  synchronized void set(String handle, List<VolumeHealthCondition> conditions) {
+  public synchronized void set(String handle, List<VolumeHealthCondition> conditions) {
     volumes.put(handle, conditions);
   }
 
-  synchronized void set(Mode next) {
+  public synchronized void set(Mode next) {
     mode = next;
     listsInMode = 0;
   }
 
-  synchronized void resetPolls() {
+  /**
+   * Fails the matching calls until the next {@link #reset}.
+   *
+   * @param error the status of a failed Get or List. Other calls fail with UNAVAILABLE
+   */
+  public synchronized void failCalls(Predicate<Call> calls, Status error) {
+    failingCalls = calls;
+    callError = error;
+  }
+
+  private synchronized boolean fails(Call call) {
+    return failingCalls.test(call);
+  }
+
+  public synchronized void resetPolls() {
     polls.clear();
     otherCalls.clear();
   }
 
-  synchronized Set<String> otherCalls() {
+  public synchronized Set<String> otherCalls() {
     return ImmutableSet.copyOf(otherCalls);
   }
 
-  synchronized boolean repeatsExpiredToken() {
+  public synchronized boolean repeatsExpiredToken() {
     return aborts.entrySet().stream().anyMatch(token -> token.getCount() > MAX_ABORTS);
   }
 
-  synchronized int polls() {
+  public synchronized int polls() {
     return polls.elementSet().stream().mapToInt(polls::count).max().orElse(0);
   }
 
-  synchronized boolean isVendorApiUsed() {
+  public synchronized boolean isVendorApiUsed() {
     return isVendorApiUsed;
   }
 
-  synchronized Map<String, List<VolumeHealthCondition>> vendorHealth() throws IOException {
+  public synchronized Map<String, List<VolumeHealthCondition>> vendorHealth() throws IOException {
     isVendorApiUsed = true;
     polls.add("vendor");
-    if (mode == Mode.UNAVAILABLE) {
+    if (mode == Mode.UNAVAILABLE || fails(new Call(Call.Type.LIST, ""))) {
       throw new IOException("the vendor API is unavailable");
     }
     if (mode == Mode.GAP) {
@@ -172,6 +209,7 @@ final class Backend {
               + IDLE_VOLUME
               + " of PVC default/idle");
     }
+    failIf(fails(new Call(Call.Type.GET, handle)), callError);
     Status.Code inGap = shiftingLists.getCode();
     wasGetUnimplemented |= inGap == Status.Code.UNIMPLEMENTED;
     failIf(inGap != Status.Code.OK, inGap.toStatus());
@@ -205,6 +243,7 @@ final class Backend {
     } else {
       otherCalls.add("ControllerListVolumeHealth, but only for further pages");
     }
+    failIf(fails(new Call(token.isEmpty() ? Call.Type.LIST : Call.Type.LATER_PAGE, "")), callError);
     failIf(
         mode == Mode.UNAVAILABLE || mode == Mode.NOT_FOUND || mode == Mode.EMPTY_GET,
         Status.UNAVAILABLE);
@@ -219,7 +258,6 @@ final class Backend {
     if (mode == Mode.IN_GAP || mode == Mode.IN_GAP_NOT_FOUND) {
       return FakeDriver.page("");
     }
-    // A token is the last handle of its page, or one of these, which sort before all handles.
     if (token.isEmpty() && mode == Mode.TOKENS_EXPIRE) {
       return FakeDriver.page(EXPIRED + aborts.size() + "-" + listsInMode);
     }
@@ -236,7 +274,7 @@ final class Backend {
     failIf(mode == Mode.LAST_PAGE_FAILS, Status.INTERNAL);
     VolumeHealth repeat = repeats.get(token);
     if (repeat != null) {
-      return FakeDriver.page(repeat.getVolumeId(), repeat);
+      return FakeDriver.page(AFTER + repeat.getVolumeId(), repeat);
     }
     List<VolumeHealth> rest = entriesAfter(token);
     if (mode == Mode.REPEATED && !rest.isEmpty()) {
@@ -247,13 +285,17 @@ final class Backend {
     int size =
         request.getMaxEntries() > 0 ? Math.min(request.getMaxEntries(), rest.size()) : rest.size();
     return FakeDriver.page(
-        size < rest.size() ? rest.get(size - 1).getVolumeId() : "",
+        size < rest.size() ? AFTER + rest.get(size - 1).getVolumeId() : "",
         rest.subList(0, size).toArray(VolumeHealth[]::new));
   }
 
+  /**
+   * Only a token that begins with {@link #AFTER} has a position. The others precede all volumes.
+   */
   private List<VolumeHealth> entriesAfter(String token) {
+    String last = token.startsWith(AFTER) ? token.substring(AFTER.length()) : "";
     return volumes.keySet().stream()
-        .filter(handle -> handle.compareTo(token) > 0)
+        .filter(handle -> handle.compareTo(last) > 0)
         .map(this::health)
         .filter(health -> health.getHealthStatusesCount() > 0 || mode == Mode.HEALTHY_LISTED)
         .toList();
@@ -265,7 +307,7 @@ final class Backend {
       int status =
           condition.isKnown()
               ? VolumeHealthErrorType.valueOf(condition.status().name()).getNumber()
-              : condition.equals(Step.UNKNOWN_CONDITION) ? 99 : 0;
+              : condition.equals(UNKNOWN_CONDITION) ? 99 : 0;
       health.addHealthStatuses(FakeDriver.entry(status, condition.reason(), condition.message()));
     }
     return health.build();

@@ -1,4 +1,4 @@
-package io.github.csihealth.testkit.contract;
+package io.github.csihealth.testkit.internal.backend;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
@@ -6,7 +6,7 @@ import com.google.common.base.Stopwatch;
 import java.time.Duration;
 
 /** Makes a few lists return the same {@code next_token} for ever. Thread-safe. */
-final class EndlessLists {
+public final class EndlessLists {
   static final String TOKEN = "endless";
 
   /** More than two, so that a controller that takes them for complete clears a volume. */
@@ -19,22 +19,22 @@ final class EndlessLists {
   private boolean wasFollowedForEver;
 
   /** A list that is still followed after this time fails, or a stepped controller never returns. */
-  synchronized void begin(Duration limit) {
+  public synchronized void begin(Duration limit) {
     this.limit = limit;
     isActive = true;
     listsBegun = 0;
     wasFollowedForEver = false;
   }
 
-  synchronized void end() {
+  public synchronized void end() {
     isActive = false;
   }
 
-  synchronized boolean haveEnded() {
+  public synchronized boolean haveEnded() {
     return !isActive;
   }
 
-  synchronized boolean wasFollowedForEver() {
+  public synchronized boolean wasFollowedForEver() {
     return wasFollowedForEver;
   }
 

@@ -1,4 +1,4 @@
-package io.github.csihealth.testkit.contract;
+package io.github.csihealth.testkit.internal.backend;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
@@ -16,12 +16,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Lets one RPC or API request hang, and finds out whether the caller gives up on it. */
-final class Hang {
+public final class Hang {
 
   /** A longer deadline is as good as none. */
   private static final Duration MAX_DEADLINE = Duration.ofMinutes(10);
 
-  enum State {
+  /** How far the hanging request has come. */
+  public enum State {
     IDLE,
     ARMED,
     HANGING,
@@ -34,20 +35,20 @@ final class Hang {
   private volatile Duration limit = Duration.ZERO;
   private volatile @Nullable Object hanging;
 
-  void arm(Duration limit) {
+  public void arm(Duration limit) {
     this.limit = limit;
     state.set(State.ARMED);
   }
 
-  void disarm() {
+  public void disarm() {
     state.set(State.IDLE);
   }
 
-  State state() {
+  public State state() {
     return state.get();
   }
 
-  boolean isOver() {
+  public boolean isOver() {
     return state().compareTo(State.HANGING) > 0;
   }
 
@@ -74,7 +75,7 @@ final class Hang {
    * @param request equal for a repetition of the request
    * @return whether this was the request that hangs
    */
-  boolean hold(Object request, BooleanSupplier isAbandoned) {
+  public boolean hold(Object request, BooleanSupplier isAbandoned) {
     if (!state.compareAndSet(State.ARMED, State.HANGING)) {
       if (request.equals(hanging)) {
         state.compareAndSet(State.HANGING, State.GIVEN_UP);

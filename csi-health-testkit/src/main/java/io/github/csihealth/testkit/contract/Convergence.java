@@ -1,0 +1,104 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.ContractRule.NEW_MESSAGES_ARE_STORED;
+import static io.github.csihealth.testkit.contract.ContractRule.ORDER_IS_NO_CHANGE;
+import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** Waits until the controller has stored what the volumes report, and has stopped writing. */
+final class Convergence {
+  /** It doubles with each retry, so a cache may lag by a second and a half. */
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+
+  private final ContractEnvironment environment;
+  private final ControllerRunner controller;
+  private final TestClaims claims;
+  private final ContractRule rule;
+  private final ContractOptions options;
+
+  Convergence(
+      ContractEnvironment environment,
+      ControllerRunner controller,
+      TestClaims claims,
+      ContractRule rule,
+      ContractOptions options) {
+    this.environment = environment;
+    this.controller = controller;
+    this.claims = claims;
+    this.rule = rule;
+    this.options = options;
+  }
+
+  /** Waits three times as long as usual, since a backoff can grow longer than its outage. */
+  void awaitTruthAfterBackoff() throws Exception {
+    if (awaitWrites(false).isPresent()) {
+      awaitWrites(false);
+    }
+    awaitTruth();
+  }
+
+  void awaitTruth() throws Exception {
+    Optional<TestClaim> outdated = awaitWrites(false);
+    if (outdated.isPresent()) {
+      throw missingWrite(rule, outdated.get());
+    }
+    if (options.rules.contains(NEW_MESSAGES_ARE_STORED)
+        && !claims.sideViolations.has(NEW_MESSAGES_ARE_STORED)) {
+      awaitWrites(true)
+          .map(claim -> missingWrite(NEW_MESSAGES_ARE_STORED, claim))
+          .ifPresent(claims.sideViolations::add);
+    }
+  }
+
+  /** Returns a PVC that is still outdated when the time is up. */
+  private Optional<TestClaim> awaitWrites(boolean withNewMessages) throws Exception {
+    environment.backend.resetPolls();
+    if (controller.await(rule, () -> claims.outdated(withNewMessages).isEmpty())) {
+      return Optional.empty();
+    }
+    return claims.outdated(withNewMessages);
+  }
+
+  /** A controller whose cache lags may repeat a write a few times. */
+  void awaitSilence() throws Exception {
+    if (claims.sideViolations.has(UNCHANGED_HEALTH_IS_NOT_WRITTEN)) {
+      isSilentForAFewPolls(); // Only to check the PVCs: its writes show nothing new.
+      return;
+    }
+    boolean isSilent = isSilentForAFewPolls();
+    for (int retry = 0; retry < 5 && !isSilent; retry++) {
+      controller.pauseForInformer(FIRST_PAUSE.multipliedBy(1L << retry));
+      isSilent = isSilentForAFewPolls();
+    }
+    if (!isSilent) {
+      blameNeedlessWrite("the controller keeps writing, although the PVCs store what is reported");
+    } else if (claims.needlessWrites() > 0) {
+      blameNeedlessWrite("a PVC was written, although it already stored these conditions");
+    }
+  }
+
+  private boolean isSilentForAFewPolls() throws Exception {
+    long before = claims.writes();
+    controller.polls(rule, controller.isStepped() ? 3 : 4);
+    claims.check();
+    return claims.writes() == before;
+  }
+
+  private void blameNeedlessWrite(String detail) {
+    ContractRule blamed = rule == ORDER_IS_NO_CHANGE ? rule : UNCHANGED_HEALTH_IS_NOT_WRITTEN;
+    claims.sideViolations.add(new Violation(blamed, detail + claims.describeLastWrite()));
+  }
+
+  Violation missingWrite(ContractRule blamed, TestClaim claim) {
+    return new Violation(
+        blamed, claim.describeMissingWrite(blamed) + pace(), Violation.Symptom.MISSING_WRITE);
+  }
+
+  private String pace() {
+    return environment.backend.polls() <= 2 && !controller.isStepped()
+        ? "\nThe controller polls rarely. In real time, it should poll several times a second"
+        : "";
+  }
+}

@@ -1,0 +1,158 @@
+package io.github.csihealth.testkit.contract;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Iterables;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.internal.outage.ActiveOutage;
+import io.github.csihealth.testkit.internal.outage.Outage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** Leads the controller through an outage that hits several PVCs, and checks that it resumes. */
+final class OutagePlayer {
+  /** More than work queues allow by default. On a simulated clock, they take over two hours. */
+  private static final int LASTING_POLLS = 20;
+
+  /** On a simulated clock, these take half an hour, in which delayed retries become due. */
+  private static final int POLLS_FOR_OLD_RETRIES = 8;
+
+  /** An outage ends early if a single start or poll blocks for this long. */
+  private static final Duration MAX_BLOCKING = Duration.ofSeconds(2);
+
+  /** How long a lasting outage takes in real time, unless the controller retries quickly. */
+  private static final Duration REAL_LENGTH = Duration.ofMillis(1500);
+
+  /** What a volume reports before the outage, once it has begun, and halfway through it. */
+  private record Course(
+      String pvc,
+      List<VolumeHealthCondition> before,
+      List<VolumeHealthCondition> first,
+      List<VolumeHealthCondition> second) {}
+
+  private final ContractEnvironment environment;
+  private final ControllerRunner controller;
+  private final TestClaims claims;
+  private final Convergence convergence;
+  private final ContractRule rule;
+  private final Outage outage;
+  private final ActiveOutage active;
+  private final List<VolumeHealthCondition> mild;
+  private final List<Course> courses = new ArrayList<>();
+
+  OutagePlayer(
+      ContractEnvironment environment,
+      ControllerRunner controller,
+      TestClaims claims,
+      Convergence convergence,
+      Step step) {
+    this.environment = environment;
+    this.controller = controller;
+    this.claims = claims;
+    this.convergence = convergence;
+    rule = step.kind().rule;
+    outage = step.outage().orElseThrow();
+    active = new ActiveOutage(outage, environment.backend, environment.server, MAX_BLOCKING);
+
+    List<VolumeHealthCondition> none = List.of();
+    mild = step.report().subList(0, 1);
+    List<VolumeHealthCondition> severe = List.of(Iterables.getLast(step.report()));
+    courses.add(new Course("stays-unhealthy", severe, severe, severe));
+    courses.add(new Course("fails", none, mild, mild));
+    courses.add(new Course("recovers", mild, none, none));
+    if (outage.reportsChange()) {
+      courses.add(new Course("fails-and-worsens", none, mild, severe));
+      courses.add(new Course("fails-and-recovers", none, mild, none));
+      courses.add(new Course("recovers-and-fails", mild, none, severe));
+    }
+  }
+
+  void play() throws Exception {
+    prepare();
+    controller.setRestartsAfterExit(outage.excusesAnExit());
+    try {
+      disrupt();
+      convergence.awaitTruthAfterBackoff();
+      active.end();
+      if (outage.reportsChange()) {
+        waitFor(POLLS_FOR_OLD_RETRIES);
+      }
+      convergence.awaitSilence();
+      convergence.awaitTruth();
+      changeEveryVolume();
+    } finally {
+      active.end();
+      controller.setRestartsAfterExit(false);
+    }
+  }
+
+  private void prepare() throws Exception {
+    if (outage.cause().needsDriverWithoutList()) {
+      controller.stop();
+      environment.backend.removeList();
+      controller.start(rule);
+    }
+    report(Course::before);
+    convergence.awaitTruth();
+    convergence.awaitSilence();
+    claims.beginStep(rule);
+  }
+
+  private void disrupt() throws Exception {
+    if (outage.onset() == Outage.Onset.BEFORE_START) {
+      controller.stop();
+    }
+    active.begin();
+    report(Course::first);
+    claims.recreate("is-new", mild, VolumeHealthStatus.ABSENT);
+    environment.backend.resetPolls();
+    controller.launch();
+    // A controller need not send the request that fails.
+    controller.await(rule, () -> active.attempts() > 0 || environment.backend.polls() > 3);
+
+    if (outage.length() == Outage.Length.ONCE) {
+      report(Course::second);
+      return; // A request that has not failed yet still will.
+    }
+    waitFor(LASTING_POLLS / 2);
+    report(Course::second);
+    waitFor(LASTING_POLLS / 2);
+    active.end();
+  }
+
+  /** Lets the time of this many polls pass, whether the controller polls or backs off. */
+  private void waitFor(int polls) throws Exception {
+    int enoughAttempts = active.attempts() + polls;
+    long enoughMillis = REAL_LENGTH.toMillis() * polls / LASTING_POLLS;
+    var elapsed = Stopwatch.createStarted();
+    for (int round = 0; round < polls; round++) {
+      active.extend();
+      controller.work(rule, round);
+    }
+    boolean hitsAnInformer =
+        outage.cause() == Outage.Cause.FAILED_READS && controller.needsRealTime();
+    if (!environment.isTimeSimulated() || hitsAnInformer) {
+      controller.await(
+          rule,
+          () ->
+              active.attempts() >= enoughAttempts || elapsed.elapsed(MILLISECONDS) > enoughMillis);
+    }
+  }
+
+  /** A controller may have dropped a PVC that happens to store the right health. */
+  private void changeEveryVolume() throws Exception {
+    claims.beginStep(rule);
+    report(course -> course.second().isEmpty() ? mild : List.of());
+    convergence.awaitTruthAfterBackoff();
+  }
+
+  private void report(Function<Course, List<VolumeHealthCondition>> phase) {
+    for (Course course : courses) {
+      claims.get(course.pvc()).supersede(phase.apply(course));
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package io.github.csihealth.testkit.internal;
+
+import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The ways in which the bound PVCs and PVs of real clusters differ. A pod can use each of them, so
+ * each needs its health.
+ *
+ * @param handlePattern the form of the volume handle, with {@code %s} for the part that is unique
+ * @param isProvisioned whether a provisioner created the PV, as opposed to an administrator
+ */
+public record VolumeVariant(String handlePattern, boolean isProvisioned, State state) {
+
+  /** A static PV with a simple handle. */
+  public static final VolumeVariant PLAIN = new VolumeVariant("vol-%s-Ab", false, State.ORDINARY);
+
+  /** Several end alike, so that a controller that keeps only a part mixes up volumes. */
+  private static final List<String> HANDLE_PATTERNS =
+      List.of(
+          "projects/shop/zones/%s/disks/data", // Google Persistent Disk
+          "nfs.example.com#export/k8s#%s##", // NFS
+          "fs-0a1b2c3d4e5f67890::fsap-%s", // Amazon EFS
+          "/subscriptions/6f1c2a9e-4b7d-4e0a-9c3f-58d2e7b1a640/resourceGroups/MC_Shop_Production_westeurope/providers/Microsoft.Compute/disks/%s", // Azure Disk, longer than 128 bytes
+          "0001-0009-rook-ceph-0000000000000002-%s", // Ceph
+          "[Datastore 1] kubevols/%s/data.vmdk", // vSphere
+          "pvc-%s", // Longhorn and Trident use the name of the PV.
+          "smb.example.com/Büro$#%s#data", // SMB
+          "%s:data");
+
+  /**
+   * Each state and form of handle occurs twice: first with provisioned PVs, then with static ones.
+   */
+  public static final List<VolumeVariant> ALL = combine();
+
+  /** What is special about a PVC that is in use. */
+  public enum State {
+    ORDINARY("in no special state"),
+    TERMINATING("Terminating, but its pod still runs"),
+    VOLUME_TERMINATING("bound to a PV that is Terminating, but protected by its finalizer"),
+    RESIZING("being expanded"),
+    MODIFYING("changing its VolumeAttributesClass"),
+    BLOCK("a raw block volume with the access mode ReadWriteOncePod"),
+    SHARED("ReadWriteMany"),
+    READ_ONLY("ReadOnlyMany"),
+    EPHEMERAL("a generic ephemeral volume, which its pod owns");
+
+    private final String text;
+
+    State(String text) {
+      this.text = text;
+    }
+  }
+
+  private static List<VolumeVariant> combine() {
+    var variants = new ArrayList<VolumeVariant>();
+    for (boolean isProvisioned : List.of(true, false)) {
+      for (State state : State.values()) {
+        int handle = (state.ordinal() + (isProvisioned ? 0 : 3)) % HANDLE_PATTERNS.size();
+        variants.add(new VolumeVariant(HANDLE_PATTERNS.get(handle), isProvisioned, state));
+      }
+    }
+    return List.copyOf(variants);
+  }
+
+  public VolumeVariant withState(State other) {
+    return new VolumeVariant(handlePattern, isProvisioned, other);
+  }
+
+  public String handle(String id) {
+    return handlePattern.formatted(id);
+  }
+
+  public String volumeName(String id) {
+    return (isProvisioned ? "pvc-" : "pv-") + id;
+  }
+
+  /** Changes a plain PVC into this variant. To make it Terminating, delete it after creating it. */
+  public ObjectNode adaptClaim(ObjectNode claim, String driver) {
+    adaptSpec(objectAt(claim, "/spec"));
+    objectAt(claim, "/status").set("accessModes", claim.at("/spec/accessModes"));
+    if (isProvisioned) {
+      objectAt(claim, "/metadata/annotations")
+          .put("pv.kubernetes.io/bound-by-controller", "yes")
+          .put("volume.kubernetes.io/storage-provisioner", driver);
+    }
+    switch (state) {
+      case TERMINATING ->
+          arrayAt(claim, "/metadata/finalizers").add("kubernetes.io/pvc-protection");
+      case RESIZING -> {
+        objectAt(claim, "/spec/resources/requests").put("storage", "100Gi");
+        objectAt(claim, "/status/allocatedResourceStatuses").put("storage", "NodeResizePending");
+        addCondition(claim, "Resizing");
+        addCondition(claim, "FileSystemResizePending");
+      }
+      case MODIFYING -> {
+        objectAt(claim, "/spec").put("volumeAttributesClassName", "gold");
+        objectAt(claim, "/status/modifyVolumeStatus")
+            .put("targetVolumeAttributesClassName", "gold")
+            .put("status", "InProgress");
+        addCondition(claim, "ModifyingVolume");
+      }
+      case EPHEMERAL ->
+          arrayAt(claim, "/metadata/ownerReferences")
+              .addObject()
+              .put("apiVersion", "v1")
+              .put("kind", "Pod")
+              .put("name", "job")
+              .put("uid", "3f0e8a52-7c1d-4b69-a2e4-90d5c6b7f813")
+              .put("controller", true);
+      default -> {}
+    }
+    return claim;
+  }
+
+  /** Changes a plain PV into this variant. To make it Terminating, delete it after creating it. */
+  public ObjectNode adaptVolume(ObjectNode volume, String driver) {
+    ObjectNode spec = objectAt(volume, "/spec");
+    adaptSpec(spec);
+    spec.put("persistentVolumeReclaimPolicy", isProvisioned ? "Delete" : "Retain");
+    if (isProvisioned) {
+      objectAt(volume, "/metadata/annotations").put("pv.kubernetes.io/provisioned-by", driver);
+    }
+    if (state == State.VOLUME_TERMINATING) {
+      arrayAt(volume, "/metadata/finalizers").add("kubernetes.io/pv-protection");
+    }
+    return volume;
+  }
+
+  private void adaptSpec(ObjectNode spec) {
+    if (isProvisioned) {
+      spec.put("storageClassName", "fast");
+    }
+    switch (state) {
+      case BLOCK -> spec.put("volumeMode", "Block").putArray("accessModes").add("ReadWriteOncePod");
+      case SHARED -> spec.putArray("accessModes").add("ReadWriteMany");
+      case READ_ONLY -> spec.putArray("accessModes").add("ReadOnlyMany");
+      default -> {}
+    }
+  }
+
+  private static void addCondition(ObjectNode claim, String type) {
+    arrayAt(claim, "/status/conditions").addObject().put("type", type).put("status", "True");
+  }
+
+  @Override
+  public String toString() {
+    return "The PVC is %s. Its PV is %s"
+        .formatted(state.text, isProvisioned ? "provisioned" : "static, without a StorageClass");
+  }
+}

@@ -1,0 +1,103 @@
+package io.github.csihealth.testkit.internal.outage;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A fault, combined with when it begins, how long it lasts, and what happens meanwhile. A fault
+ * that is added here is tested in every combination.
+ *
+ * @param reportsChange whether volumes change their health a second time, before the fault ends
+ */
+public record Outage(Cause cause, Onset onset, Length length, boolean reportsChange) {
+
+  /** What fails. {@link ActiveOutage} makes it happen. */
+  public enum Cause {
+    DRIVER_DOWN("all calls to the driver or vendor API fail with UNAVAILABLE"),
+    DRIVER_WITHOUT_LIST_DOWN(
+        "all calls to a driver without LIST_VOLUME_HEALTH fail with UNAVAILABLE"),
+    VOLUMES_NOT_FOUND("a driver without LIST_VOLUME_HEALTH returns NOT_FOUND for each volume"),
+    TIMEOUTS("Get and List fail with DEADLINE_EXCEEDED"),
+    BROKEN_LISTS("the second page of a list fails with INTERNAL"),
+    CONFLICTS("writes get 409 Conflict"),
+    SERVER_ERRORS("writes get 500"),
+    THROTTLING("writes get 429"),
+    LOST_RESPONSES("writes are stored, but their responses are lost"),
+    FAILED_READS("watches end, and reads of PVCs and PVs get 503"),
+    GATE_DISABLED("the API server drops health, because the feature gate is disabled");
+
+    private final String text;
+
+    Cause(String text) {
+      this.text = text;
+    }
+
+    /** Whether the driver fails, as opposed to the API server. */
+    public boolean isInDriver() {
+      return compareTo(CONFLICTS) < 0;
+    }
+
+    public boolean needsDriverWithoutList() {
+      return this == DRIVER_WITHOUT_LIST_DOWN || this == VOLUMES_NOT_FOUND;
+    }
+  }
+
+  /** When the fault begins. */
+  public enum Onset {
+    BEFORE_START,
+    LATER
+  }
+
+  /** How often each kind of call, or the write of each PVC, fails. */
+  public enum Length {
+    ONCE,
+    LASTING
+  }
+
+  /** Returns every combination, the mildest first. */
+  public static List<Outage> all() {
+    var outages = new ArrayList<Outage>();
+    for (Length length : Length.values()) {
+      for (Onset onset : List.of(Onset.LATER, Onset.BEFORE_START)) {
+        for (Cause cause : Cause.values()) {
+          outages.add(new Outage(cause, onset, length, false));
+          outages.add(new Outage(cause, onset, length, true));
+        }
+      }
+    }
+    return outages;
+  }
+
+  /**
+   * Whether it is among the few that are played in real time, where each takes seconds. These are
+   * the hardest outage of each cause, and those that hit the first requests of a controller.
+   */
+  public boolean isPlayedInRealTime() {
+    if (cause == Cause.GATE_DISABLED) {
+      return false; // A correct controller may pause for minutes.
+    }
+    if (onset == Onset.BEFORE_START) {
+      return length == Length.LASTING
+          && !reportsChange
+          && (cause == Cause.DRIVER_DOWN || cause == Cause.FAILED_READS);
+    }
+    return reportsChange && (length == Length.LASTING || cause == Cause.SERVER_ERRORS);
+  }
+
+  /** Whether a controller may exit, and leave it to Kubernetes to restart it. */
+  public boolean excusesAnExit() {
+    return onset == Onset.BEFORE_START || length == Length.LASTING;
+  }
+
+  @Override
+  public String toString() {
+    return "%s. This begins %s, and %s. Volumes fail and recover as it begins%s"
+        .formatted(
+            cause.text,
+            onset == Onset.BEFORE_START
+                ? "before the controller starts"
+                : "while the controller runs",
+            length == Length.ONCE ? "happens once" : "lasts for many polls",
+            reportsChange ? ", and some change again before it ends" : "");
+  }
+}

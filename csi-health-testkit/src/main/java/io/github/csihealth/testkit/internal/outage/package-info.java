@@ -1,0 +1,5 @@
+/** The outages that a controller under test has to survive. This package is not API. */
+@NullMarked
+package io.github.csihealth.testkit.internal.outage;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,131 @@
+package io.github.csihealth.testkit.contract;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Controllers may back off, wait or exit during an outage, as long as they resume after it. */
+@Tag("slow")
+class CautiousControllersTest {
+  private ContractSession session;
+
+  private interface Starter {
+    ControllerUnderTest start(ContractEnvironment env) throws Exception;
+  }
+
+  /** Doubles its pause after each failed poll, without a cap. */
+  private static final class Backoff {
+    private Duration pause = Duration.ZERO;
+    private Instant nextPoll = Instant.MIN;
+
+    void poll(PlainController controller, Instant now) throws Exception {
+      if (now.isBefore(nextPoll)) {
+        return;
+      }
+      try {
+        controller.poll();
+        pause = Duration.ZERO;
+      } catch (StatusRuntimeException | IOException e) {
+        pause = pause.multipliedBy(2).plusMinutes(1);
+        nextPoll = now.plus(pause);
+      }
+    }
+  }
+
+  private void checkDriverOutages(Starter starter) throws Exception {
+    var contract =
+        new ControllerContract() {
+          @Override
+          protected ControllerUnderTest start(ContractEnvironment env) throws Exception {
+            return starter.start(env);
+          }
+        };
+    // Without these rules, fewer outages remain.
+    var options =
+        new ContractOptions()
+            .timeout(Duration.ofSeconds(2))
+            .disable(ContractRule.DRIVERS_WITHOUT_LIST_ARE_POLLED, ContractRule.HUNG_RPCS_TIME_OUT);
+    session = new ContractSession(contract, options);
+    session.check(ContractRule.DRIVER_OUTAGES_ARE_SURVIVED);
+  }
+
+  private static ControllerUnderTest exitingAfterTenFailures(ContractEnvironment env) {
+    return ControllerUnderTest.loop(
+        () -> {
+          var controller = new PlainController(env, Set.of(), false);
+          int failures = 0;
+          while (failures < 10) {
+            try {
+              controller.poll();
+              failures = 0;
+            } catch (StatusRuntimeException e) {
+              failures++;
+            }
+            Thread.sleep(5);
+          }
+        });
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    session.close();
+  }
+
+  @Test
+  void anUncappedBackoffPasses() {
+    Starter backingOff =
+        env -> {
+          var controller = new PlainController(env, Set.of(), false);
+          var backoff = new Backoff();
+          return ControllerUnderTest.stepped(() -> backoff.poll(controller, env.clock().instant()));
+        };
+
+    assertThatCode(() -> checkDriverOutages(backingOff)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aStartThatBlocksUntilTheDriverRespondsPasses() {
+    Starter waiting =
+        env -> {
+          while (true) {
+            try {
+              return PlainController.stepped(env, Set.of(), false);
+            } catch (StatusRuntimeException e) {
+              Thread.sleep(5);
+            }
+          }
+        };
+
+    assertThatCode(() -> checkDriverOutages(waiting)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aControllerThatExitsDuringALastingOutageIsRestarted() {
+    assertThatCode(() -> checkDriverOutages(CautiousControllersTest::exitingAfterTenFailures))
+        .doesNotThrowAnyException();
+  }
+
+  @Test
+  void aControllerThatStaysIdleAfterAFailedStartFailsInRealTimeToo() {
+    Starter idling =
+        env -> {
+          try {
+            new PlainController(env, Set.of(), false).close();
+            return exitingAfterTenFailures(env);
+          } catch (StatusRuntimeException e) {
+            return ControllerUnderTest.running(() -> {});
+          }
+        };
+
+    assertThatThrownBy(() -> checkDriverOutages(idling))
+        .hasMessageContainingAll("DRIVER_OUTAGES_ARE_SURVIVED is violated", "The outage is over");
+  }
+}
