@@ -4,18 +4,38 @@ import static io.github.csihealth.testkit.conformance.RuleEndedException.failed;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.inconclusive;
 
 import com.google.common.base.Strings;
+import io.github.csihealth.csi.v1.GetPluginInfoRequest;
+import io.github.csihealth.testkit.driver.CsiMethods;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How all health calls treat secrets, and how they fail. */
+/** The rules for a driver as a whole: its name, its capabilities, secrets and errors. */
 final class CallRules {
 
   private static final Metadata.Key<byte[]> DETAILS =
       Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
   private static final String CANARY = "csi-health-canary-5b0c61d9";
+
+  private static final int MAX_NAME_LENGTH = 63;
+
+  static final List<Rule> OF_IDENTITY =
+      List.of(
+          Rule.required(
+              "GetPluginInfo answers with a domain name",
+              "GetPluginInfoResponse.name",
+              CallRules::hasADomainName),
+          Rule.required(
+              HealthCall.LIST,
+              "is offered only together with ControllerGetVolumeHealth",
+              "ControllerListVolumeHealth",
+              CallRules::offersGetToo),
+          Rule.required(
+              "Health calls are implemented if and only if they are offered",
+              "ControllerGetCapabilities, NodeGetCapabilities",
+              CallRules::offersWhatItImplements));
 
   static final List<Rule> RULES =
       List.of(
@@ -29,6 +49,38 @@ final class CallRules {
               CallRules::failWithADescription));
 
   private CallRules() {}
+
+  private static void hasADomainName(Trial trial) throws RuleEndedException {
+    String name =
+        trial
+            .ask(CsiMethods.GET_PLUGIN_INFO, GetPluginInfoRequest.getDefaultInstance())
+            .orInconclusive()
+            .getName();
+    if (name.length() > MAX_NAME_LENGTH
+        || !name.matches("[A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?")) {
+      throw failed(
+          "the name "
+              + Report.quote(name)
+              + " is not a domain name of at most 63 characters, such as disk.example.com");
+    }
+  }
+
+  private static void offersGetToo(Trial trial) throws RuleEndedException {
+    if (!trial.offers(HealthCall.GET)) {
+      throw failed("it offers LIST_VOLUME_HEALTH, which also requires GET_VOLUME_HEALTH");
+    }
+  }
+
+  private static void offersWhatItImplements(Trial trial) throws RuleEndedException {
+    for (HealthCall call : HealthCall.values()) {
+      Answer<?> answer = trial.ask(call, Trial.UNKNOWN_VOLUME);
+      boolean isOffered =
+          trial.offers(call) || (call == HealthCall.GET && trial.offers(HealthCall.LIST));
+      if (isOffered == (answer.code() == Status.Code.UNIMPLEMENTED)) {
+        throw failed(answer + ", but is " + (isOffered ? "" : "not ") + "offered");
+      }
+    }
+  }
 
   private static void doNotRepeatSecrets(Trial trial) throws Exception {
     for (HealthCall call : trial.offered(HealthCall.GET, HealthCall.LIST, HealthCall.STORAGE)) {

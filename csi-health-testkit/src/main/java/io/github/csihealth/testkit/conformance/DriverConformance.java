@@ -30,7 +30,7 @@ public final class DriverConformance {
 
   private static final List<Rule> HEALTH_RULES =
       Stream.of(
-              IdentityRules.RULES,
+              CallRules.OF_IDENTITY,
               ReportRules.of(HealthCall.GET),
               VolumeRules.of(HealthCall.GET),
               ReportRules.of(HealthCall.LIST),
@@ -39,7 +39,8 @@ public final class DriverConformance {
               VolumeRules.of(HealthCall.NODE),
               VolumeRules.OF_PATHS,
               ReportRules.of(HealthCall.STORAGE),
-              CallRules.RULES)
+              CallRules.RULES,
+              ChangeRules.of(HealthView.CURRENT))
           .flatMap(List::stream)
           .toList();
 
@@ -47,8 +48,13 @@ public final class DriverConformance {
   @Nullable FaultInjector faults;
   List<String> volumes = List.of();
   Map<String, String> volumePaths = Map.of();
+  Map<String, String> volumeParameters = Map.of();
   Map<String, String> secrets = Map.of();
   Duration timeout = Duration.ofSeconds(15);
+
+  /** The longest wait for a change to show, if it is not to follow from the timeout. */
+  @VisibleForTesting @Nullable Duration maxWait;
+
   private boolean checksVolumeConditions;
 
   private DriverConformance(Channel channel) {
@@ -79,6 +85,15 @@ public final class DriverConformance {
    */
   public DriverConformance volumes(List<String> volumeIds) {
     this.volumes = List.copyOf(volumeIds);
+    return this;
+  }
+
+  /**
+   * Sets the parameters of each CreateVolume request, as a StorageClass does. By default there are
+   * none. They have no effect on existing {@link #volumes(List)}.
+   */
+  public DriverConformance volumeParameters(Map<String, String> parameters) {
+    this.volumeParameters = Map.copyOf(parameters);
     return this;
   }
 
@@ -115,7 +130,11 @@ public final class DriverConformance {
     return this;
   }
 
-  /** Sets the timeout for each RPC. The default is 15 seconds. */
+  /**
+   * Sets the timeout for each RPC. The default is 15 seconds. The driver also gets this long to
+   * work again after a backend outage. The rules that poll through several changes wait a third of
+   * it for each.
+   */
   public DriverConformance timeout(Duration timeout) {
     this.timeout = timeout;
     return this;
@@ -136,11 +155,11 @@ public final class DriverConformance {
    * @param progress receives each result as soon as its rule has been checked
    */
   public List<RuleResult> run(Consumer<RuleResult> progress) {
-    var cleanUp = new CleanUpFailures();
+    var run = new RunState();
     var results = new ArrayList<RuleResult>();
     Consumer<RuleResult> publish = progress.andThen(results::add);
-    selectedRules().forEachOrdered(rule -> publish.accept(Trial.of(rule, this, cleanUp).result()));
-    cleanUp.warning().ifPresent(publish);
+    selectedRules().forEachOrdered(rule -> publish.accept(Trial.of(rule, this, run).result()));
+    run.cleanUpWarning().ifPresent(publish);
     return List.copyOf(results);
   }
 
@@ -162,6 +181,6 @@ public final class DriverConformance {
 
   @VisibleForTesting
   RuleResult check(Rule rule) {
-    return Trial.of(rule, this, new CleanUpFailures()).result();
+    return Trial.of(rule, this, new RunState()).result();
   }
 }

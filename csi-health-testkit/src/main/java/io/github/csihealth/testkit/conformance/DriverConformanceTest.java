@@ -42,17 +42,16 @@ public abstract class DriverConformanceTest {
   @Execution(ExecutionMode.SAME_THREAD)
   final Stream<DynamicTest> rules(TestReporter reporter) throws Exception {
     DriverConformance driver = driver();
-    var cleanUp = new CleanUpFailures();
+    var run = new RunState();
     return driver
         .selectedRules()
         .map(
             rule ->
                 DynamicTest.dynamicTest(
-                    rule.name(), () -> report(Trial.of(rule, driver, cleanUp), reporter)))
+                    rule.name(), () -> report(Trial.of(rule, driver, run), reporter)))
         .onClose(
             () ->
-                cleanUp
-                    .warning()
+                run.cleanUpWarning()
                     .ifPresent(warning -> reporter.publishEntry(warning.rule(), warning.detail())));
   }
 

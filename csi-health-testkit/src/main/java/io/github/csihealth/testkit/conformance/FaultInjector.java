@@ -7,6 +7,9 @@ package io.github.csihealth.testkit.conformance;
  *
  * <p>A method must not return until the driver's next response will reflect the change. If a method
  * throws, the rule is {@link Verdict#INCONCLUSIVE}.
+ *
+ * <p>{@link #disconnectBackend} and {@link #reconnectBackend} are optional. Without them, the rules
+ * about backend outages are {@link Verdict#SKIPPED}.
  */
 public interface FaultInjector {
 
@@ -38,5 +41,19 @@ public interface FaultInjector {
    */
   default void recoverStorage() throws Exception {
     throw new UnsupportedOperationException("recoverStorage is not implemented");
+  }
+
+  /**
+   * Makes the backend from which the driver reads health unreachable until {@link
+   * #reconnectBackend} is called, for example by blocking the storage API. The driver must keep
+   * running, and injected faults must stay in place. No fault is injected or removed meanwhile.
+   */
+  default void disconnectBackend() throws Exception {
+    throw new UnsupportedOperationException("disconnectBackend is not implemented");
+  }
+
+  /** Ends the outage that {@link #disconnectBackend} began. */
+  default void reconnectBackend() throws Exception {
+    throw new UnsupportedOperationException("reconnectBackend is not implemented");
   }
 }

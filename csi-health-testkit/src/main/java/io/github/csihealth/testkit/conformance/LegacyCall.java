@@ -35,6 +35,11 @@ enum LegacyCall {
     this.successor = successor;
   }
 
+  /** The RPC that replaces this one in CSI v1.13. */
+  HealthCall successor() {
+    return successor;
+  }
+
   /** A required rule, which is skipped unless the driver offers conditions in this RPC. */
   Rule rule(String name, String source, Rule.Check check) {
     return Rule.required(
@@ -133,7 +138,7 @@ enum LegacyCall {
         .findFirst();
   }
 
-  private static Answer<NodeGetVolumeStatsResponse> stats(Trial trial, String volumeId) {
+  static Answer<NodeGetVolumeStatsResponse> stats(Trial trial, String volumeId) {
     return stats(trial, volumeId, trial.paths(volumeId).getVolumePublishPath());
   }
 

@@ -8,8 +8,10 @@ import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.VolumeCapability;
 import io.github.csihealth.csi.v1.VolumeHealth;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * What one call reports about a volume or about the storage backends.
@@ -21,6 +23,7 @@ record Report(List<Entry> entries, List<String> problems) {
 
   private static final int MAX_TEXT_BYTES = 128;
   private static final int MAX_QUOTE = 300;
+  private static final int MAX_BACKENDS = 16;
 
   /**
    * @param status its name in csi.proto, or its number
@@ -56,7 +59,7 @@ record Report(List<Entry> entries, List<String> problems) {
                         each.getMessage(),
                         ""))
             .toList(),
-        HealthMapping.toReport(health).problems());
+        problemsOf(health));
   }
 
   static Report of(NodeGetStorageHealthResponse response) {
@@ -70,7 +73,45 @@ record Report(List<Entry> entries, List<String> problems) {
                         each.getMessage(),
                         each.hasVolumeCapability() ? modesOf(each.getVolumeCapability()) : ""))
             .toList(),
-        HealthMapping.toReport(response).problems());
+        problemsOf(response));
+  }
+
+  private static List<String> problemsOf(VolumeHealth health) {
+    var conditions =
+        withoutMarker(
+            health.getHealthStatusesList(),
+            each -> isMarker(each.getStatusValue(), each.getReason()));
+    return HealthMapping.toReport(
+            health.toBuilder().clearHealthStatuses().addAllHealthStatuses(conditions).build())
+        .problems();
+  }
+
+  private static List<String> problemsOf(NodeGetStorageHealthResponse response) {
+    var conditions = response.getBackendHealthList();
+    if (conditions.size() <= MAX_BACKENDS) { // The marker counts toward the kubelet's limit.
+      conditions =
+          withoutMarker(conditions, each -> isMarker(each.getStatusValue(), each.getReason()));
+    }
+    return HealthMapping.toReport(
+            NodeGetStorageHealthResponse.newBuilder().addAllBackendHealth(conditions).build())
+        .problems();
+  }
+
+  /**
+   * Removes the entry that marks the other entries as incomplete. It is not meant to be stored, and
+   * CSI lets a caller ignore it. On its own it stays, because the kubelet would then clear the
+   * health.
+   */
+  private static <E> List<E> withoutMarker(List<E> entries, Predicate<E> isMarker) {
+    var conditions = new ArrayList<>(entries);
+    if (entries.size() > 1) {
+      entries.stream().filter(isMarker).findFirst().ifPresent(conditions::remove);
+    }
+    return conditions;
+  }
+
+  private static boolean isMarker(int status, String reason) {
+    return status == 0 && reason.equals("HealthUnknown");
   }
 
   /** Leaves out the rest of the capability, since mount flags may be sensitive. */

@@ -20,7 +20,8 @@ final class ReportRules {
    */
   private static final Map<String, String> REQUIREMENTS =
       ImmutableMap.of(
-          "unknown status", "statuses and modes that csi.proto defines, other than 0",
+          "unknown status",
+              "statuses and modes that csi.proto defines, other than 0 (except for one entry with the reason HealthUnknown beside a fault)",
           "invalid reason",
               "a reason of a letter followed by letters, digits, \"_\", \",\" or \":\", such as PathDown",
           "message truncated", "a message of at most 1024 bytes",
@@ -87,6 +88,7 @@ final class ReportRules {
     String volumeId = trial.volume(call);
     trial.degrade(call, volumeId);
     if (isHealthy(trial.reports(call, volumeId))) {
+      trial.stopWaitingFor(new HealthView(call, null));
       throw failed("it reports no condition after a fault was injected; at least one is expected");
     }
   }

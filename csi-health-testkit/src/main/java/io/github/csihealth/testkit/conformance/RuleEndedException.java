@@ -44,6 +44,11 @@ final class RuleEndedException extends Exception {
     return new RuleEndedException(Verdict.SKIPPED, true, detail);
   }
 
+  /** The rule needs a part of the setup that a run can pass without. */
+  static RuleEndedException notEnabled(String howToEnable) {
+    return skipped("not enabled: " + howToEnable);
+  }
+
   Verdict verdict() {
     return verdict;
   }

@@ -1,8 +1,10 @@
 package io.github.csihealth.testkit.conformance;
 
 import static io.github.csihealth.testkit.conformance.RuleEndedException.inconclusive;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.notEnabled;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.notSetUp;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.skipped;
+import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.Message;
@@ -20,6 +22,7 @@ import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.grpc.MethodDescriptor;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -48,18 +51,20 @@ final class Trial {
   private record CleanUpStep(String name, Undo undo) {}
 
   private final DriverConformance driver;
+  private final RunState run;
   private final DriverClient caller;
   private final TrialVolumes volumes = new TrialVolumes(this);
   private final Deque<CleanUpStep> undos = new ArrayDeque<>();
 
-  private Trial(DriverConformance driver) {
+  private Trial(DriverConformance driver, RunState run) {
     this.driver = driver;
+    this.run = run;
     this.caller = new DriverClient(driver);
   }
 
-  static Outcome of(Rule rule, DriverConformance driver, CleanUpFailures cleanUp) {
+  static Outcome of(Rule rule, DriverConformance driver, RunState run) {
     long start = System.nanoTime();
-    var trial = new Trial(driver);
+    var trial = new Trial(driver, run);
     Verdict verdict = Verdict.PASS;
     String detail = "";
     boolean isExcused = false;
@@ -69,12 +74,15 @@ final class Trial {
       boolean isWarning = e.verdict() == Verdict.FAIL && !rule.isRequired();
       verdict = isWarning ? Verdict.WARN : e.verdict();
       detail = String.valueOf(e.getMessage());
+      if (verdict != Verdict.SKIPPED) {
+        detail += trial.caller.mountHint();
+      }
       isExcused = e.isExcused();
     } catch (Exception e) {
       verdict = Verdict.INCONCLUSIVE;
       detail = "could not be tried: " + e;
     }
-    trial.undoAll(cleanUp);
+    trial.undoAll();
     var result =
         new RuleResult(
             rule.name(),
@@ -101,13 +109,13 @@ final class Trial {
   }
 
   /** Undoes everything, the latest first. A failure does not change the rule's verdict. */
-  private void undoAll(CleanUpFailures failures) {
+  private void undoAll() {
     while (!undos.isEmpty()) {
       CleanUpStep step = undos.pop();
       try {
         step.undo.run();
       } catch (Exception e) {
-        failures.add(
+        run.addCleanUpFailure(
             step.name, RedactedText.withoutValues(secrets()).apply(String.valueOf(e.getMessage())));
       }
     }
@@ -246,11 +254,30 @@ final class Trial {
     };
   }
 
+  // Waiting
+
+  /** How long an RPC may take to show a fault or a repair. */
+  Duration lag(HealthView view) {
+    return recoveryTime(view).dividedBy(3);
+  }
+
+  /** How long an RPC may take to work again after an outage. */
+  Duration recoveryTime(HealthView view) {
+    if (run.missedAChange.contains(view)) {
+      return Duration.ZERO;
+    }
+    return requireNonNullElse(driver.maxWait, driver.timeout);
+  }
+
+  void stopWaitingFor(HealthView view) {
+    run.missedAChange.add(view);
+  }
+
   // Volumes and faults
 
   /** A healthy volume that this trial has not used, and that the controller knows. */
   String volume() throws RuleEndedException {
-    return volumes.next(driver.volumes);
+    return volumes.next(driver.volumes, driver.volumeParameters);
   }
 
   /**
@@ -263,9 +290,22 @@ final class Trial {
     }
     String volumeId = volume();
     if (call == HealthCall.NODE) {
-      volumes.publish(volumeId);
+      publish(volumeId);
     }
     return volumeId;
+  }
+
+  void publish(String volumeId) throws RuleEndedException, IOException {
+    volumes.publish(volumeId);
+  }
+
+  /** From now on, it is the driver's fault if it does not find a volume that the user supplied. */
+  void trustGivenVolumes() {
+    volumes.trustGiven();
+  }
+
+  List<String> givenVolumes() {
+    return driver.volumes;
   }
 
   /** Whether the user supplied this volume, so that it may not exist. */
@@ -286,8 +326,12 @@ final class Trial {
     private boolean isOver;
 
     private Fault(Undo end) {
+      this("end the fault", end);
+    }
+
+    private Fault(String cleanUpStep, Undo end) {
       this.end = end;
-      undoAtEnd("end the fault", this::end);
+      undoAtEnd(cleanUpStep, this::end);
     }
 
     void end() throws RuleEndedException {
@@ -300,16 +344,37 @@ final class Trial {
 
   /** Makes a fault that the call has to report: of the volume, or of the storage. */
   Fault degrade(HealthCall call, String volumeId) throws RuleEndedException {
-    FaultInjector faults = driver.faults;
-    if (faults == null) {
-      throw notSetUp("needs a fault: give a FaultInjector (--inject)");
-    }
+    FaultInjector faults = requireInjector();
     if (call == HealthCall.STORAGE) {
       inject(faults::degradeStorage);
       return new Fault(faults::recoverStorage);
     }
     inject(() -> faults.degradeVolume(volumeId));
     return new Fault(() -> faults.recoverVolume(volumeId));
+  }
+
+  /** Makes the driver's backend unreachable. The rule is skipped if the injector cannot. */
+  Fault disconnectBackend() throws RuleEndedException {
+    FaultInjector faults = requireInjector();
+    try {
+      inject(faults::disconnectBackend);
+    } catch (RuleEndedException e) {
+      if (e.isExcused()) {
+        throw notEnabled(
+            "needs a backend outage: implement disconnectBackend and reconnectBackend in the"
+                + " FaultInjector, or add --inject-outages and handle disconnect-backend and"
+                + " reconnect-backend in the --inject command");
+      }
+      throw e;
+    }
+    return new Fault("reconnect the backend", faults::reconnectBackend);
+  }
+
+  FaultInjector requireInjector() throws RuleEndedException {
+    if (driver.faults == null) {
+      throw notSetUp("needs a fault: give a FaultInjector (--inject)");
+    }
+    return driver.faults;
   }
 
   private static void inject(Undo fault) throws RuleEndedException {

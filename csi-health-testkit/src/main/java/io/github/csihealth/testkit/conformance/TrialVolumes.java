@@ -59,8 +59,9 @@ final class TrialVolumes {
    * A volume that the trial has not used.
    *
    * @param existing volumes to use; if there are none, new ones are created
+   * @param parameters the parameters of a new volume
    */
-  String next(List<String> existing) throws RuleEndedException {
+  String next(List<String> existing, Map<String, String> parameters) throws RuleEndedException {
     if (used < existing.size()) {
       String volumeId = existing.get(used++);
       given.put(volumeId, HealthCall.GET);
@@ -81,6 +82,7 @@ final class TrialVolumes {
                 CreateVolumeRequest.newBuilder()
                     .setName("csi-health-conformance-" + UUID.randomUUID())
                     .addVolumeCapabilities(MOUNTED)
+                    .putAllParameters(parameters)
                     .putAllSecrets(trial.secrets())
                     .build())
             .getVolume();
@@ -119,6 +121,11 @@ final class TrialVolumes {
     }
   }
 
+  /** Stops checking that the existing volumes in use are still there. */
+  void trustGiven() {
+    given.clear();
+  }
+
   /** A step on the way to a volume that can be asked about. */
   private <Q, R extends Message> R make(MethodDescriptor<Q, R> method, Q request)
       throws RuleEndedException {
@@ -127,7 +134,8 @@ final class TrialVolumes {
       throw inconclusive(
           "needs a volume, but "
               + answer
-              + ": see the driver's log, or give existing volumes (--volume-id)");
+              + ": see the driver's log, or give existing volumes (--volume-id). If the driver requires"
+              + " parameters, pass them with volumeParameters (--volume-parameters)");
     }
     return answer.value();
   }

@@ -14,7 +14,10 @@ public enum Verdict {
   /** The driver violates a required rule. */
   FAIL,
 
-  /** The rule does not apply, because the driver lacks the capability. */
+  /**
+   * The rule does not apply, because the driver lacks the capability. Or it needs an optional part
+   * of the setup, such as backend outages; the detail then begins with {@code not enabled:}.
+   */
   SKIPPED,
 
   /** The rule could not be checked, for example because there is no {@link FaultInjector}. */

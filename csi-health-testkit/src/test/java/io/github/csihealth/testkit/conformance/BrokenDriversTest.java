@@ -77,7 +77,7 @@ class BrokenDriversTest {
   void theRulesThatADriverBreaksFindIt(Broken driver) {
     try (var good = new VolumeDriver()) {
       var channel = ClientInterceptors.intercept(good.fake.channel(), driver.fault.apply(good));
-      var conformance = DriverConformance.of(channel).faults(good).secrets(SECRETS);
+      var conformance = good.conformance(channel).secrets(SECRETS);
       List<RuleResult> results =
           DriverConformance.rules().stream()
               .filter(rule -> ALL_RULES || driver.rules.contains(rule.name()))
@@ -272,7 +272,9 @@ class BrokenDriversTest {
                             .clearNextToken()
                             .build()
                         : good.apply(request)),
-            "ControllerListVolumeHealth lists the same volumes with any max_entries"));
+            "ControllerListVolumeHealth lists the same volumes with any max_entries",
+            "ControllerListVolumeHealth " + LyingDriversTest.APART,
+            "ControllerListVolumeHealth " + LyingDriversTest.OUTAGE));
     drivers.add(
         new Broken(
             "long tokens",
@@ -317,8 +319,8 @@ class BrokenDriversTest {
       drivers.add(
           new Broken(
               call + " reports nothing",
-              reporting(call, health -> health(health.getVolumeId())),
-              call + " reports a fault"));
+              good -> reporting(call, health -> health(health.getVolumeId())),
+              withChangeRules(call, "reports a fault")));
     }
     drivers.add(
         new Broken(
@@ -359,16 +361,27 @@ class BrokenDriversTest {
       drivers.add(
           new Broken(
               call + " does not forget",
-              reporting(
-                  call,
-                  health -> {
-                    if (health.getHealthStatusesCount() > 0) {
-                      known.put(health.getVolumeId(), health);
-                    }
-                    return known.getOrDefault(health.getVolumeId(), health);
-                  }),
-              call + " reports no conditions after a recovery"));
+              good ->
+                  reporting(
+                      call,
+                      health -> {
+                        if (health.getHealthStatusesCount() > 0) {
+                          known.put(health.getVolumeId(), health);
+                        }
+                        return known.getOrDefault(health.getVolumeId(), health);
+                      }),
+              call == HealthCall.STORAGE // It stays faulty, so later rules are inconclusive.
+                  ? Set.of(call + " reports no conditions after a recovery")
+                  : withChangeRules(call, "reports no conditions after a recovery")));
     }
+  }
+
+  /** Returns a rule of the call, and those that any call breaks whose report does not change. */
+  private static Set<String> withChangeRules(HealthCall call, String rule) {
+    return Stream.concat(
+            Stream.of(call + " " + rule),
+            ChangeRules.of(List.of(new HealthView(call, null))).stream().map(Rule::name))
+        .collect(Collectors.toSet());
   }
 
   private static ClientInterceptor failing(HealthCall call) {

@@ -32,8 +32,7 @@ import org.junit.jupiter.api.Timeout;
 class GoodDriversTest {
 
   @AutoClose private final VolumeDriver driver = new VolumeDriver();
-  private final DriverConformance conformance =
-      DriverConformance.of(driver.fake.channel()).faults(driver);
+  private final DriverConformance conformance = driver.conformance(driver.fake.channel());
 
   /** The rules by their verdicts. */
   private static Map<Verdict, Set<String>> run(DriverConformance conformance) {
@@ -141,7 +140,7 @@ class GoodDriversTest {
                     answer.toBuilder()
                         .setVolumeHealth(FakeDriver.health(answer.getVolumeHealth().getVolumeId()))
                         .build()));
-    var silent = DriverConformance.of(silentNode).faults(driver).volumes(List.of("a", "b", "c"));
+    var silent = driver.conformance(silentNode).volumes(List.of("a", "b", "c"));
     assertThat(run(silent)).containsOnlyKeys(Verdict.PASS, Verdict.WARN);
     driver.fake.controllerCapabilities();
     assertThat(run(silent).get(Verdict.INCONCLUSIVE))

@@ -84,7 +84,7 @@ class LegacyDriversTest {
     var good =
         ClientInterceptors.intercept(
             driver.fake.channel(), Lie.about(STATS, (request, unused) -> stats(request)));
-    return DriverConformance.of(ClientInterceptors.intercept(good, lies)).faults(driver);
+    return driver.conformance(ClientInterceptors.intercept(good, lies));
   }
 
   private static List<RuleResult> results(DriverConformance conformance, String prefix) {
@@ -173,15 +173,22 @@ class LegacyDriversTest {
         "returns a volume_condition", reporting(call, bad -> UnknownFieldSet.getDefaultInstance()));
     lies.put("returns a volume_condition", reporting(call, bad -> field(ByteString.fromHex("ff"))));
     lies.put("reports a healthy volume as normal", reporting(call, bad -> condition(true, "down")));
-    var seen = new HashSet<Boolean>();
-    lies.put(
-        "reports normal after a recovery",
-        reporting(
-            call,
-            bad -> {
-              seen.add(bad);
-              return condition(seen.contains(true), "cached");
-            }));
+    for (String rule :
+        List.of(
+            "reports normal after a recovery",
+            LyingDriversTest.FOLLOWS,
+            LyingDriversTest.APART,
+            LyingDriversTest.OUTAGE)) {
+      var seen = new HashSet<Boolean>();
+      lies.put(
+          rule,
+          reporting(
+              call,
+              bad -> {
+                seen.add(bad);
+                return condition(seen.contains(true), "cached");
+              }));
+    }
     lies.put(
         "describes an abnormal condition", reporting(call, bad -> condition(bad, bad ? "" : "ok")));
     lies.put(

@@ -2,9 +2,11 @@ package io.github.csihealth.testkit.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.testkit.driver.FakeDriver;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,28 @@ class ReportRulesTest {
     assertUnmet("a message of", List.of(valid.toBuilder().setMessage("x".repeat(1025)).build()));
     assertUnmet("each status and reason only once", List.of(valid, valid));
     assertUnmet("at most 16", IntStream.range(0, 17).mapToObj(i -> degraded("Path" + i)).toList());
+  }
+
+  @Test
+  void theMarkerOfAFailedCheckIsValidOnlyOnceAndBesideAFault() {
+    VolumeHealthEntry marker = VolumeHealthEntry.newBuilder().setReason("HealthUnknown").build();
+    VolumeHealthEntry fault = degraded("PathDown");
+
+    assertThat(Report.of(FakeDriver.health("vol-1", fault, marker)).problems()).isEmpty();
+    assertUnmet("statuses and modes", List.of(marker));
+    assertUnmet("statuses and modes", List.of(fault, marker, marker));
+    assertUnmet(
+        "statuses and modes", List.of(fault, degraded("Slow").toBuilder().clearStatus().build()));
+  }
+
+  @Test
+  void theMarkerCountsTowardTheLimitOfStorageConditions() {
+    var response = NodeGetStorageHealthResponse.newBuilder();
+    response.addBackendHealthBuilder().setReason("HealthUnknown");
+    for (int entries = 2; entries <= 17; entries++) {
+      response.addBackendHealthBuilder().setStatusValue(1).setReason("Path" + entries);
+      assertThat(Report.of(response.build()).problems().isEmpty()).isEqualTo(entries <= 16);
+    }
   }
 
   private static void assertUnmet(String requirement, List<VolumeHealthEntry> entries) {

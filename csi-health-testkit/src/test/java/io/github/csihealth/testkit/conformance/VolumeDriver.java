@@ -19,8 +19,13 @@ import io.github.csihealth.csi.v1.NodeUnpublishVolumeResponse;
 import io.github.csihealth.csi.v1.NodeUnstageVolumeResponse;
 import io.github.csihealth.csi.v1.StorageHealthErrorType;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.testkit.driver.CsiMethods;
+import io.github.csihealth.testkit.driver.DriverFault;
 import io.github.csihealth.testkit.driver.FakeDriver;
+import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -45,8 +50,20 @@ final class VolumeDriver implements FaultInjector, AutoCloseable {
   final FakeDriver fake = FakeDriver.start();
   final Set<String> volumes = new ConcurrentSkipListSet<>();
   private final AtomicInteger lastId = new AtomicInteger();
+  private volatile boolean isDisconnected;
 
   VolumeDriver() {
+    for (MethodDescriptor<?, ?> method :
+        List.of(
+            CsiMethods.GET_VOLUME_HEALTH,
+            CsiMethods.LIST_VOLUME_HEALTH,
+            CsiMethods.NODE_GET_VOLUME_HEALTH,
+            CsiMethods.NODE_GET_STORAGE_HEALTH,
+            CsiMethods.GET_VOLUME,
+            CsiMethods.LIST_VOLUMES,
+            CsiMethods.NODE_GET_VOLUME_STATS)) {
+      fake.fail(method, DriverFault.status(Status.UNAVAILABLE), request -> isDisconnected);
+    }
     fake.controllerCapabilities(
             ControllerServiceCapability.RPC.Type.CREATE_DELETE_VOLUME,
             ControllerServiceCapability.RPC.Type.PUBLISH_UNPUBLISH_VOLUME,
@@ -115,6 +132,23 @@ final class VolumeDriver implements FaultInjector, AutoCloseable {
   @Override
   public void recoverStorage() {
     fake.setStorageHealth();
+  }
+
+  @Override
+  public void disconnectBackend() {
+    isDisconnected = true;
+  }
+
+  @Override
+  public void reconnectBackend() {
+    isDisconnected = false;
+  }
+
+  /** Returns a check of a driver that never lags, so that its failures take no time. */
+  DriverConformance conformance(Channel channel) {
+    var conformance = DriverConformance.of(channel).faults(this);
+    conformance.maxWait = Duration.ZERO;
+    return conformance;
   }
 
   @Override

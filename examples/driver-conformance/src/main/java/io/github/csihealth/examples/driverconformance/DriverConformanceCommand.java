@@ -48,9 +48,13 @@ import picocli.CommandLine.Spec;
       "  recover <volume-id>   repair it",
       "  degrade-storage       inject a storage backend fault",
       "  recover-storage       repair it",
+      "  disconnect-backend    with --inject-outages: make the backend unreachable",
+      "  reconnect-backend     with --inject-outages: make it reachable again",
       "It must exit with 0 once the driver can see the change."
     })
 final class DriverConformanceCommand implements Callable<Integer> {
+
+  private static final String NOT_ENABLED = "not enabled: ";
 
   @Option(
       names = "--endpoint",
@@ -65,6 +69,17 @@ final class DriverConformanceCommand implements Callable<Integer> {
       paramLabel = "<command>",
       description = "Shell command that injects and repairs faults. Most rules require it.")
   private @Nullable String inject;
+
+  @Option(
+      names = "--inject-outages",
+      description = "Also check backend outages. The --inject command must support them.")
+  private boolean injectsOutages;
+
+  @Option(
+      names = "--volume-parameters",
+      paramLabel = "<file>",
+      description = "Parameters for new volumes: lines such as \"key: value\", as for csi-sanity.")
+  private @Nullable Path volumeParameters;
 
   @Option(
       names = "--volume-id",
@@ -124,7 +139,12 @@ final class DriverConformanceCommand implements Callable<Integer> {
         conformance.volumeConditions().volumePaths(volumePaths);
       }
       if (inject != null) {
-        conformance.faults(new FaultCommand(inject, limit));
+        conformance.faults(new FaultCommand(inject, injectsOutages, limit));
+      } else if (injectsOutages) {
+        throw new IllegalArgumentException("--inject-outages needs a command: add --inject");
+      }
+      if (volumeParameters != null) {
+        conformance.volumeParameters(YamlFile.readMap("volume parameters", volumeParameters));
       }
       if (secrets != null) {
         conformance.secrets(secrets());
@@ -140,12 +160,14 @@ final class DriverConformanceCommand implements Callable<Integer> {
       var results =
           conformance.run(
               result -> {
-                out.println(result);
+                out.println(describe(result));
                 out.flush();
               });
       Map<Verdict, Long> counts =
-          results.stream().collect(groupingBy(RuleResult::verdict, TreeMap::new, counting()));
-      out.println(summary(counts));
+          results.stream()
+              .filter(result -> !isNotEnabled(result))
+              .collect(groupingBy(RuleResult::verdict, TreeMap::new, counting()));
+      out.println(summary(counts, results.stream().filter(result -> isNotEnabled(result)).count()));
       return counts.containsKey(Verdict.FAIL)
           ? 1
           : counts.containsKey(Verdict.INCONCLUSIVE) ? 3 : 0;
@@ -157,7 +179,20 @@ final class DriverConformanceCommand implements Callable<Integer> {
     }
   }
 
-  private static String summary(Map<Verdict, Long> counts) {
+  /** In this command's output, SKIPPED means only that the driver lacks a capability. */
+  private static String describe(RuleResult result) {
+    if (isNotEnabled(result)) {
+      return "NOT ENABLED   %s%n%14s%s"
+          .formatted(result.rule(), "", result.detail().substring(NOT_ENABLED.length()));
+    }
+    return result.toString();
+  }
+
+  private static boolean isNotEnabled(RuleResult result) {
+    return result.verdict() == Verdict.SKIPPED && result.detail().startsWith(NOT_ENABLED);
+  }
+
+  private static String summary(Map<Verdict, Long> counts, long notEnabled) {
     var parts = new ArrayList<String>();
     counts.forEach(
         (verdict, count) ->
@@ -170,6 +205,9 @@ final class DriverConformanceCommand implements Callable<Integer> {
                       case SKIPPED -> " skipped for a missing capability";
                       case INCONCLUSIVE -> " could not be checked";
                     }));
+    if (notEnabled > 0) {
+      parts.add(notEnabled + " not enabled");
+    }
     String result =
         counts.containsKey(Verdict.FAIL)
             ? "The driver does not conform"
@@ -179,7 +217,7 @@ final class DriverConformanceCommand implements Callable<Integer> {
     return "%s: of %d rules, %s."
         .formatted(
             result,
-            counts.values().stream().mapToLong(count -> count).sum(),
+            counts.values().stream().mapToLong(count -> count).sum() + notEnabled,
             String.join(", ", parts));
   }
 

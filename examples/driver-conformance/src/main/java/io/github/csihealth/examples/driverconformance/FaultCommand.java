@@ -8,8 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Injects and repairs faults by running a shell command. */
-record FaultCommand(String command, Duration timeout) implements FaultInjector {
+/**
+ * Injects and repairs faults by running a shell command.
+ *
+ * @param hasOutages whether the command knows the arguments for a backend outage. Its exit code
+ *     cannot show that, since a script may ignore an unknown argument or take it for a repair
+ */
+record FaultCommand(String command, boolean hasOutages, Duration timeout) implements FaultInjector {
 
   @Override
   public void degradeVolume(String volumeId) throws IOException, InterruptedException {
@@ -29,6 +34,19 @@ record FaultCommand(String command, Duration timeout) implements FaultInjector {
   @Override
   public void recoverStorage() throws IOException, InterruptedException {
     run("recover-storage");
+  }
+
+  @Override
+  public void disconnectBackend() throws IOException, InterruptedException {
+    if (!hasOutages) {
+      throw new UnsupportedOperationException("--inject-outages is not set");
+    }
+    run("disconnect-backend");
+  }
+
+  @Override
+  public void reconnectBackend() throws IOException, InterruptedException {
+    run("reconnect-backend");
   }
 
   private void run(String... arguments) throws IOException, InterruptedException {

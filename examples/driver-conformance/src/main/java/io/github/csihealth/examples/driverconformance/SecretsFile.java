@@ -1,28 +1,21 @@
 package io.github.csihealth.examples.driverconformance;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static io.github.csihealth.examples.driverconformance.YamlFile.entries;
+import static io.github.csihealth.examples.driverconformance.YamlFile.line;
+import static io.github.csihealth.examples.driverconformance.YamlFile.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.io.BaseEncoding;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
-import org.snakeyaml.engine.v2.nodes.ScalarNode;
-import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
  * Reads secrets from a YAML or JSON file: Secrets as kubectl prints them, a csi-sanity secrets
@@ -42,38 +35,13 @@ final class SecretsFile {
    * @throws IllegalArgumentException if the file cannot be read; the message is meant for users
    */
   static Map<String, String> read(Path file) {
-    var reader = new SecretsFile();
-    try {
-      var in = new ByteArrayInputStream(Files.readAllBytes(file));
-      // Read YAML nodes, so that a password such as 0123 or yes does not become a number or
-      // boolean.
-      for (Node root : new Compose(LoadSettings.builder().build()).composeAllFromInputStream(in)) {
-        reader.readDocument(root);
-      }
-      if (reader.secrets.isEmpty()) {
-        throw new IllegalArgumentException("it has no secrets");
-      }
-    } catch (NoSuchFileException e) {
-      throw problem(file, "there is no such file");
-    } catch (MarkedYamlEngineException e) {
-      throw problem(
-          file,
-          e.getProblemMark()
-              .map(mark -> "line " + (mark.getLine() + 1) + " cannot be read as YAML")
-              .orElse("it cannot be read as YAML"));
-    } catch (YamlEngineException e) {
-      throw problem(file, "it is not valid text: save it as UTF-8");
-    } catch (IOException e) {
-      throw problem(file, "it cannot be opened (" + e.getClass().getSimpleName() + ")");
-    } catch (IllegalArgumentException e) {
-      throw problem(file, String.valueOf(e.getMessage()));
-    }
-    return Map.copyOf(reader.secrets);
+    return YamlFile.read("secrets", file, new SecretsFile()::readDocuments);
   }
 
-  /** Creates the exception without a cause, because the cause may quote the file. */
-  private static IllegalArgumentException problem(Path file, String problem) {
-    return new IllegalArgumentException("cannot read secrets from " + file + ": " + problem);
+  private Map<String, String> readDocuments(Iterable<Node> documents) {
+    documents.forEach(this::readDocument);
+    checkArgument(!secrets.isEmpty(), "it has no secrets");
+    return Map.copyOf(secrets);
   }
 
   private void readDocument(Node root) {
@@ -113,20 +81,6 @@ final class SecretsFile {
     }
   }
 
-  private static List<NodeTuple> entries(Node node) {
-    if (node instanceof MappingNode mapping) {
-      return mapping.getValue();
-    }
-    throw new IllegalArgumentException(line(node) + " needs keys and values, as in \"key: value\"");
-  }
-
-  private static String text(Node node) {
-    if (node instanceof ScalarNode scalar) {
-      return scalar.getTag().equals(Tag.NULL) ? "" : scalar.getValue();
-    }
-    throw new IllegalArgumentException(line(node) + " needs a text");
-  }
-
   private static String decoded(Node node) {
     try {
       String text = text(node).replaceAll("\\s", "");
@@ -140,9 +94,5 @@ final class SecretsFile {
               + " is no text in Base64, as the data of a Secret is (plain text belongs in"
               + " stringData)");
     }
-  }
-
-  private static String line(Node node) {
-    return node.getStartMark().map(mark -> "line " + (mark.getLine() + 1)).orElse("a line");
   }
 }

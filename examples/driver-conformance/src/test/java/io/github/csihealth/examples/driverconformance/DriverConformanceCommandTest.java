@@ -1,8 +1,13 @@
 package io.github.csihealth.examples.driverconformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
+import io.github.csihealth.csi.v1.ControllerGrpc;
+import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
+import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
@@ -13,6 +18,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,6 +53,56 @@ class DriverConformanceCommandTest {
         .contains("the FaultInjector failed: --inject degrade exited with 7");
     // A command that makes no fault, but says that it did.
     assertThat(console.run(endpoint, "--volume-id=a", "--inject=true")).isEqualTo(1);
+  }
+
+  @Test
+  void aScriptGetsTheOutageArgumentsOnlyOnRequest(@TempDir Path temp) throws IOException {
+    Path log = Files.writeString(temp.resolve("log"), "recover-storage\n");
+    String inject = "--inject=echo >> " + log;
+    driver
+        .controllerCapabilities()
+        .nodeCapabilities(NodeServiceCapability.RPC.Type.GET_STORAGE_HEALTH)
+        .answer(CsiMethods.NODE_GET_STORAGE_HEALTH, request -> storageAfter(log));
+
+    assertThat(console.run(endpoint, inject)).isZero();
+    assertThat(console.out.toString())
+        .contains(
+            "NOT ENABLED   NodeGetStorageHealth hides no fault",
+            "add --inject-outages",
+            ", 1 not enabled.");
+    assertThat(log).content().doesNotContain("backend");
+
+    assertThat(console.run(endpoint, inject, "--inject-outages")).isZero();
+    assertThat(console.out.toString())
+        .contains("PASS          NodeGetStorageHealth hides no fault");
+    assertThat(console.run(endpoint, "--inject-outages")).isEqualTo(2);
+  }
+
+  /** Returns the storage health after the logged arguments of the --inject command. */
+  private static NodeGetStorageHealthResponse storageAfter(Path log) {
+    String verbs = contentOf(log.toFile());
+    if (verbs.endsWith("disconnect-backend\n")) {
+      throw Status.UNAVAILABLE.asRuntimeException();
+    }
+    var response = NodeGetStorageHealthResponse.newBuilder();
+    if (verbs.lastIndexOf("degrade") > verbs.lastIndexOf("recover")) {
+      response.addBackendHealthBuilder().setStatusValue(1).setReason("PathLost");
+    }
+    return response.build();
+  }
+
+  @Test
+  void volumeParametersAreReadFromAFile(@TempDir Path temp) throws IOException {
+    Path file = Files.writeString(temp.resolve("parameters.yaml"), "kind: ssd\nmode: 0755\n");
+    driver.controllerCapabilities(RPC.Type.CREATE_DELETE_VOLUME, RPC.Type.GET_VOLUME_HEALTH);
+    console.run(endpoint, "--volume-parameters=" + file);
+    assertThat(driver.requests(ControllerGrpc.getCreateVolumeMethod()).get(0).getParametersMap())
+        .isEqualTo(Map.of("kind", "ssd", "mode", "0755"));
+
+    Files.writeString(file, "parameters:\n  kind: ssd\n");
+    assertThat(console.run(endpoint, "--volume-parameters=" + file)).isEqualTo(2);
+    assertThat(console.err.toString())
+        .contains("cannot read volume parameters from " + file + ": line 2");
   }
 
   @Test

@@ -42,10 +42,11 @@ class FolderDriverIT {
           start(
               "target/driver-conformance.jar",
               "--endpoint=unix://" + socket,
-              "--inject=sh " + faults + " " + volumes);
+              "--inject=sh " + faults + " " + volumes,
+              "--inject-outages");
       String output = new String(command.getInputStream().readAllBytes());
       assertThat(command.waitFor()).as(output).isZero();
-      assertThat(output).doesNotContain("SKIPPED", "WARN");
+      assertThat(output).doesNotContain("SKIPPED", "WARN", "NOT ENABLED");
     } finally {
       driver.destroyForcibly().onExit().join();
     }

@@ -5,12 +5,21 @@ import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.testkit.conformance.DriverConformance;
 import io.github.csihealth.testkit.conformance.DriverConformanceTest;
 import io.github.csihealth.testkit.conformance.FaultInjector;
+import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 
 class MyDriverTest extends DriverConformanceTest {
+
+  private static final List<MethodDescriptor<?, ?>> HEALTH_RPCS =
+      List.of(
+          CsiMethods.GET_VOLUME_HEALTH,
+          CsiMethods.LIST_VOLUME_HEALTH,
+          CsiMethods.NODE_GET_VOLUME_HEALTH);
 
   // Start your own driver here. This one belongs to the testkit.
   private final FakeDriver driver = FakeDriver.start().healthy("a").healthy("b").healthy("c");
@@ -35,6 +44,16 @@ class MyDriverTest extends DriverConformanceTest {
     @Override
     public void recoverVolume(String volumeId) {
       driver.healthy(volumeId);
+    }
+
+    @Override
+    public void disconnectBackend() {
+      HEALTH_RPCS.forEach(rpc -> driver.fail(rpc, Status.UNAVAILABLE));
+    }
+
+    @Override
+    public void reconnectBackend() {
+      HEALTH_RPCS.forEach(driver::recover);
     }
   }
 

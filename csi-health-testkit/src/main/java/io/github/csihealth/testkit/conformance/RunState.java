@@ -1,21 +1,26 @@
 package io.github.csihealth.testkit.conformance;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
-/** Collects the clean-up steps that fail during a run, so that each is explained once. */
-final class CleanUpFailures {
+/** What a run remembers from one rule to the next. */
+final class RunState {
   private final Map<String, String> firstByStep = new LinkedHashMap<>();
 
-  /** Records a failure, unless the same step has failed after an earlier rule. */
-  void add(String step, String detail) {
+  /** The RPCs that have missed a change. Later rules do not wait for them. */
+  final Set<HealthView> missedAChange = new HashSet<>();
+
+  /** Records a failed clean-up, unless the same step has failed after an earlier rule. */
+  void addCleanUpFailure(String step, String detail) {
     firstByStep.putIfAbsent(step, detail);
   }
 
   /** Returns a warning to show after the rules, if any step has failed. */
-  Optional<RuleResult> warning() {
+  Optional<RuleResult> cleanUpWarning() {
     if (firstByStep.isEmpty()) {
       return Optional.empty();
     }

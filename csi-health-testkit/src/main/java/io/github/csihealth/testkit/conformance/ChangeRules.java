@@ -1,0 +1,310 @@
+package io.github.csihealth.testkit.conformance;
+
+import static io.github.csihealth.testkit.conformance.RuleEndedException.failed;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.inconclusive;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.notEnabled;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.seenOnlyBy;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.unseen;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Stopwatch;
+import io.github.csihealth.testkit.conformance.HealthView.Sighting;
+import io.github.csihealth.testkit.conformance.HealthView.State;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/**
+ * Polls an RPC as a cluster does, while faults and outages come and go. After each change, every
+ * watched volume has to look as it is. An instance serves one trial.
+ */
+final class ChangeRules {
+
+  private static final String SOURCE = "VolumeHealth.health_statuses, backend_health";
+
+  /** How many polls in a row have to be right, so that a fault is not reported only once. */
+  private static final int STABLE_POLLS = 3;
+
+  /** How many polls an outage lasts, since a driver may give up only after several failures. */
+  private static final int OUTAGE_POLLS = 12;
+
+  private static final long PAUSE_MILLIS = 100;
+
+  private final Trial trial;
+  private final HealthView view;
+  private final List<String> volumeIds = new ArrayList<>();
+  private final Map<String, Trial.Fault> faults = new HashMap<>();
+
+  private ChangeRules(Trial trial, HealthView view) throws Exception {
+    this.trial = trial;
+    this.view = view;
+    volumeIds.add(view.volume(trial));
+    trial.requireInjector();
+  }
+
+  /** The rules about outages come last, because a driver may not recover from one. */
+  static List<Rule> of(List<HealthView> views) {
+    var rules = new ArrayList<Rule>();
+    for (HealthView view : views) {
+      rules.add(
+          view.rule(
+              "follows repeated faults and repairs",
+              SOURCE,
+              trial -> new ChangeRules(trial, view).followsRepeatedFaults()));
+      if (view.call() != HealthCall.STORAGE) {
+        rules.add(
+            view.rule(
+                "keeps the health of two volumes apart",
+                SOURCE,
+                trial -> new ChangeRules(trial, view).keepsVolumesApart()));
+      }
+    }
+    for (HealthView view : views) {
+      rules.add(
+          view.rule(
+              "hides no fault during a backend outage, and works again after it",
+              SOURCE + ", CSI error scheme",
+              trial -> new ChangeRules(trial, view).survivesOutages()));
+    }
+    return rules;
+  }
+
+  // The rules
+
+  private void followsRepeatedFaults() throws Exception {
+    String volumeId = volumeIds.get(0);
+    beginWithAFault();
+    repair(volumeId, "after a repair");
+    degrade(volumeId, "after a second fault");
+    repair(volumeId, "after a second repair");
+  }
+
+  private void keepsVolumesApart() throws Exception {
+    String first = volumeIds.get(0);
+    String second = requireNeighbor();
+    beginWithAFault();
+    degrade(second, "after a fault of both volumes");
+    repair(first, "after the repair of only " + first);
+    degrade(first, "after a fault of both volumes");
+    repair(second, "after the repair of only " + second);
+  }
+
+  private void survivesOutages() throws Exception {
+    if (view.call() == HealthCall.LIST) {
+      requireNeighbor(); // A list can lose a part of its volumes.
+    }
+    beginWithAFault();
+    for (String neighbor : volumeIds.subList(1, volumeIds.size())) {
+      degrade(neighbor, "after a fault of both volumes");
+    }
+    outage();
+    for (String volumeId : volumeIds) {
+      repair(volumeId, "after a backend outage and a repair");
+    }
+    outage();
+    degrade(volumeIds.get(0), "after a backend outage and a new fault");
+  }
+
+  // The steps
+
+  /** Adds a second volume. A setup that passes the other rules without one stays complete. */
+  private String requireNeighbor() throws Exception {
+    try {
+      volumeIds.add(view.volume(trial));
+      return volumeIds.get(1);
+    } catch (RuleEndedException e) {
+      if (trial.givenVolumes().isEmpty() || listRulesLackAVolume()) {
+        throw e;
+      }
+      throw notEnabled("needs a second volume: " + e.getMessage());
+    }
+  }
+
+  private boolean listRulesLackAVolume() throws RuleEndedException {
+    HealthView list = view.list();
+    if (!list.isOffered(trial)) {
+      return false;
+    }
+    List<String> given = trial.givenVolumes();
+    return given.size() < 2 || looks(State.GONE, list, given.subList(1, 2));
+  }
+
+  /** Polls the healthy volumes, and then injects a fault into the first. */
+  private void beginWithAFault() throws Exception {
+    Optional<String> wrong = await(trial.lag(view));
+    if (wrong.isPresent()) {
+      throw inconclusive("before any fault, " + wrong.get());
+    }
+    trial.trustGivenVolumes();
+    inject(volumeIds.get(0));
+    wrong = await(trial.lag(view));
+    if (wrong.isEmpty()) {
+      return;
+    }
+    if (view.mayMissFaults() && looksHealthy() && !seesFaultOfAnotherVolume()) {
+      warnIfOtherServiceSeesIt();
+      if (view.call() == HealthCall.NODE) { // The node need not see every fault.
+        throw unseen();
+      }
+    }
+    throw failed("after healthy polls and then a fault, " + wrong.get());
+  }
+
+  private void inject(String volumeId) throws RuleEndedException {
+    faults.put(volumeId, trial.degrade(view.call(), volumeId));
+  }
+
+  private void degrade(String volumeId, String when) throws Exception {
+    inject(volumeId);
+    expect(when, trial.lag(view));
+  }
+
+  private void repair(String volumeId, String when) throws Exception {
+    requireNonNull(faults.remove(volumeId)).end();
+    expect(when, trial.lag(view));
+  }
+
+  /** Disconnects the backend, for a list between two pages, and later reconnects it. */
+  private void outage() throws Exception {
+    HealthView.Poll interrupted = view.begin(trial, volumeIds, 1);
+    Trial.Fault outage = trial.disconnectBackend();
+    var time = Stopwatch.createStarted();
+    requireHonest(List.of(interrupted.finish()));
+    int polls = 0;
+    do {
+      var sightings = view.poll(trial, volumeIds);
+      requireHonest(sightings);
+      if (!faults.isEmpty() && find(sightings, (id, state) -> state != State.UNKNOWN).isPresent()) {
+        // The response may come from a snapshot, and the lie only with its next refresh.
+        pause();
+      } else {
+        polls++;
+      }
+    } while (polls < OUTAGE_POLLS && time.elapsed().compareTo(trial.lag(view)) < 0);
+    outage.end();
+    expect("after the backend has returned", trial.recoveryTime(view));
+  }
+
+  // The checks
+
+  private void requireHonest(List<Map<String, Sighting>> polls) throws RuleEndedException {
+    Optional<String> lie =
+        find(
+            polls,
+            (id, state) ->
+                state == State.GONE || (state == State.HEALTHY && faults.containsKey(id)));
+    if (lie.isPresent()) {
+      throw failed(
+          "during a backend outage, %s. Fail the RPC with a code such as UNAVAILABLE, or report the last known health"
+              .formatted(lie.get()));
+    }
+  }
+
+  private void expect(String when, Duration limit) throws RuleEndedException {
+    Optional<String> wrong = await(limit);
+    if (wrong.isPresent()) {
+      throw failed(when + ", " + wrong.get());
+    }
+  }
+
+  /** Polls until all volumes look as they are. If time runs out, it returns what is still wrong. */
+  private Optional<String> await(Duration limit) throws RuleEndedException {
+    var time = Stopwatch.createStarted();
+    int rightPolls = 0;
+    while (rightPolls < STABLE_POLLS) {
+      Optional<String> wrong =
+          find(view.poll(trial, volumeIds), (id, state) -> state != actual(id));
+      if (wrong.isEmpty()) {
+        rightPolls++;
+      } else if (time.elapsed().compareTo(limit) < 0) {
+        rightPolls = 0;
+        pause();
+      } else {
+        trial.stopWaitingFor(view);
+        return wrong;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private State actual(String volumeId) {
+    return faults.containsKey(volumeId) ? State.FAULTY : State.HEALTHY;
+  }
+
+  /** Describes the first sighting whose volume ID and state match. */
+  private Optional<String> find(
+      List<Map<String, Sighting>> polls, BiPredicate<String, State> matches) {
+    return polls.stream()
+        .flatMap(poll -> poll.entrySet().stream())
+        .filter(entry -> matches.test(entry.getKey(), entry.getValue().state()))
+        .findFirst()
+        .map(entry -> describe(entry.getKey(), entry.getValue()));
+  }
+
+  private String describe(String volumeId, Sighting sighting) {
+    return "%s %s, but looks %s: %s"
+        .formatted(
+            view.call() == HealthCall.STORAGE ? "the storage" : "volume " + volumeId,
+            faults.containsKey(volumeId) ? "has a fault" : "has no fault",
+            sighting.state().name().toLowerCase(Locale.ROOT),
+            sighting.evidence());
+  }
+
+  private static void pause() throws RuleEndedException {
+    try {
+      Thread.sleep(PAUSE_MILLIS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw inconclusive("interrupted");
+    }
+  }
+
+  // An RPC that does not report the fault
+
+  private boolean looksHealthy() throws RuleEndedException {
+    return find(view.poll(trial, volumeIds), (id, state) -> state != State.HEALTHY).isEmpty();
+  }
+
+  /**
+   * Returns whether the RPC reacts to the fault of a volume that it has not been polled for. If it
+   * does, it can see this kind of fault, and has no excuse for missing the first one.
+   */
+  private boolean seesFaultOfAnotherVolume() throws Exception {
+    String volumeId;
+    try {
+      // For an existing volume, the view would call the RPC to check that the volume is there.
+      volumeId = trial.isGiven(volumeIds.get(0)) ? trial.volume() : view.volume(trial);
+    } catch (RuleEndedException noVolume) {
+      return false;
+    }
+    inject(volumeId);
+    volumeIds.add(volumeId);
+    return looks(State.FAULTY, view, volumeIds);
+  }
+
+  /** Ends the rule with a warning if the other service reports the fault. */
+  private void warnIfOtherServiceSeesIt() throws Exception {
+    String volumeId = volumeIds.get(0);
+    for (HealthView other : view.ofOtherService()) {
+      if (!other.isOffered(trial)) {
+        continue;
+      }
+      if (other.call() == HealthCall.NODE) {
+        trial.publish(volumeId);
+      }
+      if (looks(State.FAULTY, other, List.of(volumeId))) {
+        throw seenOnlyBy(other);
+      }
+    }
+  }
+
+  private boolean looks(State wanted, HealthView rpc, List<String> polled)
+      throws RuleEndedException {
+    return find(rpc.poll(trial, polled), (id, state) -> state == wanted).isPresent();
+  }
+}
