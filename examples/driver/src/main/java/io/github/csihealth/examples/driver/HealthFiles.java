@@ -59,7 +59,7 @@ final class HealthFiles {
    * Reads a volume's health, or returns unknown: one unreadable file must not hide the health of
    * the other volumes.
    */
-  private static VolumeHealthReport readIfPossible(Path folder) {
+  private VolumeHealthReport readIfPossible(Path folder) {
     try {
       return read(folder);
     } catch (IOException | StatusRuntimeException e) {
@@ -68,7 +68,7 @@ final class HealthFiles {
     }
   }
 
-  private static VolumeHealthReport read(Path folder) throws IOException {
+  private VolumeHealthReport read(Path folder) throws IOException {
     return VolumeHealthReport.of(
         read(
             folder,
@@ -86,10 +86,10 @@ final class HealthFiles {
                     StorageHealthStatusType.valueOf(words[0]), words[1], words[2])));
   }
 
-  private static <C> List<C> read(Path folder, Function<String[], C> toCondition)
-      throws IOException {
+  private <C> List<C> read(Path folder, Function<String[], C> toCondition) throws IOException {
     Path file = folder.resolve("health");
     if (Files.notExists(file)) {
+      volumes.requireReachable();
       return List.of();
     }
     try {

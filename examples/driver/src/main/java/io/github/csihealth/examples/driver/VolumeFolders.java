@@ -30,6 +30,7 @@ final class VolumeFolders {
 
   /** Creates a volume, or finds the one that was created with this name before. */
   synchronized String create(String name, long capacity) throws IOException {
+    requireReachable();
     String id = UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).toString();
     Path folder = Files.createDirectories(root.resolve(id));
     Files.createDirectories(folder.resolve("data"));
@@ -53,6 +54,7 @@ final class VolumeFolders {
   }
 
   List<Path> all() throws IOException {
+    requireReachable();
     try (Stream<Path> files = Files.list(root)) {
       return files.filter(Files::isDirectory).toList();
     }
@@ -63,9 +65,23 @@ final class VolumeFolders {
    */
   Optional<Path> find(String volumeId) {
     Path folder = root.resolve(volumeId).normalize();
-    return root.equals(folder.getParent()) && Files.isDirectory(folder)
-        ? Optional.of(folder)
-        : Optional.empty();
+    if (root.equals(folder.getParent()) && Files.isDirectory(folder)) {
+      return Optional.of(folder);
+    }
+    requireReachable();
+    return Optional.empty();
+  }
+
+  /**
+   * Fails the RPC if the root folder is gone, which is this driver's backend outage. A missing file
+   * then means neither that a volume is healthy nor that it was deleted.
+   */
+  void requireReachable() {
+    if (!Files.isDirectory(root)) {
+      throw Status.UNAVAILABLE
+          .withDescription("the folder " + root + " with the volumes is missing: restore it")
+          .asRuntimeException();
+    }
   }
 
   /** The folder of a volume that must exist. */

@@ -59,6 +59,16 @@ class FolderDriverTest extends DriverConformanceTest {
               public void recoverStorage() throws IOException {
                 Files.delete(volumes.resolve("health"));
               }
+
+              @Override
+              public void disconnectBackend() throws IOException {
+                Files.move(volumes, temp.resolve("away"));
+              }
+
+              @Override
+              public void reconnectBackend() throws IOException {
+                Files.move(temp.resolve("away"), volumes);
+              }
             });
   }
 }
