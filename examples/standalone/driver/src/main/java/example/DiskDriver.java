@@ -10,6 +10,8 @@ import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.GetPluginInfoRequest;
 import io.github.csihealth.csi.v1.GetPluginInfoResponse;
 import io.github.csihealth.csi.v1.IdentityGrpc;
+import io.github.csihealth.csi.v1.ProbeRequest;
+import io.github.csihealth.csi.v1.ProbeResponse;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -22,23 +24,34 @@ import java.util.concurrent.Executor;
  */
 class DiskDriver {
 
-  private final Map<String, VolumeHealthReport> disks;
+  /** The client of your storage system. */
+  interface Backend {
+    /** Returns the health of all disks. If it cannot, it must throw, and never return a part. */
+    Map<String, VolumeHealthReport> disks() throws IOException;
+  }
 
+  private final Backend backend;
+
+  DiskDriver(Backend backend) {
+    this.backend = backend;
+  }
+
+  /** Creates a driver for disks that exist only in memory. */
   DiskDriver(Map<String, VolumeHealthReport> disks) {
-    this.disks = disks;
+    this(() -> Map.copyOf(disks));
   }
 
   UnixServer start(UnixEndpoint endpoint, Executor threads) throws IOException {
     HealthService health =
-        HealthService.on(threads).volumes(this::healthOf).list(request -> Map.copyOf(disks));
+        HealthService.on(threads).volumes(this::healthOf).list(request -> backend.disks());
     return UnixServer.builder(endpoint)
         .service(new Identity())
         .service(health.addTo(new Controller().bindService()))
         .start();
   }
 
-  private Optional<VolumeHealthReport> healthOf(HealthRequest request) {
-    return Optional.ofNullable(disks.get(request.volumeId()));
+  private Optional<VolumeHealthReport> healthOf(HealthRequest request) throws IOException {
+    return Optional.ofNullable(backend.disks().get(request.volumeId()));
   }
 
   private static class Identity extends IdentityGrpc.IdentityImplBase {
@@ -46,6 +59,13 @@ class DiskDriver {
     public void getPluginInfo(
         GetPluginInfoRequest request, StreamObserver<GetPluginInfoResponse> observer) {
       observer.onNext(GetPluginInfoResponse.newBuilder().setName("disk.example.com").build());
+      observer.onCompleted();
+    }
+
+    /** The sidecar calls this first. An empty response means that the driver is ready. */
+    @Override
+    public void probe(ProbeRequest request, StreamObserver<ProbeResponse> observer) {
+      observer.onNext(ProbeResponse.getDefaultInstance());
       observer.onCompleted();
     }
   }

@@ -1,14 +1,20 @@
 package example;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.csi.unix.UnixServer;
+import io.github.csihealth.csi.v1.IdentityGrpc;
+import io.github.csihealth.csi.v1.ProbeRequest;
+import io.github.csihealth.csi.v1.ProbeResponse;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.testkit.conformance.DriverConformance;
 import io.github.csihealth.testkit.conformance.DriverConformanceTest;
 import io.github.csihealth.testkit.conformance.FaultInjector;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -17,19 +23,21 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DiskDriverTest extends DriverConformanceTest {
 
   private final Map<String, VolumeHealthReport> disks = new ConcurrentHashMap<>();
   private final ExecutorService threads = Executors.newCachedThreadPool();
+  private volatile boolean isDisconnected;
   private UnixServer server;
   private UnixChannel channel;
 
   @BeforeEach
   void start(@TempDir Path temp) throws Exception {
     UnixEndpoint endpoint = UnixEndpoint.parse(temp.resolve("csi.sock").toString());
-    server = new DiskDriver(disks).start(endpoint, threads);
+    server = new DiskDriver(this::readDisks).start(endpoint, threads);
     channel = UnixChannel.dial(endpoint);
   }
 
@@ -38,6 +46,20 @@ class DiskDriverTest extends DriverConformanceTest {
     channel.close();
     server.close();
     threads.shutdownNow();
+  }
+
+  private Map<String, VolumeHealthReport> readDisks() throws IOException {
+    if (isDisconnected) {
+      throw new IOException("the storage system is unreachable");
+    }
+    return Map.copyOf(disks);
+  }
+
+  @Test
+  void theSidecarFindsTheDriverReady() {
+    var identity = IdentityGrpc.newBlockingStub(channel.channel());
+    ProbeResponse probe = identity.probe(ProbeRequest.getDefaultInstance());
+    assertTrue(!probe.hasReady() || probe.getReady().getValue());
   }
 
   @Override
@@ -60,6 +82,16 @@ class DiskDriverTest extends DriverConformanceTest {
     @Override
     public void recoverVolume(String volumeId) {
       disks.put(volumeId, VolumeHealthReport.HEALTHY);
+    }
+
+    @Override
+    public void disconnectBackend() {
+      isDisconnected = true;
+    }
+
+    @Override
+    public void reconnectBackend() {
+      isDisconnected = false;
     }
   }
 }
