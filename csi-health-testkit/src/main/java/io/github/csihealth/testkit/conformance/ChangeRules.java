@@ -96,11 +96,15 @@ final class ChangeRules {
 
   private void survivesOutages() throws Exception {
     if (view.call() == HealthCall.LIST) {
-      requireNeighbor(); // A list can lose a part of its volumes.
+      // A list can lose any part of its volumes, so as many as possible get a fault.
+      requireNeighbor();
+      if (trial.givenVolumes().size() != 2) {
+        volumeIds.add(view.volume(trial));
+      }
     }
     beginWithAFault();
     for (String neighbor : volumeIds.subList(1, volumeIds.size())) {
-      degrade(neighbor, "after a fault of both volumes");
+      degrade(neighbor, "after a fault of " + neighbor);
     }
     outage();
     for (String volumeId : volumeIds) {

@@ -189,7 +189,7 @@ class LyingDriversTest {
                   view + " " + bug.name,
                   () -> {
                     var conformance = driver(view, new Backend(), bug.source);
-                    // Only an outage needs time: it ends at once if nothing may lag.
+                    // Without time to wait, an outage ends after its first poll.
                     boolean isLate = bug.name.matches("gives up.*|refreshes.*");
                     conformance.maxWait = isLate ? Duration.ofMinutes(1) : Duration.ZERO;
                     assertVerdict(check(conformance, view, bug.rule), Verdict.FAIL);
@@ -249,6 +249,17 @@ class LyingDriversTest {
     RuleResult result = check(driver(view, new Backend(), Backend::read, endsEarly), view, OUTAGE);
     assertVerdict(result, Verdict.FAIL);
     assertThat(result.detail()).contains("volume b has a fault, but looks healthy: the list omits");
+  }
+
+  @Test
+  void aListMayLoseNoneOfItsVolumes() {
+    var view = new HealthView(HealthCall.LIST, null);
+    for (String lost : VOLUMES) {
+      Source losing = (b, id) -> b.faulty.contains(id) && !(b.isAway && id.equals(lost));
+      assertVerdict(check(driver(view, new Backend(), losing), view, OUTAGE), Verdict.FAIL);
+    }
+    var twoVolumes = driver(view, new Backend(), Backend::read).volumes(List.of("a", "b"));
+    assertVerdict(check(twoVolumes, view, OUTAGE), Verdict.PASS);
   }
 
   @Test
