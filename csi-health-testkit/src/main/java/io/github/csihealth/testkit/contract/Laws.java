@@ -10,6 +10,7 @@ import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.internal.reconciler.ReconcilerRules;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The rules about one change of stored health, for both contracts. They do not use the SDK's own
+ * The rules about one change of stored health, for controllers. They do not use the SDK's own
  * reconciler, which they also test.
  */
 final class Laws {
@@ -41,14 +42,7 @@ final class Laws {
   /** The rule that says what must happen when one report follows another. */
   static ContractRule ruleFor(
       List<VolumeHealthCondition> before, List<VolumeHealthCondition> after) {
-    if (sameContent(before, after)) {
-      return before.equals(after) ? UNCHANGED_HEALTH_IS_NOT_WRITTEN : ORDER_IS_NO_CHANGE;
-    }
-
-    if (after.isEmpty()) {
-      return RECOVERY_CLEARS_CONDITIONS;
-    }
-    return before.isEmpty() ? REPORTS_ARE_STORED : REPORTS_REPLACE_CONDITIONS;
+    return ReconcilerRules.ruleFor(before, after);
   }
 
   /**

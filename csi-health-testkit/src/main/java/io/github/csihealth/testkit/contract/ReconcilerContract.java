@@ -4,6 +4,8 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
 import io.github.csihealth.testkit.internal.reconciler.Reconciliation;
+import io.github.csihealth.testkit.internal.reconciler.ReconcilerRules;
+import io.github.csihealth.model.VolumeHealthCondition;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -38,7 +40,7 @@ import org.junit.jupiter.api.TestFactory;
  *
  * <p>The contract does not need jqwik. To write properties of your own, see {@link
  * io.github.csihealth.testkit.arbitraries.HealthArbitraries}. To test a whole controller, use
- * {@link ControllerContract}.
+ * {@link ControllerContract}, and for patches of pods and CSINodes, {@link PodWriterContract} and {@link CsiNodeWriterContract}.
  */
 public abstract class ReconcilerContract {
   /** Creates the test. JUnit calls this through your subclass. */
@@ -68,7 +70,7 @@ public abstract class ReconcilerContract {
   final Stream<DynamicTest> contract() {
     var options = new ContractOptions();
     configure(options);
-    ReconcilerInputs inputs = inputsFor(options);
+    var inputs = ReconcilerTrial.volumeInputs(options);
     // Each test calls the function itself, so that coverage and mutation tools see what it checks.
     return ReconcilerRules.ALL.stream()
         .filter(options.rules::contains)
@@ -78,20 +80,9 @@ public abstract class ReconcilerContract {
                     rule.name(), () -> new ReconcilerTrial(this::call, rule).run(inputs, options)));
   }
 
-  private static ReconcilerInputs inputsFor(ContractOptions options) {
-    boolean hasPartlyUnknownReports =
-        options.rules.contains(ContractRule.PARTLY_FAILED_CHECKS_ONLY_ADD);
-    if (options.limitsConditions) {
-      return new ReconcilerInputs(
-          options.conditions, options.maxConditions, hasPartlyUnknownReports);
-    }
-    return new ReconcilerInputs(
-        ReconcilerInputs.defaultPool(), ReconcilerInputs.MAX_CONDITIONS, hasPartlyUnknownReports);
-  }
-
-  private VolumeHealthStatus call(Reconciliation call) {
+  private VolumeHealthStatus call(Reconciliation<VolumeHealthCondition> call) {
     return Objects.requireNonNull(
-        reconcile(call.stored(), call.report(), call.now()),
+        reconcile((VolumeHealthStatus) call.stored(), (VolumeHealthReport) call.report(), call.now()),
         "reconcile returned null; for a healthy volume, return a status without conditions");
   }
 }

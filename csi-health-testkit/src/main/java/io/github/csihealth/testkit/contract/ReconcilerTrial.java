@@ -1,88 +1,91 @@
 package io.github.csihealth.testkit.contract;
 
-import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.VolumeHealthStatus;
+import static io.github.csihealth.testkit.internal.reconciler.VolumeKind.VOLUME;
+
+import io.github.csihealth.model.Health;
+import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.HealthReport;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.testkit.internal.reconciler.HealthKind;
 import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
+import io.github.csihealth.testkit.internal.reconciler.ReconcilerRules;
 import io.github.csihealth.testkit.internal.reconciler.Reconciliation;
-import java.time.Instant;
+import java.util.List;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Calls a reconcile function with all inputs, until it violates a rule. */
 final class ReconcilerTrial {
   private static final int HISTORIES = 300;
-  private static final int POLLS_PER_HISTORY = 8;
   private static final Pattern LONG_TEXT = Pattern.compile("R{20,}|m{20,}");
 
-  private final Function<Reconciliation, VolumeHealthStatus> function;
+  private final Function<Reconciliation<VolumeHealthCondition>, Health<VolumeHealthCondition>> function;
   private final ContractRule rule;
   private final boolean storesHealthy;
 
-  ReconcilerTrial(Function<Reconciliation, VolumeHealthStatus> function, ContractRule rule) {
+  ReconcilerTrial(Function<Reconciliation<VolumeHealthCondition>, Health<VolumeHealthCondition>> function, ContractRule rule) {
     this.function = function;
     this.rule = rule;
-    storesHealthy = storesHealthy(function);
+    storesHealthy = ReconcilerRules.storesHealthy(VOLUME, function);
   }
 
-  private static boolean storesHealthy(Function<Reconciliation, VolumeHealthStatus> function) {
-    var call =
-        new Reconciliation(
-            VolumeHealthStatus.ABSENT, VolumeHealthReport.HEALTHY, ReconcilerInputs.START);
-    try {
-      return function.apply(call).isReportedHealthy();
-    } catch (RuntimeException | AssertionError e) {
-      return false; // The same call is among the inputs, and is reported then.
+  static ReconcilerInputs<VolumeHealthCondition> volumeInputs(ContractOptions options) {
+    if (options.limitsConditions) {
+      return inputs(VOLUME, options.conditions, options.maxConditions, options);
     }
+    return defaultInputs(VOLUME, options);
+  }
+
+  static <C extends HealthCondition<C>> ReconcilerInputs<C> defaultInputs(HealthKind<C> kind, ContractOptions options) {
+    return inputs(kind, kind.defaultPool(), ReconcilerInputs.MAX_CONDITIONS, options);
+  }
+
+  private static <C extends HealthCondition<C>> ReconcilerInputs<C> inputs(HealthKind<C> kind, List<C> pool, int perVolume, ContractOptions options) {
+    boolean hasPartlyUnknownReports = options.rules.contains(ContractRule.PARTLY_FAILED_CHECKS_ONLY_ADD);
+    return new ReconcilerInputs<>(kind, pool, perVolume, hasPartlyUnknownReports);
   }
 
   /** Throws for the first violation. The smallest inputs come first, so it needs no shrinking. */
-  void run(ReconcilerInputs inputs, ContractOptions options) {
+  void run(ReconcilerInputs<VolumeHealthCondition> inputs, ContractOptions options) {
     inputs.all().forEach(call -> play(call, ""));
     int histories = Objects.requireNonNullElse(options.histories, HISTORIES);
     for (int i = 0; i < histories; i++) {
-      playHistory(inputs, options.seed + i);
+      String origin = describeHistory(options.seed + i);
+      inputs.playHistory(new SplittableRandom(options.seed + i), call -> play(call, origin));
     }
   }
 
-  /** Passes each result on as the next stored status, which reaches further combinations. */
-  private void playHistory(ReconcilerInputs inputs, long seed) {
-    String origin =
-        "\nFound by a random history (replay with -D%s=%d)".formatted(History.SEED_PROPERTY, seed);
-    var random = new SplittableRandom(seed);
-    VolumeHealthStatus stored = VolumeHealthStatus.ABSENT;
-    Instant now = ReconcilerInputs.START;
-    for (int poll = 0; poll < POLLS_PER_HISTORY; poll++) {
-      Reconciliation call = inputs.next(stored, now, random);
-      stored = play(call, origin);
-      now = call.now();
-    }
+  static String describeHistory(long seed) {
+    return "\nFound by a random history (replay with -D%s=%d)".formatted(History.SEED_PROPERTY, seed);
   }
 
   /** Returns the status that is stored after the call. */
-  private VolumeHealthStatus play(Reconciliation call, String origin) {
-    VolumeHealthStatus next;
-    Optional<String> expectation;
+  @CanIgnoreReturnValue
+  private Health<VolumeHealthCondition> play(Reconciliation<VolumeHealthCondition> call, String origin) {
+    Health<VolumeHealthCondition> next;
+    Supplier<String> expectation;
     try {
       next = function.apply(call);
-      expectation = new ReconcilerRules(function, storesHealthy, call, next).unmetExpectation(rule);
+      expectation = new ReconcilerRules<>(function, storesHealthy, call, next).unmetExpectations().get(rule);
     } catch (RuntimeException | AssertionError e) {
       if (rule == ReconcilerRules.mainRuleOf(call)) {
-        throw failure("reconcile threw " + e + describe(call) + origin, e);
+        throw failure(rule, "reconcile threw " + e + call.describe() + origin, e);
       }
       return call.stored(); // The test of that rule reports it.
     }
-    if (expectation.isPresent()) {
-      throw failure(
-          expectation.get() + describe(call) + "\n  result: " + describe(next) + origin, null);
+    if (expectation != null) {
+      String result = "\n  result: " + VOLUME.describe(next);
+      throw failure(rule, expectation.get() + call.describe() + result + origin, null);
     }
     return next;
   }
 
-  private AssertionError failure(String detail, @Nullable Throwable cause) {
+  static AssertionError failure(ContractRule rule, String detail, @Nullable Throwable cause) {
     return new AssertionError(new Violation(rule, abbreviate(detail)).getMessage(), cause);
   }
 
@@ -91,16 +94,5 @@ final class ReconcilerTrial {
     return LONG_TEXT
         .matcher(text)
         .replaceAll(run -> "%s{%d times}".formatted(run.group().charAt(0), run.group().length()));
-  }
-
-  private static String describe(Reconciliation call) {
-    return "\n  stored: %s\n  report: %s\n  now:    %s"
-        .formatted(describe(call.stored()), call.describeReport(), call.now());
-  }
-
-  private static String describe(VolumeHealthStatus status) {
-    Instant time = status.lastTransitionTime();
-    return (status.isReportedHealthy() ? "Healthy" : status.conditions().toString())
-        + (time == null ? " without a time" : " since " + time);
   }
 }

@@ -8,6 +8,8 @@
  *       {@link ContractEnvironment}, and return it as a {@link ControllerUnderTest}.
  *   <li>To test a pure function from stored health and a report to new health, extend {@link
  *       ReconcilerContract}.
+ *   <li>To test a function that patches the health of a pod or a CSINode, extend {@link
+ *       PodWriterContract} or {@link CsiNodeWriterContract}.
  *   <li>To enable or disable rules, or to change the timeout or the seed, use {@link
  *       ContractOptions}.
  * </ul>

@@ -29,7 +29,7 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.HealthChange;
 import io.github.csihealth.reconcile.HealthReconciler;
 import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
-import io.github.csihealth.testkit.internal.reconciler.Reconciliation;
+import io.github.csihealth.testkit.internal.reconciler.ReconcilerRules;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -209,6 +209,16 @@ class BrokenReconcilersTest {
       return before.equals(after) && !after.isEmpty()
           ? right.since(stored.lastTransitionTime())
           : right;
+    }
+  }
+
+  private record Reconciliation(VolumeHealthStatus stored, VolumeHealthReport report, Instant now) {
+    boolean isPartlyUnknown() {
+      return report.isUnknown() && !report.conditions().isEmpty();
+    }
+
+    boolean isFailedCheck() {
+      return report.equals(VolumeHealthReport.UNKNOWN);
     }
   }
 

@@ -1,29 +1,23 @@
 package io.github.csihealth.testkit.internal.reconciler;
 
-import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
-import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
-import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
-import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
-
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Lists;
-import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.model.Health;
+import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.HealthReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The arguments that a {@code ReconcilerContract} tries. They are enumerated, not picked: each kind
+ * The arguments that the contracts for reconcilers and writers try. They are enumerated, not picked: each kind
  * of stored status, with each report that is one edit away, at each age.
  */
-public final class ReconcilerInputs {
+public final class ReconcilerInputs<C extends HealthCondition<C>> {
   public static final int MAX_CONDITIONS = 16;
   public static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -46,25 +40,13 @@ public final class ReconcilerInputs {
   /** Longer lists get only two ages, because the time does not depend on their length. */
   private static final int SHORT = 2;
 
-  private static final VolumeHealthCondition STORED_UNKNOWN =
-      VolumeHealthReport.UNKNOWN.unknownConditions().get(0);
+  private static final int POLLS_PER_HISTORY = 8;
 
-  private static final VolumeHealthCondition NEW_UNKNOWN = STORED_UNKNOWN.with("NewThing", "");
-
-  private static final VolumeHealthCondition UNRECOGNIZED =
-      new VolumeHealthCondition(UNKNOWN, "NewThing", "m1", "Melted");
-
-  private static final List<VolumeHealthReport> UNKNOWN_REPORTS =
-      List.of(
-          VolumeHealthReport.UNKNOWN,
-          VolumeHealthReport.of(NEW_UNKNOWN),
-          VolumeHealthReport.of(UNRECOGNIZED),
-          VolumeHealthReport.of(UNRECOGNIZED, NEW_UNKNOWN, UNRECOGNIZED.with("Other", "")));
-
-  private final List<VolumeHealthCondition> pool;
+  private final HealthKind<C> kind;
+  private final List<HealthReport<C>> unknownReports;
+  private final List<C> pool;
   private final int maxSize;
   private final boolean hasPartlyUnknownReports;
-  private final List<Reconciliation> all;
 
   /**
    * Enumerates the arguments.
@@ -73,46 +55,96 @@ public final class ReconcilerInputs {
    * @param perVolume how many of them it may report at once
    */
   public ReconcilerInputs(
-      List<VolumeHealthCondition> pool, int perVolume, boolean hasPartlyUnknownReports) {
+      HealthKind<C> kind, List<C> pool, int perVolume, boolean hasPartlyUnknownReports) {
+    this.kind = kind;
     this.pool = pool;
     this.hasPartlyUnknownReports = hasPartlyUnknownReports;
     maxSize = Math.min(pool.size(), perVolume);
-    all = storedStatuses().stream().flatMap(stored -> after(stored).stream()).toList();
-  }
-
-  /**
-   * Each status with reasons that differ in all letters, in case or by a suffix, and two conditions
-   * with the longest texts, whose reasons differ only at the end.
-   */
-  public static List<VolumeHealthCondition> defaultPool() {
-    var pool = new ArrayList<VolumeHealthCondition>();
-    for (String reason : List.of("Slow", "PathDown", "SLOW", "Slow2", "raid:5,disk_")) {
-      String message = reason.equals("Slow2") ? " \"sda\" für 5 s 💾\n" : "m1";
-      for (VolumeHealthStatusType status : List.of(DEGRADED, INACCESSIBLE, DATA_LOSS)) {
-        pool.add(new VolumeHealthCondition(status, reason, message));
-      }
-    }
-    for (String end : List.of("a", "b")) {
-      pool.add(new VolumeHealthCondition(DEGRADED, "R".repeat(255) + end, "m".repeat(1024)));
-    }
-    return pool;
+    C newUnknown = kind.unknown().with("NewThing", "");
+    C unrecognized = kind.unrecognized();
+    unknownReports =
+        List.of(
+            kind.failedCheck(),
+            kind.report(List.of(newUnknown)),
+            kind.report(List.of(unrecognized)),
+            kind.report(List.of(unrecognized, newUnknown, unrecognized.with("Other", ""))));
   }
 
   /** Returns all of them, those with the fewest conditions first. */
-  public List<Reconciliation> all() {
-    return all;
+  public List<Reconciliation<C>> all() {
+    var calls = new ArrayList<Reconciliation<C>>();
+    for (Health<C> stored : storedStatuses()) {
+      List<HealthReport<C>> reports = reportsAfter(stored);
+      for (Duration age : agesOf(stored)) {
+        reports.forEach(report -> calls.add(call(stored, report, age)));
+      }
+    }
+    return calls;
+  }
+
+  /** Returns each status with each report once, at ages that take turns, for slower functions. */
+  public List<Reconciliation<C>> eachEditOnce() {
+    var calls = new ArrayList<Reconciliation<C>>();
+    for (Health<C> stored : storedStatuses()) {
+      List<Duration> ages = agesOf(stored);
+      for (HealthReport<C> report : reportsAfter(stored)) {
+        Reconciliation<C> call = call(stored, report, ages.get(calls.size() % ages.size()));
+        if (stored.isHealthy() || !call.hasIgnoredCondition()) {
+          calls.add(call);
+        }
+      }
+    }
+    return calls;
+  }
+
+  /** Returns the call that reports a fault while nothing is stored. */
+  public Reconciliation<C> firstFault() {
+    return call(kind.absent(), kind.report(pool.subList(0, 1)), POLL_INTERVALS.get(0));
+  }
+
+  /** Returns one call of each kind, beginning with the {@link #firstFault}. */
+  public List<Reconciliation<C>> basics() {
+    List<C> faults = pool.subList(0, Math.min(2, maxSize));
+    Health<C> unhealthy = kind.status(faults, START);
+    Duration age = POLL_INTERVALS.get(0);
+    return List.of(
+        firstFault(),
+        call(unhealthy, kind.report(pool.subList(1, 2)), age),
+        call(unhealthy, kind.report(List.of()), age),
+        call(unhealthy, kind.report(faults), age),
+        call(unhealthy, kind.report(withNewMessages(faults)), age),
+        call(unhealthy, kind.failedCheck(), age),
+        call(kind.absent(), kind.report(List.of()), age),
+        call(kind.absent(), kind.failedCheck(), age));
+  }
+
+  private Reconciliation<C> call(Health<C> stored, HealthReport<C> report, Duration age) {
+    return new Reconciliation<>(kind, stored, report, START.plus(age));
+  }
+
+  /**
+   * Makes random calls, and passes each result on as the next stored status, which reaches further
+   * combinations.
+   */
+  public void playHistory(
+      SplittableRandom random, Function<Reconciliation<C>, Health<C>> function) {
+    Health<C> stored = kind.absent();
+    Instant now = START;
+    for (int poll = 0; poll < POLLS_PER_HISTORY; poll++) {
+      Reconciliation<C> call = next(stored, now, random);
+      stored = function.apply(call);
+      now = call.now();
+    }
   }
 
   /** Returns a random call that may follow once this status is stored. */
-  public Reconciliation next(VolumeHealthStatus stored, Instant lastPoll, SplittableRandom random) {
-    List<List<VolumeHealthCondition>> neighbors = neighbors(faultsOf(stored));
+  private Reconciliation<C> next(Health<C> stored, Instant lastPoll, SplittableRandom random) {
+    List<List<C>> neighbors = neighbors(faultsOf(stored));
     // Half are among the first few, which repeat or clear the conditions.
-    List<VolumeHealthCondition> reported =
-        pick(random.nextBoolean() ? neighbors : neighbors.subList(0, 2), random);
-    List<VolumeHealthReport> reports =
-        random.nextInt(5) == 0 ? UNKNOWN_REPORTS : reportsOf(reported);
-    return new Reconciliation(
-        stored, pick(reports, random), lastPoll.plus(pick(POLL_INTERVALS, random)));
+    List<C> reported = pick(random.nextBoolean() ? neighbors : neighbors.subList(0, 2), random);
+    List<HealthReport<C>> reports = random.nextInt(5) == 0 ? unknownReports : reportsOf(reported);
+    return new Reconciliation<>(
+        kind, stored, pick(reports, random), lastPoll.plus(pick(POLL_INTERVALS, random)));
   }
 
   private static <T> T pick(List<T> choices, SplittableRandom random) {
@@ -120,40 +152,34 @@ public final class ReconcilerInputs {
   }
 
   /** What any writer may have stored, on Kubernetes v1.37, v1.38 or a later version. */
-  private List<VolumeHealthStatus> storedStatuses() {
-    var lists = new LinkedHashSet<List<VolumeHealthCondition>>();
+  private List<Health<C>> storedStatuses() {
+    var lists = new LinkedHashSet<List<C>>();
     lists.add(List.of());
     pool.forEach(condition -> lists.add(List.of(condition)));
-    lists.add(List.of(STORED_UNKNOWN));
-    lists.add(List.of(UNRECOGNIZED));
-    lists.add(List.of(pool.get(0), STORED_UNKNOWN));
+    lists.add(List.of(kind.unknown()));
+    lists.add(List.of(kind.unrecognized()));
+    lists.add(List.of(pool.get(0), kind.unknown()));
     if (maxSize > 1) {
       pool.stream().skip(1).limit(3).forEach(other -> lists.add(List.of(pool.get(0), other)));
     }
     for (int size : List.of(3, 4, 8, maxSize - 1, maxSize)) {
       lists.add(pool.subList(0, Math.min(size, maxSize)));
     }
-    var statuses =
-        new ArrayList<>(
-            List.of(VolumeHealthStatus.ABSENT, VolumeHealthStatus.reportedHealthy(START)));
-    lists.forEach(list -> statuses.add(new VolumeHealthStatus(list, START)));
-    statuses.add(VolumeHealthStatus.reportedHealthy(null));
-    statuses.add(new VolumeHealthStatus(pool.subList(0, 1), null));
+    var statuses = new ArrayList<>(List.of(kind.absent(), kind.reportedHealthy(START)));
+    lists.forEach(list -> statuses.add(kind.status(list, START)));
+    statuses.add(kind.reportedHealthy(null));
+    statuses.add(kind.status(pool.subList(0, 1), null));
     return statuses;
   }
 
-  private List<Reconciliation> after(VolumeHealthStatus stored) {
-    var reports = new LinkedHashSet<VolumeHealthReport>();
+  private List<HealthReport<C>> reportsAfter(Health<C> stored) {
+    var reports = new LinkedHashSet<HealthReport<C>>();
     neighbors(faultsOf(stored)).forEach(reported -> reports.addAll(reportsOf(reported)));
-    reports.addAll(UNKNOWN_REPORTS);
-    var calls = new ArrayList<Reconciliation>();
-    for (Duration age : agesOf(stored)) {
-      reports.forEach(report -> calls.add(new Reconciliation(stored, report, START.plus(age))));
-    }
-    return calls;
+    reports.addAll(unknownReports);
+    return List.copyOf(reports);
   }
 
-  private static List<Duration> agesOf(VolumeHealthStatus stored) {
+  private List<Duration> agesOf(Health<C> stored) {
     if (stored.conditions().size() > SHORT) {
       return POLL_INTERVALS.subList(0, 2);
     }
@@ -163,39 +189,38 @@ public final class ReconcilerInputs {
   /**
    * A function may have stored other conditions than it was given, which a driver cannot repeat.
    */
-  private List<VolumeHealthCondition> faultsOf(VolumeHealthStatus stored) {
-    return VolumeHealthReport.of(stored.conditions()).conditions().stream().limit(maxSize).toList();
+  private List<C> faultsOf(Health<C> stored) {
+    return kind.report(kind.conditionsOf(stored)).conditions().stream().limit(maxSize).toList();
   }
 
   /**
    * The reports with these conditions: alone, beside an unrecognized one, or with a failed check.
    */
-  private List<VolumeHealthReport> reportsOf(List<VolumeHealthCondition> reported) {
+  private List<HealthReport<C>> reportsOf(List<C> reported) {
     // As from the wire, no reason is the same object as a stored one.
-    List<VolumeHealthCondition> conditions =
+    List<C> conditions =
         reported.stream()
             .map(each -> each.with(String.valueOf(each.reason().toCharArray()), each.message()))
             .toList();
-    VolumeHealthReport report = VolumeHealthReport.of(conditions);
-    var reports = Lists.newArrayList(report);
+    var reports = new ArrayList<>(List.of(kind.report(conditions)));
     if (!conditions.isEmpty()) {
-      reports.add(VolumeHealthReport.of(plus(conditions, UNRECOGNIZED)));
+      reports.add(kind.report(plus(conditions, kind.unrecognized())));
       if (hasPartlyUnknownReports) {
-        reports.add(VolumeHealthReport.combine(List.of(report, VolumeHealthReport.UNKNOWN)));
+        reports.add(kind.withFailedCheck(conditions));
       }
     }
     return reports;
   }
 
   /** The lists that are one edit away. The first two are the same list and an empty one. */
-  private List<List<VolumeHealthCondition>> neighbors(List<VolumeHealthCondition> faults) {
-    List<VolumeHealthCondition> unused =
+  private List<List<C>> neighbors(List<C> faults) {
+    List<C> unused =
         pool.stream()
             .filter(other -> faults.stream().allMatch(each -> each.compareTo(other) != 0))
             .toList();
-    var neighbors = new ArrayList<List<VolumeHealthCondition>>(List.of(faults, List.of()));
-    for (VolumeHealthCondition fault : faults) {
-      List<VolumeHealthCondition> rest =
+    var neighbors = new ArrayList<List<C>>(List.of(faults, List.of()));
+    for (C fault : faults) {
+      List<C> rest =
           faults.stream().filter(each -> !each.equals(fault)).toList();
       for (String message : List.of("m2", "M1", "m1 ", "")) {
         neighbors.add(plus(rest, fault.with(fault.reason(), message)));
@@ -204,7 +229,7 @@ public final class ReconcilerInputs {
       neighbors.add(withNewMessages(rest));
       unused.forEach(other -> neighbors.add(plus(rest, other)));
     }
-    for (VolumeHealthCondition other : unused) {
+    for (C other : unused) {
       neighbors.add(List.of(other));
       if (faults.size() < maxSize) {
         neighbors.add(plus(faults, other));
@@ -217,13 +242,13 @@ public final class ReconcilerInputs {
     return neighbors;
   }
 
-  private static List<VolumeHealthCondition> withNewMessages(
-      List<VolumeHealthCondition> conditions) {
+  private List<C> withNewMessages(
+      List<C> conditions) {
     return conditions.stream().map(each -> each.with(each.reason(), "m2")).toList();
   }
 
-  private static List<VolumeHealthCondition> plus(
-      List<VolumeHealthCondition> conditions, VolumeHealthCondition other) {
-    return ImmutableList.<VolumeHealthCondition>builder().addAll(conditions).add(other).build();
+  private List<C> plus(
+      List<C> conditions, C other) {
+    return ImmutableList.<C>builder().addAll(conditions).add(other).build();
   }
 }

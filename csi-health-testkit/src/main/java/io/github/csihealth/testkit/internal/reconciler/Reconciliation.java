@@ -1,11 +1,12 @@
 package io.github.csihealth.testkit.internal.reconciler;
 
-import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.Health;
+import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.HealthReport;
 import java.time.Instant;
 
 /** The arguments of one call of a reconcile function. */
-public record Reconciliation(VolumeHealthStatus stored, VolumeHealthReport report, Instant now) {
+public record Reconciliation<C extends HealthCondition<C>>(HealthKind<C> kind, Health<C> stored, HealthReport<C> report, Instant now) {
 
   public boolean isPartlyUnknown() {
     return report.isUnknown() && !report.conditions().isEmpty();
@@ -16,7 +17,7 @@ public record Reconciliation(VolumeHealthStatus stored, VolumeHealthReport repor
   }
 
   public boolean isFailedCheck() {
-    return report.equals(VolumeHealthReport.UNKNOWN);
+    return report.equals(kind.failedCheck());
   }
 
   /** Whether the report has dropped an unrecognized condition, which leaves only that problem. */
@@ -24,9 +25,14 @@ public record Reconciliation(VolumeHealthStatus stored, VolumeHealthReport repor
     return !report.isUnknown() && !report.problems().isEmpty();
   }
 
-  public String describeReport() {
+  /** Returns the arguments for a failure message, each on a new line. */
+  public String describe() {
+    return "\n  stored: %s\n  report: %s\n  now:    %s".formatted(kind.describe(stored), describeReport(), now);
+  }
+
+  private String describeReport() {
     if (isFailedCheck()) {
-      return "VolumeHealthReport.UNKNOWN, as after a failed check";
+      return report.getClass().getSimpleName() + ".UNKNOWN, as after a failed check";
     }
     if (isWhollyUnknown()) {
       return "only unrecognized statuses, " + report.unknownConditions();

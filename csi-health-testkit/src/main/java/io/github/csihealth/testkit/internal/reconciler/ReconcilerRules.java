@@ -1,10 +1,11 @@
-package io.github.csihealth.testkit.contract;
+package io.github.csihealth.testkit.internal.reconciler;
 
 import static io.github.csihealth.testkit.contract.ContractRule.CLOCK_SKEW_IS_TOLERATED;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_RPCS_CLEAR_NOTHING;
 import static io.github.csihealth.testkit.contract.ContractRule.HEALTHY_AND_UNKNOWN_MATCH_A_VERSION;
 import static io.github.csihealth.testkit.contract.ContractRule.NEW_MESSAGES_ARE_STORED;
 import static io.github.csihealth.testkit.contract.ContractRule.ONLY_TRANSITIONS_MOVE_THE_TIME;
+import static io.github.csihealth.testkit.contract.ContractRule.ORDER_IS_NO_CHANGE;
 import static io.github.csihealth.testkit.contract.ContractRule.PARTLY_FAILED_CHECKS_ONLY_ADD;
 import static io.github.csihealth.testkit.contract.ContractRule.RECOVERIES_MOVE_THE_TIME;
 import static io.github.csihealth.testkit.contract.ContractRule.RECOVERY_CLEARS_CONDITIONS;
@@ -17,33 +18,35 @@ import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_REPORTS_
 import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_STATUSES_ARE_TOLERATED;
 
 import com.google.common.collect.Comparators;
+import io.github.csihealth.model.Health;
+import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.model.HealthState;
-import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.model.VolumeHealthStatusType;
-import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
-import io.github.csihealth.testkit.internal.reconciler.Reconciliation;
+import io.github.csihealth.testkit.contract.ContractRule;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Judges one call of a reconcile function. It does not use the SDK's own reconciler, which it also
  * tests.
  */
-final class ReconcilerRules {
-  static final List<ContractRule> ALL =
+public final class ReconcilerRules<C extends HealthCondition<C>> {
+  public static final List<ContractRule> ALL =
       List.of(
           REPORTS_ARE_STORED,
           REPORTS_REPLACE_CONDITIONS,
@@ -63,37 +66,47 @@ final class ReconcilerRules {
 
   private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
-  private static final Comparator<Iterable<VolumeHealthCondition>> BY_KEYS =
-      Comparators.lexicographical(Comparator.<VolumeHealthCondition>naturalOrder());
-
-  private final Function<Reconciliation, VolumeHealthStatus> function;
-  private final Reconciliation call;
-  private final VolumeHealthStatus stored;
-  private final VolumeHealthReport report;
-  private final VolumeHealthStatus next;
+  private final HealthKind<C> kind;
+  private final Function<Reconciliation<C>, Health<C>> function;
+  private final Reconciliation<C> call;
+  private final Health<C> stored;
+  private final HealthReport<C> report;
+  private final Health<C> next;
   private final boolean storesHealthy;
-  private final Map<ContractRule, Supplier<String>> broken = new EnumMap<>(ContractRule.class);
+  private final Map<ContractRule, Supplier<String>> broken = new LinkedHashMap<>();
 
   /**
    * Prepares to judge a call and its result.
    *
    * @param storesHealthy whether the function stores {@code Healthy} for a volume without a status
    */
-  ReconcilerRules(
-      Function<Reconciliation, VolumeHealthStatus> function,
+  public ReconcilerRules(
+      Function<Reconciliation<C>, Health<C>> function,
       boolean storesHealthy,
-      Reconciliation call,
-      VolumeHealthStatus next) {
+      Reconciliation<C> call,
+      Health<C> next) {
     this.function = function;
     this.call = call;
     this.next = next;
     this.storesHealthy = storesHealthy;
+    kind = call.kind();
     stored = call.stored();
     report = call.report();
   }
 
+  /** Returns whether the function stores {@code Healthy} for a volume without a status. */
+  public static <C extends HealthCondition<C>> boolean storesHealthy(
+      HealthKind<C> kind, Function<Reconciliation<C>, Health<C>> function) {
+    var call = new Reconciliation<>(kind, kind.absent(), kind.report(List.of()), ReconcilerInputs.START);
+    try {
+      return isReportedHealthy(function.apply(call));
+    } catch (RuntimeException | AssertionError e) {
+      return false; // The same call is among the inputs, and is reported then.
+    }
+  }
+
   /** Returns the rule that says what the call must do with the conditions. */
-  static ContractRule mainRuleOf(Reconciliation call) {
+  public static <C extends HealthCondition<C>> ContractRule mainRuleOf(Reconciliation<C> call) {
     if (call.isWhollyUnknown()) {
       return call.isFailedCheck() ? FAILED_RPCS_CLEAR_NOTHING : UNKNOWN_IS_NOT_HEALTHY;
     }
@@ -103,17 +116,28 @@ final class ReconcilerRules {
     if (call.hasIgnoredCondition()) {
       return UNKNOWN_STATUSES_ARE_TOLERATED;
     }
-    return Laws.ruleFor(call.stored().conditions(), call.report().conditions());
+    return ruleFor(call.kind().conditionsOf(call.stored()), call.report().conditions());
   }
 
-  /** Returns what the rule expects, if the result breaks it. */
-  Optional<String> unmetExpectation(ContractRule rule) {
-    if (rule == UNKNOWN_STATUSES_ARE_TOLERATED && call.hasIgnoredCondition()) {
+  /** Returns the rule that says what must happen when one known report follows another. */
+  public static <C> ContractRule ruleFor(List<C> before, List<C> after) {
+    if (Set.copyOf(before).equals(Set.copyOf(after))) {
+      return before.equals(after) ? UNCHANGED_HEALTH_IS_NOT_WRITTEN : ORDER_IS_NO_CHANGE;
+    }
+    if (after.isEmpty()) {
+      return RECOVERY_CLEARS_CONDITIONS;
+    }
+    return before.isEmpty() ? REPORTS_ARE_STORED : REPORTS_REPLACE_CONDITIONS;
+  }
+
+  /** Returns what each rule expects that the result breaks. Rules about conditions come first. */
+  public Map<ContractRule, Supplier<String>> unmetExpectations() {
+    if (call.hasIgnoredCondition()) {
       checkUnrecognizedStatusIsIgnored();
-    } else if (!call.hasIgnoredCondition()) {
+    } else {
       checkAllOtherRules();
     }
-    return Optional.ofNullable(broken.get(rule)).map(Supplier::get);
+    return broken;
   }
 
   private void checkAllOtherRules() {
@@ -125,16 +149,21 @@ final class ReconcilerRules {
       checkKnownReport();
     }
     checkWrite();
-    checkTime();
+    if (stored instanceof VolumeHealthStatus before && next instanceof VolumeHealthStatus after) {
+      checkSharedTime(before.lastTransitionTime(), after.lastTransitionTime());
+    }
+    if (stored instanceof StorageHealthStatus before && next instanceof StorageHealthStatus after) {
+      checkTimeOfEachCondition(before, after);
+    }
   }
 
   private void checkKnownReport() {
-    checkConditions(stored.conditions(), next.conditions(), report.conditions());
+    checkConditions(kind.conditionsOf(stored), kind.conditionsOf(next), report.conditions());
     if (report.isHealthy() && next.isHealthy()) {
-      boolean expected = storesHealthy || stored.isReportedHealthy();
+      boolean expected = storesHealthy || isReportedHealthy(stored);
       require(
           HEALTHY_AND_UNKNOWN_MATCH_A_VERSION,
-          next.isReportedHealthy() == expected
+          isReportedHealthy(next) == expected
               && (next.state() != stored.state() || next.equals(stored)),
           "Healthy must be stored always or never, and a stored status that is still true must stay");
     }
@@ -142,11 +171,11 @@ final class ReconcilerRules {
 
   private void checkUnrecognizedStatusIsIgnored() {
     var without =
-        new Reconciliation(stored, VolumeHealthReport.of(report.conditions()), call.now());
-    VolumeHealthStatus expected = function.apply(without);
+        new Reconciliation<>(kind, stored, kind.report(report.conditions()), call.now());
+    Health<C> expected = function.apply(without);
     // Like the kubelet of v1.38, a function may store a further condition Unknown.
     boolean storesUnknown =
-        next.has(VolumeHealthStatusType.UNKNOWN) && faults(next).equals(faults(expected));
+        !next.conditions().stream().allMatch(C::isKnown) && faults(next).equals(faults(expected));
     require(
         UNKNOWN_STATUSES_ARE_TOLERATED,
         next.equals(expected) || storesUnknown,
@@ -168,9 +197,9 @@ final class ReconcilerRules {
 
   /** A function may put off a write that would change only messages. */
   private void checkConditions(
-      List<VolumeHealthCondition> before,
-      List<VolumeHealthCondition> after,
-      List<VolumeHealthCondition> expected) {
+      List<C> before,
+      List<C> after,
+      List<C> expected) {
     if (after.equals(expected)) {
       return;
     }
@@ -181,11 +210,11 @@ final class ReconcilerRules {
   }
 
   private String describeDifference(
-      List<VolumeHealthCondition> actual, List<VolumeHealthCondition> expected) {
+      List<C> actual, List<C> expected) {
     var text = new StringJoiner(", and ", "the result ", "");
-    List<VolumeHealthCondition> missing =
+    List<C> missing =
         expected.stream().filter(each -> !actual.contains(each)).toList();
-    List<VolumeHealthCondition> surplus =
+    List<C> surplus =
         actual.stream().filter(each -> !expected.contains(each)).toList();
     if (!missing.isEmpty()) {
       text.add("lacks " + missing);
@@ -212,16 +241,16 @@ final class ReconcilerRules {
     if (stored.state() == HealthState.UNHEALTHY) {
       require(
           UNKNOWN_REPORTS_KEEP_FAULTS,
-          next.conditions().equals(stored.conditions()),
+          kind.conditionsOf(next).equals(kind.conditionsOf(stored)),
           "the stored conditions must stay as they are");
       return;
     }
-    List<VolumeHealthCondition> expected =
-        storesHealthy ? storableUnknownConditions() : stored.conditions();
+    List<C> expected =
+        storesHealthy ? storableUnknownConditions() : kind.conditionsOf(stored);
     require(
         HEALTHY_AND_UNKNOWN_MATCH_A_VERSION,
-        !next.isReportedHealthy()
-            && next.conditions().equals(expected)
+        !isReportedHealthy(next)
+            && kind.conditionsOf(next).equals(expected)
             && sameKeys(next.conditions(), expected),
         storesHealthy
             ? "a function that stores Healthy must store the reported reasons with the status Unknown"
@@ -229,20 +258,18 @@ final class ReconcilerRules {
   }
 
   private boolean looksHealthier() {
-    if (!stored.isReportedHealthy()) {
-      return next.isReportedHealthy() || (next.isHealthy() && !stored.isHealthy());
+    if (!isReportedHealthy(stored)) {
+      return isReportedHealthy(next) || (next.isHealthy() && !stored.isHealthy());
     }
     // The KEP lets a failed call leave everything in place, and only v1.38 knows Healthy.
-    return next.isReportedHealthy() && storesHealthy && !call.isFailedCheck();
+    return isReportedHealthy(next) && storesHealthy && !call.isFailedCheck();
   }
 
   /** The API server accepts no unrecognized status. */
-  private List<VolumeHealthCondition> storableUnknownConditions() {
-    var conditions = new TreeSet<VolumeHealthCondition>();
-    for (VolumeHealthCondition unknown : report.unknownConditions()) {
-      conditions.add(
-          new VolumeHealthCondition(
-              VolumeHealthStatusType.UNKNOWN, unknown.reason(), unknown.message()));
+  private List<C> storableUnknownConditions() {
+    var conditions = new TreeSet<C>();
+    for (C unknown : report.unknownConditions()) {
+      conditions.add(kind.unknown().with(unknown.reason(), unknown.message()));
     }
     return List.copyOf(conditions);
   }
@@ -252,11 +279,11 @@ final class ReconcilerRules {
    * form.
    */
   private void checkWrite() {
-    if (next.equals(stored) || !next.conditions().equals(stored.conditions())) {
+    if (next.equals(stored) || !kind.conditionsOf(next).equals(kind.conditionsOf(stored))) {
       return;
     }
-    boolean mayBeRewritten = stored.isHealthy() || stored.lastTransitionTime() == null;
-    var repetition = new Reconciliation(next, report, call.now().plus(Duration.ofHours(1)));
+    boolean mayBeRewritten = stored.isHealthy() || kind.lacksTime(stored);
+    var repetition = new Reconciliation<>(kind, next, report, call.now().plus(Duration.ofHours(1)));
     require(
         UNCHANGED_HEALTH_IS_NOT_WRITTEN,
         !sameKeys(next.conditions(), stored.conditions())
@@ -264,23 +291,22 @@ final class ReconcilerRules {
         "the result must equal the stored status, at the latest when the report is repeated");
   }
 
-  private void checkTime() {
-    Instant storedTime = stored.lastTransitionTime();
+  private void checkSharedTime(@Nullable Instant storedTime, @Nullable Instant nextTime) {
     boolean isTransition =
         !sameKeys(stored.conditions(), next.conditions()) || stored.state() != next.state();
     if (!isTransition) {
       require(
           ONLY_TRANSITIONS_MOVE_THE_TIME,
-          next.isHealthy() || storedTime == null || storedTime.equals(next.lastTransitionTime()),
+          next.isHealthy() || storedTime == null || storedTime.equals(nextTime),
           "no condition was added or removed, so the time must stay");
       return;
     }
-    if (!next.isHealthy() && Laws.sameKeys(stored.conditions(), next.conditions())) {
+    if (!next.isHealthy() && withoutStatusNames(stored).equals(withoutStatusNames(next))) {
       return; // Only the name of an unrecognized status differs, which a function may ignore.
     }
     Instant now = call.now().truncatedTo(ChronoUnit.SECONDS);
     Instant latest = storedTime == null ? now : Comparators.max(now, storedTime);
-    boolean hasMoved = hasTimeBetween(now, latest);
+    boolean hasMoved = isBetween(nextTime, now, latest);
     require(
         next.isHealthy() ? RECOVERIES_MOVE_THE_TIME : TRANSITIONS_MOVE_THE_TIME,
         hasMoved,
@@ -289,27 +315,58 @@ final class ReconcilerRules {
       Instant expected = latest.isAfter(now.plus(MAX_CLOCK_SKEW)) ? now : latest;
       require(
           CLOCK_SKEW_IS_TOLERATED,
-          hasTimeBetween(expected, expected),
+          isBetween(nextTime, expected, expected),
           "a stored time must stay if it is up to 5 minutes ahead, and otherwise become now");
     }
   }
 
+  private void checkTimeOfEachCondition(StorageHealthStatus before, StorageHealthStatus after) {
+    Instant now = call.now().truncatedTo(ChronoUnit.SECONDS);
+    for (StorageHealthCondition condition : after.conditions()) {
+      Instant time = condition.lastTransitionTime();
+      int index = Collections.binarySearch(before.conditions(), condition);
+      if (index < 0) {
+        require(
+            TRANSITIONS_MOVE_THE_TIME,
+            isBetween(time, now, now),
+            condition + " is new, so its time must be now");
+      } else {
+        Instant storedTime = before.conditions().get(index).lastTransitionTime();
+        require(
+            ONLY_TRANSITIONS_MOVE_THE_TIME,
+            storedTime == null || storedTime.equals(time),
+            condition + " was already stored, so it must keep its own time");
+      }
+    }
+    if (after.isReportedHealthy() && !before.isReportedHealthy()) {
+      require(
+          RECOVERIES_MOVE_THE_TIME,
+          isBetween(after.healthySince(), now, now),
+          "the health has changed, so the time must be now");
+    }
+  }
+
   /** A function may round the time up. */
-  private boolean hasTimeBetween(Instant earliest, Instant latest) {
-    Instant time = Objects.requireNonNullElse(next.lastTransitionTime(), Instant.MIN);
-    return !time.isBefore(earliest) && !time.isAfter(latest.plusSeconds(1));
+  private static boolean isBetween(@Nullable Instant time, Instant earliest, Instant latest) {
+    return time != null && !time.isBefore(earliest) && !time.isAfter(latest.plusSeconds(1));
   }
 
-  /**
-   * Compares sorted lists. Unlike {@link Laws#sameKeys}, it distinguishes unrecognized statuses.
-   */
-  private static boolean sameKeys(
-      List<VolumeHealthCondition> one, List<VolumeHealthCondition> other) {
-    return BY_KEYS.compare(one, other) == 0;
+  /** Compares sorted lists. It distinguishes unrecognized statuses by their names. */
+  private boolean sameKeys(List<C> one, List<C> other) {
+    return Comparators.lexicographical(Comparator.<C>naturalOrder()).compare(one, other) == 0;
   }
 
-  private static List<VolumeHealthCondition> faults(VolumeHealthStatus status) {
-    return status.conditions().stream().filter(VolumeHealthCondition::isKnown).toList();
+  /** Returns the keys of the conditions. Their {@code equals} treats all unknown statuses alike. */
+  private Set<C> withoutStatusNames(Health<C> status) {
+    return Set.copyOf(status.conditions().stream().map(each -> each.with(each.reason(), "")).toList());
+  }
+
+  private List<C> faults(Health<C> status) {
+    return kind.conditionsOf(status).stream().filter(C::isKnown).toList();
+  }
+
+  private static boolean isReportedHealthy(Health<?> status) {
+    return status.state() == HealthState.REPORTED_HEALTHY;
   }
 
   private void require(ContractRule rule, boolean holds, String expectation) {

@@ -1,0 +1,259 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static io.github.csihealth.testkit.contract.ContractRule.OTHER_FIELDS_ARE_KEPT;
+import static io.github.csihealth.testkit.contract.ContractRule.WRITES_HAVE_A_PRECONDITION;
+import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
+import static io.github.csihealth.testkit.contract.ContractRule.RECOVERIES_MOVE_THE_TIME;
+import static io.github.csihealth.testkit.contract.ContractRule.CLOCK_SKEW_IS_TOLERATED;
+import com.google.common.base.Suppliers;
+import io.github.csihealth.model.Health;
+import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.testkit.internal.reconciler.Reconciliation;
+import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
+import io.github.csihealth.testkit.internal.reconciler.ReconcilerRules;
+import io.github.csihealth.testkit.internal.writer.Target;
+import io.github.csihealth.testkit.internal.writer.CsiNodeTarget;
+import io.github.csihealth.testkit.internal.writer.Situation;
+import io.github.csihealth.testkit.internal.writer.Trait;
+import io.github.csihealth.testkit.internal.writer.Outcome;
+import io.github.csihealth.testkit.internal.writer.WriterUnderTest;
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Assumptions;
+import com.google.common.collect.Iterators;
+import java.util.Iterator;
+import java.util.stream.LongStream;
+
+/**
+ * Calls a patch function with all inputs, until it violates a rule. One run serves all tests, and
+ * it ends at the first violation, so that one bug fails one test.
+ */
+final class WriterTrial<C extends HealthCondition<C>> {
+  private static final int HISTORIES = 30;
+
+  private static final Trait RECREATION =
+      new Trait("recreated the object", object -> objectAt(object, "/metadata").put("uid", "recreated"));
+
+  private final WriterUnderTest<C> writer;
+  private final Target<C> target;
+  private final ReconcilerInputs<C> inputs;
+  private final ContractOptions options;
+  private final List<ContractRule> rules;
+  private final Situation plain;
+  private final boolean storesHealthy;
+
+  private record Finding(ContractRule rule, String detail, @Nullable Throwable cause) {
+    Finding withDetail(String more) {
+      return new Finding(rule, detail + more, cause);
+    }
+  }
+
+  WriterTrial(WriterUnderTest<C> writer, ReconcilerInputs<C> inputs, ContractOptions options) {
+    this.writer = writer;
+    this.inputs = inputs;
+    this.options = options;
+    target = writer.target();
+    rules = rulesFor(target).stream().filter(options.rules::contains).toList();
+    plain = Situation.plain(target.features());
+    storesHealthy = ReconcilerRules.storesHealthy(target.kind(), asReconciler(writer, plain));
+  }
+
+  private static List<ContractRule> rulesFor(Target<?> target) {
+    var rules = new ArrayList<>(ReconcilerRules.ALL);
+    rules.addAll(List.of(OTHER_FIELDS_ARE_KEPT, WRITES_HAVE_A_PRECONDITION));
+    if (target.version() == V1_37) {
+      rules.remove(RECOVERIES_MOVE_THE_TIME); // A recovery removes the entry with its time.
+    }
+    if (target instanceof CsiNodeTarget) {
+      rules.remove(CLOCK_SKEW_IS_TOLERATED); // A new condition has no stored time to keep.
+    }
+    return rules;
+  }
+
+  Stream<DynamicTest> tests() {
+    Supplier<Optional<Finding>> run = Suppliers.memoize(this::run);
+    return rules.stream()
+        .map(rule -> DynamicTest.dynamicTest(rule.name(), () -> run.get().ifPresent(finding -> report(finding, rule))));
+  }
+
+  private static void report(Finding finding, ContractRule tested) {
+    Assumptions.assumeTrue(finding.rule() == tested, "Fix or disable " + finding.rule() + " first");
+    throw ReconcilerTrial.failure(tested, finding.detail(), finding.cause());
+  }
+
+  /** The simplest calls and objects come first. */
+  private Optional<Finding> run() {
+    return checkEachTrait()
+        .or(this::checkConcurrentWrites)
+        .or(this::checkEachEdit)
+        .or(this::checkHistories);
+  }
+
+  private Optional<Finding> checkEachTrait() {
+    return firstFinding(
+        plain.withEachTrait(),
+        situation -> firstFinding(inputs.basics(), call -> check(situation, each -> judge(each, call))));
+  }
+
+  private Optional<Finding> checkConcurrentWrites() {
+    return firstFinding(
+        plain.withEachTrait(),
+        situation -> firstFinding(inputs.basics(), call -> check(situation, each -> judgeRaces(each, call))));
+  }
+
+  /** Each pair of traits gets a first fault, and the pairs take turns with all other calls. */
+  private Optional<Finding> checkEachEdit() {
+    List<Situation> pairs = plain.withEachPairOfTraits();
+    Iterator<Situation> turns = Iterators.cycle(pairs);
+    List<Reconciliation<C>> calls = inputs.eachEditOnce().stream().filter(call -> target.canStore(call.stored())).toList();
+    return firstFinding(pairs, pair -> check(pair, each -> judge(each, inputs.firstFault())))
+        .or(() -> firstFinding(calls, call -> check(turns.next(), each -> judge(each, call))));
+  }
+
+  private Optional<Finding> checkHistories() {
+    int histories = Objects.requireNonNullElse(options.histories, HISTORIES);
+    return firstFinding(LongStream.range(0, histories).boxed().toList(), i -> checkHistory(options.seed + i));
+  }
+
+  private Optional<Finding> checkHistory(long seed) {
+    var random = new SplittableRandom(seed);
+    Situation situation = plain.withRandomTraits(random);
+    var calls = new ArrayList<Reconciliation<C>>();
+    inputs.playHistory(
+        random,
+        call -> {
+          calls.add(call);
+          return attempt(situation, call).map(Outcome::health).orElse(call.stored());
+        });
+    return firstFinding(calls, call -> check(situation, each -> judge(each, call).or(() -> judgeRaces(each, call))))
+        .map(finding -> finding.withDetail(ReconcilerTrial.describeHistory(seed)));
+  }
+
+  private static <T> Optional<Finding> firstFinding(List<T> cases, Function<T, Optional<Finding>> check) {
+    return cases.stream().map(check).flatMap(Optional::stream).findFirst();
+  }
+
+  /** Judges a situation, and names the traits that a violation depends on. */
+  private static Optional<Finding> check(Situation situation, Function<Situation, Optional<Finding>> judge) {
+    Optional<Finding> found = judge.apply(situation);
+    if (found.isEmpty()) {
+      return found;
+    }
+    Optional<ContractRule> rule = found.map(Finding::rule);
+    Situation smallest = situation.shrink(simpler -> judge.apply(simpler).map(Finding::rule).equals(rule));
+    Finding finding = judge.apply(smallest).orElse(found.get());
+    if (smallest.unusualTraits().isEmpty()) {
+      return Optional.of(finding);
+    }
+    return Optional.of(finding.withDetail("\nHandle this case too: " + String.join("; ", smallest.unusualTraits()) + "."));
+  }
+
+  /** Returns the first enabled rule that a call breaks while no other writer interferes. */
+  private Optional<Finding> judge(Situation situation, Reconciliation<C> call) {
+    try {
+      Outcome<C> outcome = writer.write(situation, call, Optional.empty());
+      for (var broken : unmetExpectations(situation, call, outcome).entrySet()) {
+        if (rules.contains(broken.getKey())) {
+          return Optional.of(finding(broken.getKey(), broken.getValue().get(), call, outcome));
+        }
+      }
+      return Optional.empty();
+    } catch (RuntimeException | AssertionError e) {
+      return ifEnabled(new Finding(ReconcilerRules.mainRuleOf(call), "patch threw " + e + call.describe(), e));
+    }
+  }
+
+  private Map<ContractRule, Supplier<String>> unmetExpectations(Situation situation, Reconciliation<C> call, Outcome<C> outcome) {
+    if (outcome.rejection().isPresent()) {
+      return Map.of(ReconcilerRules.mainRuleOf(call), () -> "the API server rejected the patch with " + outcome.rejection().orElseThrow());
+    }
+    var broken = new LinkedHashMap<>(new ReconcilerRules<>(asReconciler(writer, situation), storesHealthy, call, outcome.health()).unmetExpectations());
+    if (!outcome.otherChanges().isEmpty()) {
+      broken.put(OTHER_FIELDS_ARE_KEPT, () -> "the patch must change only the health of \"%s\", but it also %s. A merge patch replaces a list as a whole, so repeat the other entries, and omit all other fields"
+                  .formatted(target.name(), String.join(", ", outcome.otherChanges())));
+    }
+    // A writer may tidy up an entry without conditions, as long as that changes the object.
+    boolean isTidyingUp = call.stored().isHealthy() && outcome.hasChangedObject();
+    if (outcome.patch().isPresent() && outcome.health().equals(call.stored()) && !isTidyingUp) {
+      broken.putIfAbsent(UNCHANGED_HEALTH_IS_NOT_WRITTEN, () -> "the patch does not change the health, so return Optional.empty() instead");
+    }
+    return broken;
+  }
+
+  /** Lets each concurrent write get in between the function's read and its patch. */
+  private Optional<Finding> judgeRaces(Situation situation, Reconciliation<C> call) {
+    Optional<Outcome<C>> undisturbed = attempt(situation, call).filter(outcome -> outcome.patch().isPresent());
+    if (undisturbed.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return firstFinding(target.concurrentWrites(), write -> judgeRace(situation, call, write, undisturbed.get().health()))
+          .or(() -> judgeRecreation(situation, call));
+    } catch (RuntimeException | AssertionError e) {
+      return ifEnabled(new Finding(OTHER_FIELDS_ARE_KEPT, "after a concurrent write, patch threw " + e + call.describe(), e));
+    }
+  }
+
+  private Optional<Finding> judgeRace(Situation situation, Reconciliation<C> call, Trait write, Health<C> expected) {
+    Outcome<C> outcome = writer.write(situation, call, Optional.of(write));
+    var mistakes = new ArrayList<>(outcome.otherChanges());
+    if (!outcome.health().equals(expected)) {
+      mistakes.add("did not store " + target.kind().describe(expected));
+    }
+    if (mistakes.isEmpty()) {
+      return Optional.empty();
+    }
+    String expectation =
+        "another writer %s after your function had read the object. Your patch then %s. Put the object's metadata.resourceVersion in the patch, so that the API server rejects it if the object has changed"
+            .formatted(write.description(), String.join(", ", mistakes));
+    return ifEnabled(finding(OTHER_FIELDS_ARE_KEPT, expectation, call, outcome));
+  }
+
+  private Optional<Finding> judgeRecreation(Situation situation, Reconciliation<C> call) {
+    if (!rules.contains(WRITES_HAVE_A_PRECONDITION)) {
+      return Optional.empty();
+    }
+    Outcome<C> outcome = writer.write(situation, call, Optional.of(RECREATION));
+    if (outcome.isRetry()) {
+      return Optional.empty();
+    }
+    String expectation = "the patch landed on a recreated object. Put the object's metadata.uid or metadata.resourceVersion in the patch";
+    return Optional.of(finding(WRITES_HAVE_A_PRECONDITION, expectation, call, outcome));
+  }
+
+  /** Returns nothing if the function throws or its patch is rejected, which {@link #judge} reports. */
+  private Optional<Outcome<C>> attempt(Situation situation, Reconciliation<C> call) {
+    try {
+      return Optional.of(writer.write(situation, call, Optional.empty())).filter(outcome -> outcome.rejection().isEmpty());
+    } catch (RuntimeException | AssertionError e) {
+      return Optional.empty();
+    }
+  }
+
+  private static <C extends HealthCondition<C>> Function<Reconciliation<C>, Health<C>> asReconciler(WriterUnderTest<C> writer, Situation situation) {
+    return call -> writer.write(situation, call, Optional.empty()).health();
+  }
+
+  private Optional<Finding> ifEnabled(Finding finding) {
+    return Optional.of(finding).filter(found -> rules.contains(found.rule()));
+  }
+
+  private Finding finding(ContractRule rule, String expectation, Reconciliation<C> call, Outcome<C> outcome) {
+    String detail =
+        "%s.%s\n  entry:  %s%s%s\n  result: %s"
+            .formatted(expectation, outcome.advice(), target.name(), call.describe(), outcome.describePatch(), target.kind().describe(outcome.health()));
+    return new Finding(rule, detail, null);
+  }
+}

@@ -1,0 +1,59 @@
+package io.github.csihealth.testkit.internal.pods;
+
+import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+
+/** Writes the containers and the volume sources of a pod's spec. */
+public final class PodManifests {
+  private PodManifests() {}
+
+  /** Returns the container of this name, and adds it if the pod has none. */
+  @CanIgnoreReturnValue
+  public static ObjectNode container(ObjectNode pod, String name) {
+    return containerIn(arrayAt(pod, "/spec/containers"), name);
+  }
+
+  /** Returns the init container of this name, and adds it if the pod has none. */
+  @CanIgnoreReturnValue
+  static ObjectNode initContainer(ObjectNode pod, String name) {
+    return containerIn(arrayAt(pod, "/spec/initContainers"), name);
+  }
+
+  private static ObjectNode containerIn(ArrayNode containers, String name) {
+    for (JsonNode container : containers) {
+      if (container.path("name").asText().equals(name)) {
+        return (ObjectNode) container;
+      }
+    }
+    return containers.addObject().put("name", name).put("image", "example.com/" + name);
+  }
+
+  public static void setClaim(ObjectNode volume, String claimName) {
+    volume.putObject("persistentVolumeClaim").put("claimName", claimName);
+  }
+
+  public static void setGenericEphemeral(ObjectNode volume) {
+    ObjectNode spec = objectAt(volume, "/ephemeral/volumeClaimTemplate/spec");
+    spec.putArray("accessModes").add("ReadWriteOnce");
+    objectAt(spec, "/resources/requests").put("storage", "1Gi");
+  }
+
+  public static void setInlineCsi(ObjectNode volume, String driver) {
+    volume.putObject("csi").put("driver", driver);
+  }
+
+  /** Adds the volume with the service account's token. It comes last, as Kubernetes adds it. */
+  @CanIgnoreReturnValue
+  public static ObjectNode addToken(ObjectNode pod) {
+    ObjectNode volume = arrayAt(pod, "/spec/volumes").addObject();
+    arrayAt(volume.put("name", "kube-api-access-x7k2p"), "/projected/sources")
+        .addObject()
+        .putObject("serviceAccountToken")
+        .put("path", "token");
+    return volume;
+  }
+}

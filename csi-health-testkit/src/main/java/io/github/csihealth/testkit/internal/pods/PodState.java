@@ -1,0 +1,115 @@
+package io.github.csihealth.testkit.internal.pods;
+
+import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+
+/** Where a scheduled pod is in its lifecycle: its phase, conditions and container statuses. */
+public enum PodState {
+  READY("Running", "the pod is Running and ready"),
+  CRASH_LOOPING("Running", "the pod is not ready, and its containers are in CrashLoopBackOff"),
+  WAITING_FOR_MOUNT("Pending", "the pod is Pending, as after a failed mount"),
+  INITIALIZING("Pending", "the pod is Pending, and runs its init containers"),
+  REBOOTED("Running", "the pod waits for a new sandbox, as after a reboot"),
+  TERMINATING("Running", "the pod is terminating"),
+  SUCCEEDED("Succeeded", "the pod has succeeded"),
+  FAILED("Failed", "the pod has failed");
+
+  private static final String STARTED = "2023-01-01T00:00:00Z";
+  private static final String ENDED = "2026-01-01T00:00:00Z";
+
+  private final String phase;
+  private final String description;
+
+  PodState(String phase, String description) {
+    this.phase = phase;
+    this.description = description;
+  }
+
+  public String description() {
+    return description;
+  }
+
+  /** Returns whether the pod has ended, so that the kubelet has unmounted its volumes. */
+  public boolean isFinished() {
+    return this == SUCCEEDED || this == FAILED;
+  }
+
+  /** Puts a pod with a complete spec into this state. It keeps the health in the pod's status. */
+  public void applyTo(ObjectNode pod) {
+    if (this == INITIALIZING) {
+      PodManifests.initContainer(pod, "restore");
+    }
+    if (this == TERMINATING) {
+      ObjectNode metadata = objectAt(pod, "/metadata");
+      metadata.put("deletionTimestamp", ENDED).put("deletionGracePeriodSeconds", 30);
+      metadata.putArray("finalizers").add("example.com/backup");
+    }
+    if (isFinished()) {
+      objectAt(pod, "/spec").put("restartPolicy", "Never");
+    }
+    ObjectNode status = objectAt(pod, "/status").put("phase", phase);
+    status.put("hostIP", "192.0.2.1").put("startTime", STARTED).put("qosClass", "BestEffort");
+    setConditions(status, pod.path("spec").has("initContainers"));
+    setContainerStatuses(pod, "initContainers", "initContainerStatuses");
+    setContainerStatuses(pod, "containers", "containerStatuses");
+  }
+
+  private void setConditions(ObjectNode status, boolean hasInitContainers) {
+    boolean isInitialized = !hasInitContainers || !phase.equals("Pending");
+    ArrayNode conditions = status.putArray("conditions");
+    addCondition(conditions, "PodReadyToStartContainers", !waitsForSandbox() && !isFinished());
+    addCondition(conditions, "Initialized", isInitialized);
+    addCondition(conditions, "Ready", this == READY);
+    addCondition(conditions, "ContainersReady", this == READY);
+    addCondition(conditions, "PodScheduled", true);
+  }
+
+  private boolean waitsForSandbox() {
+    return this == WAITING_FOR_MOUNT || this == REBOOTED;
+  }
+
+  private static void addCondition(ArrayNode conditions, String type, boolean holds) {
+    conditions
+        .addObject()
+        .put("type", type)
+        .put("status", holds ? "True" : "False")
+        .put("lastTransitionTime", STARTED);
+  }
+
+  private void setContainerStatuses(ObjectNode pod, String specField, String statusField) {
+    objectAt(pod, "/status").remove(statusField);
+    for (JsonNode container : pod.path("spec").path(specField)) {
+      ObjectNode status = arrayAt(pod, "/status/" + statusField).addObject();
+      status.put("name", container.path("name").asText());
+      status.put("image", container.path("image").asText()).put("imageID", "");
+      status.put("ready", this == READY).put("restartCount", this == CRASH_LOOPING ? 7 : 0);
+      setState(status, specField.equals("initContainers"), container.has("restartPolicy"));
+    }
+  }
+
+  private void setState(ObjectNode status, boolean isInit, boolean isSidecar) {
+    ObjectNode state = status.putObject("state");
+    if (waitsForSandbox()) {
+      state.putObject("waiting").put("reason", "ContainerCreating");
+      return;
+    }
+    if (this == INITIALIZING && !isInit) {
+      state.putObject("waiting").put("reason", "PodInitializing");
+      return;
+    }
+    status.put("containerID", "containerd://" + status.path("name").asText());
+    boolean hasCompleted = isInit && !isSidecar && this != INITIALIZING;
+    if (hasCompleted || this == SUCCEEDED) {
+      state.putObject("terminated").put("exitCode", 0).put("reason", "Completed");
+    } else if (this == FAILED) {
+      state.putObject("terminated").put("exitCode", 1).put("reason", "Error");
+    } else if (this == CRASH_LOOPING) {
+      state.putObject("waiting").put("reason", "CrashLoopBackOff");
+    } else {
+      state.putObject("running").put("startedAt", STARTED);
+    }
+  }
+}

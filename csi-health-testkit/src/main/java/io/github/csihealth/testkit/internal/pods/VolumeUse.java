@@ -1,0 +1,77 @@
+package io.github.csihealth.testkit.internal.pods;
+
+import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+
+/** How the containers of a pod use one of its volumes. */
+public enum VolumeUse {
+  MOUNT("a container mounts the volume"),
+  READ_ONLY_MOUNT("the volume is mounted read-only"),
+  SUB_PATHS("a container mounts two subpaths of the volume"),
+  BLOCK_DEVICE("the volume is a block device, in volumeDevices"),
+  SECOND_CONTAINER("only the second container mounts the volume"),
+  TWO_CONTAINERS("two containers mount the volume"),
+  INIT_CONTAINER("only an init container mounts the volume"),
+  SIDECAR("only a sidecar container, in initContainers, mounts the volume"),
+  NO_CONTAINER("no container uses the volume");
+
+  private final String description;
+
+  VolumeUse(String description) {
+    this.description = description;
+  }
+
+  public String description() {
+    return description;
+  }
+
+  /** Adds this use of an entry of {@code spec.volumes}, and the containers that it needs. */
+  public void addTo(ObjectNode pod, ObjectNode volume) {
+    ObjectNode app = PodManifests.container(pod, "app");
+    switch (this) {
+      case MOUNT -> mount(app, volume, "");
+      case READ_ONLY_MOUNT -> mount(app, volume, "").put("readOnly", true);
+      case SUB_PATHS -> {
+        mount(app, volume, "/db").put("subPath", "db");
+        mount(app, volume, "/wal").put("subPath", "wal");
+      }
+      case BLOCK_DEVICE -> attach(app, volume);
+      case SECOND_CONTAINER -> mount(PodManifests.container(pod, "backup"), volume, "");
+      case TWO_CONTAINERS -> {
+        mount(app, volume, "");
+        mount(PodManifests.container(pod, "backup"), volume, "");
+      }
+      case INIT_CONTAINER -> mount(PodManifests.initContainer(pod, "restore"), volume, "");
+      case SIDECAR ->
+          mount(PodManifests.initContainer(pod, "sync").put("restartPolicy", "Always"), volume, "");
+      case NO_CONTAINER -> {}
+    }
+  }
+
+  @CanIgnoreReturnValue
+  private static ObjectNode mount(ObjectNode container, ObjectNode volume, String suffix) {
+    String name = volume.path("name").asText();
+    return arrayAt(container, "/volumeMounts")
+        .addObject()
+        .put("name", name)
+        .put("mountPath", "/mnt/" + name + suffix);
+  }
+
+  /** Only a volume with a PVC can be a block device, so an inline CSI volume is mounted instead. */
+  private static void attach(ObjectNode container, ObjectNode volume) {
+    if (volume.has("csi")) {
+      mount(container, volume, "");
+      return;
+    }
+    if (volume.has("ephemeral")) {
+      objectAt(volume, "/ephemeral/volumeClaimTemplate/spec").put("volumeMode", "Block");
+    }
+    String name = volume.path("name").asText();
+    arrayAt(container, "/volumeDevices")
+        .addObject()
+        .put("name", name)
+        .put("devicePath", "/dev/" + name);
+  }
+}

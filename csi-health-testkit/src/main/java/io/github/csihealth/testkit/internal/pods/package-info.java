@@ -1,0 +1,5 @@
+/** The parts of realistic pods, for generators and contracts. Not API; may change in any release. */
+@NullMarked
+package io.github.csihealth.testkit.internal.pods;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,114 @@
+package io.github.csihealth.testkit.internal.reconciler;
+
+import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
+import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
+import static io.github.csihealth.model.StorageHealthStatusType.UNKNOWN;
+
+import io.github.csihealth.model.AccessMode;
+import io.github.csihealth.model.Health;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthReport;
+import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeMode;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The health of a storage backend, whose conditions have modes and a transition time each. */
+public enum StorageKind implements HealthKind<StorageHealthCondition> {
+  STORAGE;
+
+  /** The texts of the pool for volumes, and conditions that differ only in their modes. */
+  @Override
+  public List<StorageHealthCondition> defaultPool() {
+    var pool = new ArrayList<StorageHealthCondition>();
+    for (VolumeHealthCondition texts : VolumeKind.VOLUME.defaultPool()) {
+      switch (texts.status()) {
+        case DEGRADED ->
+            pool.add(new StorageHealthCondition(STORAGE_DEGRADED, texts.reason(), texts.message()));
+        case INACCESSIBLE ->
+            pool.add(
+                new StorageHealthCondition(STORAGE_UNREACHABLE, texts.reason(), texts.message()));
+        default -> {}
+      }
+    }
+    pool.addAll(
+        3,
+        List.of(
+            slow(AccessMode.READ_WRITE_ONCE, VolumeMode.BLOCK),
+            slow(AccessMode.READ_WRITE_ONCE, VolumeMode.FILESYSTEM),
+            slow(AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK),
+            slow(AccessMode.READ_WRITE_ONCE_POD, VolumeMode.FILESYSTEM),
+            slow(AccessMode.READ_ONLY_MANY, null),
+            slow(null, VolumeMode.BLOCK)));
+    return pool;
+  }
+
+  private static StorageHealthCondition slow(
+      @Nullable AccessMode accessMode, @Nullable VolumeMode volumeMode) {
+    return new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "m1", accessMode, volumeMode, null);
+  }
+
+  @Override
+  public StorageHealthReport report(List<StorageHealthCondition> conditions) {
+    return StorageHealthReport.of(conditions);
+  }
+
+  @Override
+  public StorageHealthReport failedCheck() {
+    return StorageHealthReport.UNKNOWN;
+  }
+
+  @Override
+  public StorageHealthReport withFailedCheck(List<StorageHealthCondition> conditions) {
+    return StorageHealthReport.combine(List.of(report(conditions), failedCheck()));
+  }
+
+  /** Each condition is a minute older than the one before, so that mixing up their times shows. */
+  @Override
+  public StorageHealthStatus status(
+      List<StorageHealthCondition> conditions, @Nullable Instant time) {
+    if (time == null) {
+      return new StorageHealthStatus(conditions);
+    }
+    var stored = new ArrayList<StorageHealthCondition>();
+    for (StorageHealthCondition condition : conditions) {
+      stored.add(condition.since(time.minusSeconds(60L * stored.size())));
+    }
+    return new StorageHealthStatus(stored);
+  }
+
+  @Override
+  public StorageHealthStatus reportedHealthy(@Nullable Instant time) {
+    return StorageHealthStatus.reportedHealthy(time);
+  }
+
+  @Override
+  public StorageHealthCondition unrecognized() {
+    return new StorageHealthCondition(UNKNOWN, "NewThing", "m1", null, null, null, "Melted");
+  }
+
+  @Override
+  public List<StorageHealthCondition> conditionsOf(Health<StorageHealthCondition> status) {
+    return status.conditions().stream().map(condition -> condition.since(null)).toList();
+  }
+
+  @Override
+  public boolean lacksTime(Health<StorageHealthCondition> status) {
+    return status.conditions().stream().anyMatch(each -> each.lastTransitionTime() == null);
+  }
+
+  @Override
+  public String describe(Health<StorageHealthCondition> health) {
+    var status = (StorageHealthStatus) health;
+    if (status.isReportedHealthy()) {
+      return "StorageHealthy" + HealthKind.since(status.healthySince());
+    }
+    return status.conditions().stream()
+        .map(condition -> condition + HealthKind.since(condition.lastTransitionTime()))
+        .toList()
+        .toString();
+  }
+}

@@ -1,0 +1,71 @@
+package io.github.csihealth.testkit.internal.writer;
+
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.HealthPatch;
+import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
+import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
+import io.github.csihealth.testkit.internal.apiserver.base.WriteTarget;
+import io.github.csihealth.testkit.internal.apiserver.http.Request;
+import io.github.csihealth.testkit.internal.apiserver.http.RequestRouter;
+import io.github.csihealth.testkit.internal.apiserver.http.Reply;
+import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
+import io.github.csihealth.testkit.internal.apiserver.store.ResourceTypes;
+import io.github.csihealth.testkit.internal.apiserver.store.Writes;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The fake API server with one object, and without HTTP, so that each call can have its own. */
+final class SingleObjectServer {
+  private static final System.Logger LOGGER = System.getLogger(SingleObjectServer.class.getName());
+
+  private final ObjectStore store = new ObjectStore();
+  private final Writes writes;
+  private final RequestRouter router;
+  private final ObjectKey key;
+
+  SingleObjectServer(KubernetesVersion version, ObjectNode object) {
+    var types = new ResourceTypes(store);
+    writes = new Writes(store, types, InstantSource.fixed(ReconcilerInputs.START), version);
+    router = new RequestRouter(store, types, writes, LOGGER);
+    key = new ObjectKey(types.named(object.path("kind").asText()), Json.metadata(object, "namespace"), Json.metadata(object, "name"));
+    writes.createAsGiven(object);
+  }
+
+  /** Returns the object, which the caller must not change. It is empty if it was deleted. */
+  ObjectNode get() {
+    return store.get(key).orElseGet(Json::object);
+  }
+
+  /** Changes any fields of the object, even its UID, and gives it a new resource version. */
+  void edit(Consumer<ObjectNode> edit) {
+    ObjectNode edited = get().deepCopy();
+    edit.accept(edited);
+    writes.patch(new WriteTarget(key, "", ""), SingleObjectServer::withoutFinalizers);
+    if (store.get(key).isPresent()) {
+      writes.delete(key, Json.object());
+    }
+    writes.createAsGiven(edited);
+  }
+
+  private static JsonNode withoutFinalizers(JsonNode object) {
+    ObjectNode copy = object.deepCopy();
+    objectAt(copy, "/metadata").remove("finalizers");
+    return copy;
+  }
+
+  /** Sends a patch, and returns the server's error if it rejects it. */
+  Optional<String> send(HealthPatch patch, String contentType) {
+    String[] pathAndQuery = patch.path().split("\\?", 2);
+    String query = pathAndQuery.length > 1 ? pathAndQuery[1] : "";
+    var answer = (Reply.Answer) router.reply(Request.parse("PATCH", pathAndQuery[0], query, contentType, patch.body()));
+    if (answer.code() < 400) {
+      return Optional.empty();
+    }
+    return Optional.of("HTTP " + answer.code() + ", " + answer.body().path("message").asText());
+  }
+}

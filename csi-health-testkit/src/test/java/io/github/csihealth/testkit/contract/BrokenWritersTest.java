@@ -1,0 +1,172 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static org.assertj.core.api.Assertions.assertThat;
+import static io.github.csihealth.testkit.contract.ContractRule.WRITES_HAVE_A_PRECONDITION;
+import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
+import static io.github.csihealth.testkit.contract.ContractRule.RECOVERY_CLEARS_CONDITIONS;
+import io.github.csihealth.model.HealthReport;
+import io.github.csihealth.model.HealthPatch;
+import io.github.csihealth.model.CsiNode;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.model.StorageHealthReport;
+import io.github.csihealth.reconcile.HealthReconciler;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.opentest4j.TestAbortedException;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import io.github.csihealth.testkit.contract.PlainWriter.Bug;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
+
+/** Each bug of a pod or CSINode writer fails one test, whose message names the mistake. */
+class BrokenWritersTest {
+  private interface Writer {
+    Optional<HealthPatch> patch(String json, String name, HealthReport<?> report, Instant now);
+  }
+
+  private static Stream<DynamicTest> onPods(Writer writer, Consumer<ContractOptions> settings) {
+    return new PodWriterContract() {
+      @Override
+      protected Optional<HealthPatch> patch(String pod, String volume, VolumeHealthReport report, Instant now) {
+        return writer.patch(pod, volume, report, now);
+      }
+
+      @Override
+      protected void configure(ContractOptions options) {
+        settings.accept(options.seed(1));
+      }
+    }.contract();
+  }
+
+  private static Stream<DynamicTest> onCsiNodes(Writer writer, String type, Consumer<ContractOptions> settings) {
+    return new CsiNodeWriterContract() {
+      @Override
+      protected Optional<HealthPatch> patch(String csiNode, String driver, StorageHealthReport report, Instant now) {
+        return writer.patch(csiNode, driver, report, now);
+      }
+
+      @Override
+      protected String contentType(HealthPatch patch) {
+        return type;
+      }
+
+      @Override
+      protected void configure(ContractOptions options) {
+        settings.accept(options.seed(1));
+      }
+    }.contract();
+  }
+
+  /** Runs the tests as JUnit does. One must fail, and all others must be skipped. */
+  private static Throwable onlyFailureOf(Stream<DynamicTest> tests, ContractRule rule) {
+    var failures = new LinkedHashMap<String, Throwable>();
+    for (DynamicTest test : tests.toList()) {
+      Throwable thrown = catchThrowable(test.getExecutable()::execute);
+      assertThat(thrown).as(test.getDisplayName()).isNotNull();
+      if (!(thrown instanceof TestAbortedException)) {
+        failures.put(test.getDisplayName(), thrown);
+      }
+    }
+    assertThat(failures).containsOnlyKeys(rule.name());
+    return failures.values().iterator().next();
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = Mode.MATCH_NONE, names = "NONE|NODE_.*")
+  void eachBugOfAPodWriterFailsItsRule(Bug bug) {
+    assertThat(onlyFailureOf(onPods(new PlainWriter(bug, false)::patch, options -> {}), bug.rule))
+        .hasMessageContaining(bug.hint)
+        .hasMessageNotContaining("random history");
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = Mode.MATCH_NONE, names = "NONE|POD_.*")
+  void eachBugOfACsiNodeWriterFailsItsRule(Bug bug) {
+    var tests = onCsiNodes(new PlainWriter(bug, false)::patch, "application/merge-patch+json", options -> {});
+
+    assertThat(onlyFailureOf(tests, bug.rule))
+        .hasMessageContaining(bug.hint)
+        .hasMessageNotContaining("random history");
+  }
+
+  @Test
+  void aFailureShowsTheCallAndWhatIsUnusualAboutThePod() {
+    var tests = onPods(new PlainWriter(Bug.POD_SKIPS_PENDING, false)::patch, options -> {});
+
+    assertThat(onlyFailureOf(tests, REPORTS_ARE_STORED))
+        .hasMessage(
+            """
+            REPORTS_ARE_STORED is violated (KEP-1432, Reconciliation contract): the result lacks [Degraded/Slow: m1].
+              entry:  data-1
+              stored: [] without a time
+              report: [Degraded/Slow: m1]
+              now:    2026-01-01T00:10:00.250Z
+              patch:  none
+              result: [] without a time
+            Handle this case too: the pod is Pending, as after a failed mount.""");
+  }
+
+  @Test
+  void aJsonPatchWithTheDefaultContentTypeGetsAdvice() {
+    var tests = onPods(new PlainWriter(Bug.NONE, true)::patch, options -> {});
+
+    assertThat(onlyFailureOf(tests, REPORTS_ARE_STORED)).hasMessageContaining("override contentType");
+  }
+
+  @Test
+  void disablingARuleRevealsTheNextViolation() {
+    Writer neverRecovers = new PlainWriter(Bug.NEVER_RECOVERS, false)::patch;
+    Writer alsoSkipsInlineVolumes =
+        (pod, volume, report, now) -> neverRecovers.patch(pod, volume, report, now).filter(patch -> !pod.contains("\"csi\""));
+
+    var tests = onPods(alsoSkipsInlineVolumes, options -> options.disable(RECOVERY_CLEARS_CONDITIONS));
+
+    assertThat(onlyFailureOf(tests, REPORTS_ARE_STORED)).hasMessageContaining("inline CSI");
+  }
+
+  /** A strategic merge patch of one driver needs no precondition to keep the other drivers. */
+  private static Optional<HealthPatch> mergeByName(String node, String driver, HealthReport<?> report, Instant now) {
+    StorageHealthStatus stored = CsiNode.parse(node).storageHealthOf(driver);
+    StorageHealthStatus next = HealthReconciler.reconcile(stored, (StorageHealthReport) report, now);
+    if (next.equals(stored)) {
+      return Optional.empty();
+    }
+    String entry = next.toJson(driver);
+    if (next.isHealthy()) {
+      entry = "{\"name\": \"%s\", \"$patch\": \"delete\"}".formatted(driver);
+    }
+    String path = HealthPatch.ofCsiNode(node, driver, next, V1_37).path();
+    return Optional.of(new HealthPatch(path, "{\"status\": {\"storageHealth\": [" + entry + "]}}"));
+  }
+
+  @Test
+  void aPatchThatMergesByNameBreaksOnlyTheOptionalPrecondition() throws Throwable {
+    String type = "application/strategic-merge-patch+json";
+    for (DynamicTest test : onCsiNodes(BrokenWritersTest::mergeByName, type, options -> {}).toList()) {
+      test.getExecutable().execute();
+    }
+
+    var tests = onCsiNodes(BrokenWritersTest::mergeByName, type, options -> options.enable(WRITES_HAVE_A_PRECONDITION));
+
+    assertThat(onlyFailureOf(tests, WRITES_HAVE_A_PRECONDITION)).hasMessageContaining("recreated object");
+  }
+
+  @Test
+  void aBugThatOnlyARandomHistoryFindsHasItsSeed() {
+    Writer correct = new PlainWriter(Bug.NONE, false)::patch;
+    Writer stopsInMarch =
+        (node, driver, report, now) -> correct.patch(node, driver, report, now).filter(patch -> !report.isHealthy() || now.isBefore(Instant.parse("2026-03-01T00:00:00Z")));
+
+    var tests = onCsiNodes(stopsInMarch, "application/merge-patch+json", options -> {});
+
+    assertThat(onlyFailureOf(tests, RECOVERY_CLEARS_CONDITIONS)).hasMessageContaining("-Dcsihealth.seed=");
+  }
+}
