@@ -126,7 +126,7 @@ record ConditionArbitraries<C extends HealthCondition<C>>(
         withTexts(
             Arbitraries.of(unknownTemplates),
             Arbitraries.of("Unplugged", "Migrating"),
-            limits.messages());
+            limits.messages()).withoutEdgeCases();
     return Arbitraries.frequencyOf(
         Tuple.of(1, Arbitraries.just(List.of(unknown.apply("").with("HealthUnknown", "")))),
         Tuple.of(2, newer.list().ofMinSize(1).ofMaxSize(2).map(ConditionArbitraries::distinct)));
@@ -136,7 +136,7 @@ record ConditionArbitraries<C extends HealthCondition<C>>(
   Arbitrary<List<C>> storedUnknownLists() {
     Arbitrary<String> reasons = Arbitraries.of("HealthUnknown", "Unplugged", "Migrating");
     return withTexts(Arbitraries.just(unknown.apply("")), reasons, limits.messages())
-        .list()
+        .withoutEdgeCases().list()
         .ofMinSize(1)
         .ofMaxSize(2)
         .map(ConditionArbitraries::distinct);
@@ -145,8 +145,7 @@ record ConditionArbitraries<C extends HealthCondition<C>>(
   private static <C extends HealthCondition<C>> Arbitrary<C> withTexts(
       Arbitrary<C> templates, Arbitrary<String> reasons, Arbitrary<String> messages) {
     return Combinators.combine(templates, reasons, messages)
-        .as((template, reason, message) -> template.with(reason, message))
-        .withoutEdgeCases();
+        .as((template, reason, message) -> template.with(reason, message));
   }
 
   Arbitrary<List<C>> lists() {
@@ -157,7 +156,11 @@ record ConditionArbitraries<C extends HealthCondition<C>>(
             Tuple.of(1, Arbitraries.integers().between(4, MAX_SIZE - 2)),
             Tuple.of(2, Arbitraries.just(MAX_SIZE - 1)),
             Tuple.of(3, Arbitraries.just(MAX_SIZE)));
-    return Combinators.combine(sizes, few(3)).as(this::resize).withoutEdgeCases();
+    Arbitrary<List<C>> any = Combinators.combine(sizes, few(3)).as(this::resize).withoutEdgeCases();
+    Arbitrary<List<C>> boundaries =
+        Combinators.combine(Boundaries.of(List.of(0, 1, MAX_SIZE - 1, MAX_SIZE)), templates)
+            .as((size, template) -> resize(size, List.of(template.with("ReplicaDown", ""))));
+    return Arbitraries.frequencyOf(Tuple.of(99, any), Tuple.of(1, boundaries));
   }
 
   /** The invalid condition is first, because a status keeps the first of each key. */
@@ -186,7 +189,7 @@ record ConditionArbitraries<C extends HealthCondition<C>>(
   }
 
   private Arbitrary<List<C>> few(int min) {
-    return valid().list().ofMinSize(min).ofMaxSize(3).map(ConditionArbitraries::distinct);
+    return valid().withoutEdgeCases().list().ofMinSize(min).ofMaxSize(3).map(ConditionArbitraries::distinct);
   }
 
   private List<C> resize(int size, List<C> list) {

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.arbitraries;
 
+import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
@@ -50,7 +51,7 @@ import net.jqwik.api.Tuple;
  *       VolumeHealthStatus} and {@link VolumeUpdate}.
  *   <li>Storage health: {@link StorageHealthCondition}, {@link StorageHealthReport}, {@link
  *       StorageHealthStatus} and {@link StorageUpdate}.
- *   <li>Kubernetes objects: {@link Claim}, {@link Pod} and {@link CsiNode}.
+ *   <li>Kubernetes objects: {@link Claim}, {@link PersistentVolume}, {@link Pod} and {@link CsiNode}. A pod may be {@linkplain #podsInAnyPhase in any phase}.
  *   <li>CSI messages: {@link VolumeHealth}, {@link ControllerGetVolumeHealthResponse}, {@link
  *       ControllerListVolumeHealthResponse}, {@link NodeGetVolumeHealthResponse} and {@link
  *       NodeGetStorageHealthResponse}.
@@ -82,6 +83,11 @@ import net.jqwik.api.Tuple;
  *       lacks a time.
  * </ul>
  *
+ * <p>Four in five reasons and messages are among a few, so that conditions often share one. The
+ * others cover all characters and lengths that the API allows. The shortest and longest texts, and
+ * lists of 0, 1, 15 and 16 conditions, are jqwik edge cases of the generators of conditions and of
+ * their lists.
+ *
  * <p>Boundary cases, such as 16 conditions or texts at their size limit, are frequent. Every field
  * that is optional in the API is sometimes missing, so a transition time can be null. Otherwise it
  * is at most a day before 2026-01-01T00:00:00Z, so use that time or a later one as the current
@@ -90,7 +96,7 @@ import net.jqwik.api.Tuple;
  *
  * <p>Names vary, so read them from the generated object. A pod's volume is rarely named after its
  * PVC, and may be generic ephemeral, inline CSI, or a kind without health, such as a token. At
- * least one can have health. Generated JSON also varies as it does between writers, for example in
+ * least one can have health. A volume may be mounted, used as a block device, used only by an init container, or used by no container. Generated JSON also varies as it does between writers, for example in
  * the order of conditions.
  */
 public final class HealthArbitraries {
@@ -400,7 +406,21 @@ public final class HealthArbitraries {
    * or a Kubernetes client.
    */
   public static Arbitrary<String> claimJson(Arbitrary<VolumeHealthStatus> statuses) {
-    return Combinators.combine(nameSuffixes(), statuses, JsonLayout.any()).as(Manifests::claim);
+    return Combinators.combine(Manifests.numbers(), statuses, JsonLayout.any()).as(Manifests::claim);
+  }
+
+  /**
+   * Generates PersistentVolumes (PVs) with any access modes and either volume mode. Most are Bound
+   * and have a CSI driver, with a volume handle in one of the forms that real drivers use. Others
+   * are Available, Released or Failed, or have no CSI driver.
+   */
+  public static Arbitrary<PersistentVolume> persistentVolumes() {
+    return persistentVolumeJson().map(PersistentVolume::parse);
+  }
+
+  /** Generates the JSON of {@link #persistentVolumes}, for an API server or a Kubernetes client. */
+  public static Arbitrary<String> persistentVolumeJson() {
+    return VolumeArbitraries.valid();
   }
 
   /**
@@ -419,14 +439,36 @@ public final class HealthArbitraries {
    */
   public static Arbitrary<String> podJson(
       Arbitrary<VolumeHealthStatus> statuses, KubernetesVersion version) {
+    return podJson(statuses, version, PodLayout.running());
+  }
+
+  private static Arbitrary<String> podJson(Arbitrary<VolumeHealthStatus> statuses, KubernetesVersion version, Arbitrary<PodLayout> layouts) {
     return Combinators.combine(
-            nameSuffixes(),
+            Manifests.numbers(),
             statuses.list().ofMinSize(1).ofMaxSize(PodLayout.MAX_VOLUMES),
             JsonLayout.any(),
-            PodLayout.any())
+            layouts)
         .as(
             (number, volumes, layout, spec) ->
                 Manifests.pod(number, volumes, version, layout, spec));
+  }
+
+  /**
+   * Generates pods as {@link #pods} does, which may also be Pending, terminating, Succeeded or
+   * Failed, or wait for a new sandbox after a reboot. Each is scheduled to a node.
+   */
+  public static Arbitrary<Pod> podsInAnyPhase(Arbitrary<VolumeHealthStatus> statuses) {
+    return podJsonInAnyPhase(statuses, KubernetesVersion.V1_38).map(Pod::parse);
+  }
+
+  /**
+   * Generates the JSON of {@link #podsInAnyPhase}, for an API server or a Kubernetes client.
+   *
+   * @param statuses generates the health of each volume
+   * @param version the Kubernetes version whose status format to use
+   */
+  public static Arbitrary<String> podJsonInAnyPhase(Arbitrary<VolumeHealthStatus> statuses, KubernetesVersion version) {
+    return podJson(statuses, version, PodLayout.any());
   }
 
   /**
@@ -445,7 +487,7 @@ public final class HealthArbitraries {
    */
   public static Arbitrary<String> csiNodeJson(Arbitrary<StorageHealthStatus> statuses) {
     return Combinators.combine(
-            nameSuffixes(), statuses.list().ofMinSize(1).ofMaxSize(2), JsonLayout.any())
+            Manifests.numbers(), statuses.list().ofMinSize(1).ofMaxSize(2), JsonLayout.any())
         .as(Manifests::csiNode);
   }
 
@@ -556,9 +598,5 @@ public final class HealthArbitraries {
 
   private static List<StorageHealthCondition> withoutTimes(StorageHealthStatus stored) {
     return stored.conditions().stream().map(condition -> condition.since(null)).toList();
-  }
-
-  private static Arbitrary<Integer> nameSuffixes() {
-    return Arbitraries.integers().between(0, 999);
   }
 }

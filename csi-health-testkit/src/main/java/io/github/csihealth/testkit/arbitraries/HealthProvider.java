@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.arbitraries;
 
+import io.github.csihealth.model.PersistentVolume;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.claims;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.controllerGetResponses;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.controllerListResponses;
@@ -18,7 +19,8 @@ import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.invalidV
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.invalidVolumeStatuses;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.nodeGetResponses;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.nodeStorageResponses;
-import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.pods;
+import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.persistentVolumes;
+import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.podsInAnyPhase;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.storageConditions;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.storageReports;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.storageStatuses;
@@ -87,7 +89,8 @@ public final class HealthProvider implements ArbitraryProvider {
               Combinators.combine(storageStatuses(), invalidStorageConditionLists())
                   .as(StorageUpdate::new)),
           entry(Claim.class, claims(volumeStatuses()), claims(invalidVolumeStatuses())),
-          entry(Pod.class, pods(volumeStatuses()), pods(invalidVolumeStatuses())),
+          entry(PersistentVolume.class, persistentVolumes(), VolumeArbitraries.invalid().map(PersistentVolume::parse)),
+ entry(Pod.class, podsInAnyPhase(volumeStatuses()), podsInAnyPhase(invalidVolumeStatuses())),
           entry(CsiNode.class, csiNodes(storageStatuses()), csiNodes(invalidStorageStatuses())),
           entry(
               ControllerGetVolumeHealthResponse.class,

@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.arbitraries;
 
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
 import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 
@@ -23,9 +25,17 @@ final class Manifests {
 
   private Manifests() {}
 
+  /** Generates the number that the names and UIDs of an object are derived from. */
+  static Arbitrary<Integer> numbers() {
+    return Arbitraries.integers().between(0, 999);
+  }
+
+  static VolumeObjects objectsOf(int number) {
+    return new VolumeObjects(namespace(number), "data-web-" + number, new UUID(1, number).toString());
+  }
+
   static String claim(int number, VolumeHealthStatus health, JsonLayout layout) {
-    var claim =
-        new VolumeObjects(namespace(number), "data-web-" + number, new UUID(1, number).toString())
+    var claim = objectsOf(number)
             .claim("pv-" + number, "Bound", VolumeHealthStatus.ABSENT);
     if (layout.hasEmptyEntries() || !health.equals(VolumeHealthStatus.ABSENT)) {
       objectAt(claim, "/status").set("healthStatus", layout.apply(health.toJson()));
@@ -43,9 +53,9 @@ final class Manifests {
     ObjectNode pod = object("v1", "Pod", "web-" + number, new UUID(2, number));
     objectAt(pod, "/metadata").put("namespace", namespace(number));
     objectAt(pod, "/spec").put("nodeName", nodeName(number)).put("serviceAccountName", "default");
-    arrayAt(pod, "/spec/containers").addObject().put("name", "app").put("image", "example.com/app");
     spec.addVolumes(pod, volumes.size());
-    ObjectNode status = pod.putObject("status").put("phase", "Running");
+    spec.state().applyTo(pod);
+    ObjectNode status = objectAt(pod, "/status");
     String field = version == KubernetesVersion.V1_37 ? "volumeHealth" : "volumeStatuses";
     for (int i : layout.orderOf(volumes.size())) {
       String name = spec.names().get(i);
@@ -85,7 +95,7 @@ final class Manifests {
     return "node-" + number + (number % 2 == 0 ? "" : ".eu.example.com");
   }
 
-  private static String driver(int number) {
+  static String driver(int number) {
     return DRIVERS.get(number % DRIVERS.size());
   }
 

@@ -1,5 +1,10 @@
 package io.github.csihealth.testkit.arbitraries;
 
+import io.github.csihealth.testkit.internal.pods.PodState;
+import io.github.csihealth.testkit.internal.pods.VolumeUse;
+import io.github.csihealth.testkit.internal.pods.PodManifests;
+import java.util.Map;
+import java.util.stream.Stream;
 import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 
@@ -11,12 +16,12 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 
 /**
- * The names and kinds of a pod's volumes.
+ * The state of a pod, and the names, kinds and uses of its volumes.
  *
  * @param names in no particular order; one is a prefix of another
  * @param others volumes that cannot have health, which are added while there is room
  */
-record PodLayout(List<String> names, List<Source> sources, List<OtherSource> others) {
+record PodLayout(List<String> names, List<Source> sources, List<VolumeUse> uses, List<OtherSource> others, PodState state) {
   static final int MAX_VOLUMES = 3;
 
   /** The source of a volume that can have health. */
@@ -38,62 +43,57 @@ record PodLayout(List<String> names, List<Source> sources, List<OtherSource> oth
   }
 
   static Arbitrary<PodLayout> any() {
+    return inStates(List.of(PodState.values()));
+  }
+
+  static Arbitrary<PodLayout> running() {
+    return inStates(Stream.of(PodState.values()).filter(PodState::isRunning).toList());
+  }
+
+  private static Arbitrary<PodLayout> inStates(List<PodState> states) {
     return Combinators.combine(
             Arbitraries.shuffle("data", "data-1", "logs"),
             Arbitraries.of(Source.class).list().ofSize(MAX_VOLUMES),
-            Arbitraries.of(OtherSource.class).list().uniqueElements().ofMaxSize(MAX_VOLUMES - 1))
+ Arbitraries.of(VolumeUse.class).list().ofSize(MAX_VOLUMES),
+            Arbitraries.of(OtherSource.class).list().uniqueElements().ofMaxSize(MAX_VOLUMES - 1), Arbitraries.of(states))
         .as(PodLayout::new)
         .withoutEdgeCases();
   }
 
-  /** Adds so many volumes that can have health, and the others. The first container mounts all. */
+  /** Adds so many volumes that can have health, the others, and the containers that use them. */
   void addVolumes(ObjectNode pod, int count) {
     for (int i = 0; i < count; i++) {
       ObjectNode volume = arrayAt(pod, "/spec/volumes").addObject().put("name", names.get(i));
       setSource(volume, i, pod.at("/metadata/name").asText(), names.get(i == 0 ? 1 : 0));
+      uses.get(i).addTo(pod, volume);
     }
-    others.stream().limit(MAX_VOLUMES - count).forEach(source -> addOther(pod, source));
-    for (JsonNode volume : pod.at("/spec/volumes")) {
-      String name = volume.path("name").asText();
-      arrayAt(pod.at("/spec/containers/0"), "/volumeMounts")
-          .addObject()
-          .put("name", name)
-          .put("mountPath", "/mnt/" + name);
-    }
+    others.stream().limit(MAX_VOLUMES - count).forEach(source -> VolumeUse.MOUNT.addTo(pod, addOther(pod, source)));
   }
 
   private void setSource(ObjectNode volume, int index, String pod, String otherVolume) {
     switch (sources.get(index)) {
-      case PVC_OF_A_STATEFUL_SET -> setClaim(volume, names.get(index) + "-" + pod);
-      case PVC_OF_THE_SAME_NAME -> setClaim(volume, names.get(index));
-      case PVC_NAMED_AS_ANOTHER_VOLUME -> setClaim(volume, otherVolume);
-      case SHARED_PVC -> setClaim(volume, "files.example.com");
-      case GENERIC_EPHEMERAL -> {
-        ObjectNode spec = objectAt(volume, "/ephemeral/volumeClaimTemplate/spec");
-        spec.putArray("accessModes").add("ReadWriteOnce");
-        objectAt(spec, "/resources/requests").put("storage", "1Gi");
-      }
-      case INLINE_CSI -> volume.putObject("csi").put("driver", Manifests.DRIVERS.get(0));
+      case PVC_OF_A_STATEFUL_SET -> PodManifests.setClaim(volume, names.get(index) + "-" + pod);
+      case PVC_OF_THE_SAME_NAME -> PodManifests.setClaim(volume, names.get(index));
+      case PVC_NAMED_AS_ANOTHER_VOLUME -> PodManifests.setClaim(volume, otherVolume);
+      case SHARED_PVC -> PodManifests.setClaim(volume, "files.example.com");
+      case GENERIC_EPHEMERAL -> PodManifests.setGenericEphemeral(volume);
+      case INLINE_CSI -> PodManifests.setInlineCsi(volume, Manifests.DRIVERS.get(0));
     }
-  }
-
-  private static void setClaim(ObjectNode volume, String claimName) {
-    volume.putObject("persistentVolumeClaim").put("claimName", claimName);
   }
 
   /** The token comes last, where Kubernetes adds it. The others come first. */
-  private static void addOther(ObjectNode pod, OtherSource source) {
-    var volumes = arrayAt(pod, "/spec/volumes");
-    ObjectNode volume = volumes.insertObject(source == OtherSource.TOKEN ? volumes.size() : 0);
-    switch (source) {
-      case TOKEN ->
-          arrayAt(volume.put("name", "kube-api-access-x7k2p"), "/projected/sources")
-              .addObject()
-              .putObject("serviceAccountToken")
-              .put("path", "token");
-      case CONFIG_MAP -> volume.put("name", "config").putObject("configMap").put("name", "data");
-      case SECRET -> volume.put("name", "tls").putObject("secret").put("secretName", "data");
-      case EMPTY_DIR -> volume.put("name", "data-cache").putObject("emptyDir");
-    }
+  private static ObjectNode addOther(ObjectNode pod, OtherSource source) {
+    return switch (source) {
+      case TOKEN -> PodManifests.addToken(pod);
+      case CONFIG_MAP -> prepend(pod, "config", "configMap", Map.of("name", "data"));
+      case SECRET -> prepend(pod, "tls", "secret", Map.of("secretName", "data"));
+      case EMPTY_DIR -> prepend(pod, "data-cache", "emptyDir", Map.of());
+    };
+  }
+
+  private static ObjectNode prepend(ObjectNode pod, String name, String source, Map<String, String> fields) {
+    ObjectNode volume = arrayAt(pod, "/spec/volumes").insertObject(0).put("name", name);
+    fields.forEach(volume.putObject(source)::put);
+    return volume;
   }
 }

@@ -1,6 +1,12 @@
 package io.github.csihealth.testkit.arbitraries;
 
+import java.util.List;
+import net.jqwik.api.Combinators;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.collect.Iterables;
 import net.jqwik.api.Arbitraries;
+import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Tuple;
 
@@ -8,6 +14,12 @@ import net.jqwik.api.Tuple;
 enum TextLimit {
   KUBERNETES(256, 1024),
   CSI(128, 128);
+
+  private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+  private static final String DIGITS = "0123456789";
+
+  /** A longer text repeats so many random characters, so that it is quick to shrink. */
+  private static final int MAX_PATTERN_LENGTH = 12;
 
   private final int reasonBytes;
   private final int messageBytes;
@@ -17,8 +29,23 @@ enum TextLimit {
     this.messageBytes = messageBytes;
   }
 
-  /** There are few reasons, so that independent conditions often share one. */
+  /** Most reasons are among a few, so that independent conditions often share one. */
   Arbitrary<String> reasons() {
+    return mix(commonReasons(), anyReasons(), boundaryReasons());
+  }
+
+  Arbitrary<String> messages() {
+    return mix(commonMessages(), anyMessages(), boundaryMessages());
+  }
+
+  private static Arbitrary<String> mix(Arbitrary<String> common, Arbitrary<String> any, List<String> boundaries) {
+    return Arbitraries.frequencyOf(
+        Tuple.of(20, common.withoutEdgeCases()),
+        Tuple.of(4, any.withoutEdgeCases()),
+        Tuple.of(1, Boundaries.of(boundaries)));
+  }
+
+  private Arbitrary<String> commonReasons() {
     return Arbitraries.frequency(
         Tuple.of(6, "ReplicaDown"),
         Tuple.of(6, "PathsLost"),
@@ -29,7 +56,68 @@ enum TextLimit {
         Tuple.of(2, "R".repeat(reasonBytes)));
   }
 
-  Arbitrary<String> messages() {
+  /** Kubernetes allows underscores after the first letter, and commas and colons inside. */
+  private Arbitrary<String> anyReasons() {
+    String last = LETTERS + DIGITS + (this == CSI ? "" : "_");
+    String inner = last + (this == CSI ? "" : ",:");
+    return Combinators.combine(
+            Arbitraries.of(LETTERS.toCharArray()),
+            repeated(Arbitraries.of(inner.toCharArray()).map(String::valueOf), reasonBytes - 2),
+            Arbitraries.of(last.toCharArray()))
+        .as((first, middle, end) -> first + middle + end);
+  }
+
+  private List<String> boundaryReasons() {
+    return List.of("R", "z9", this == CSI ? "aZ0" : "a,:_", "R".repeat(reasonBytes - 1), "R".repeat(reasonBytes));
+  }
+
+  /** A message is any Unicode text. Its characters take one to four bytes in UTF-8. */
+  private Arbitrary<String> anyMessages() {
+    Arbitrary<Integer> codePoints =
+        Arbitraries.frequencyOf(
+            Tuple.of(6, uniform(' ', '~')),
+            Tuple.of(1, uniform(0, 0x7f)),
+            Tuple.of(1, uniform(0x80, 0x7ff)),
+            Tuple.of(1, uniform(0x800, 0xffff).filter(each -> Character.getType(each) != Character.SURROGATE)),
+            Tuple.of(1, uniform(0x10000, Character.MAX_CODE_POINT)));
+    return repeated(codePoints.map(Character::toString), messageBytes);
+  }
+
+  private List<String> boundaryMessages() {
+    return List.of(
+        "",
+        " ",
+        "\0\r\n\u2028",
+        "m".repeat(messageBytes - 1),
+        "m".repeat(messageBytes),
+        "m".repeat(messageBytes - 3) + "€",
+        "💾".repeat(messageBytes / 4));
+  }
+
+  /** Generates texts of up to so many bytes. Two in three are short. */
+  private static Arbitrary<String> repeated(Arbitrary<String> characters, int maxBytes) {
+    Arbitrary<Integer> sizes = Arbitraries.frequencyOf(Tuple.of(2, uniform(0, 24)), Tuple.of(1, uniform(0, maxBytes)));
+    return Combinators.combine(characters.list().ofMinSize(1).ofMaxSize(MAX_PATTERN_LENGTH), sizes).as(TextLimit::fill);
+  }
+
+  private static String fill(List<String> pattern, int maxBytes) {
+    var text = new StringBuilder();
+    int bytes = 0;
+    for (String character : Iterables.cycle(pattern)) {
+      bytes += character.getBytes(UTF_8).length;
+      if (bytes > maxBytes) {
+        break;
+      }
+      text.append(character);
+    }
+    return text.toString();
+  }
+
+  private static Arbitrary<Integer> uniform(int min, int max) {
+    return Arbitraries.integers().between(min, max).withDistribution(RandomDistribution.uniform());
+  }
+
+  private Arbitrary<String> commonMessages() {
     return Arbitraries.frequency(
         Tuple.of(6, ""),
         Tuple.of(5, "1 of 3 replicas is down"),
@@ -41,14 +129,14 @@ enum TextLimit {
   }
 
   Arbitrary<String> invalidReasons() {
-    return Arbitraries.of(
-        "", "disk slow", "disk-slow", "1Disk", "Disk:", "Überhitzt", "R".repeat(reasonBytes + 1));
+    return Boundaries.of(List.of(
+        "", "disk slow", "disk-slow", "1Disk", "Disk:", "Überhitzt", "R".repeat(reasonBytes + 1)));
   }
 
   Arbitrary<String> invalidMessages() {
-    return Arbitraries.of(
+    return Boundaries.of(List.of(
         "m".repeat(messageBytes + 1),
         "m" + "💾".repeat(messageBytes / 4),
-        "two\nlines\0" + "m".repeat(messageBytes));
+        "two\nlines\0" + "m".repeat(messageBytes)));
   }
 }

@@ -12,8 +12,7 @@ public final class PodManifests {
   private PodManifests() {}
 
   /** Returns the container of this name, and adds it if the pod has none. */
-  @CanIgnoreReturnValue
-  public static ObjectNode container(ObjectNode pod, String name) {
+  static ObjectNode container(ObjectNode pod, String name) {
     return containerIn(arrayAt(pod, "/spec/containers"), name);
   }
 

@@ -32,6 +32,11 @@ public enum PodState {
     return description;
   }
 
+  /** Returns whether the pod is running, in the sense of {@code Pod.isRunning}. */
+  public boolean isRunning() {
+    return this == READY || this == CRASH_LOOPING;
+  }
+
   /** Returns whether the pod has ended, so that the kubelet has unmounted its volumes. */
   public boolean isFinished() {
     return this == SUCCEEDED || this == FAILED;
