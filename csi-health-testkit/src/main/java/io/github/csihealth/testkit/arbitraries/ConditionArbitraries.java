@@ -124,9 +124,10 @@ record ConditionArbitraries<C extends HealthCondition<C>>(
   Arbitrary<List<C>> unknownLists() {
     Arbitrary<C> newer =
         withTexts(
-            Arbitraries.of(unknownTemplates),
-            Arbitraries.of("Unplugged", "Migrating"),
-            limits.messages()).withoutEdgeCases();
+                Arbitraries.of(unknownTemplates),
+                Arbitraries.of("Unplugged", "Migrating"),
+                limits.messages())
+            .withoutEdgeCases();
     return Arbitraries.frequencyOf(
         Tuple.of(1, Arbitraries.just(List.of(unknown.apply("").with("HealthUnknown", "")))),
         Tuple.of(2, newer.list().ofMinSize(1).ofMaxSize(2).map(ConditionArbitraries::distinct)));
@@ -136,7 +137,8 @@ record ConditionArbitraries<C extends HealthCondition<C>>(
   Arbitrary<List<C>> storedUnknownLists() {
     Arbitrary<String> reasons = Arbitraries.of("HealthUnknown", "Unplugged", "Migrating");
     return withTexts(Arbitraries.just(unknown.apply("")), reasons, limits.messages())
-        .withoutEdgeCases().list()
+        .withoutEdgeCases()
+        .list()
         .ofMinSize(1)
         .ofMaxSize(2)
         .map(ConditionArbitraries::distinct);
@@ -189,7 +191,12 @@ record ConditionArbitraries<C extends HealthCondition<C>>(
   }
 
   private Arbitrary<List<C>> few(int min) {
-    return valid().withoutEdgeCases().list().ofMinSize(min).ofMaxSize(3).map(ConditionArbitraries::distinct);
+    return valid()
+        .withoutEdgeCases()
+        .list()
+        .ofMinSize(min)
+        .ofMaxSize(3)
+        .map(ConditionArbitraries::distinct);
   }
 
   private List<C> resize(int size, List<C> list) {

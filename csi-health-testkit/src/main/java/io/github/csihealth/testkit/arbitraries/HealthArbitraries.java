@@ -1,6 +1,5 @@
 package io.github.csihealth.testkit.arbitraries;
 
-import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
@@ -9,6 +8,7 @@ import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
@@ -51,7 +51,8 @@ import net.jqwik.api.Tuple;
  *       VolumeHealthStatus} and {@link VolumeUpdate}.
  *   <li>Storage health: {@link StorageHealthCondition}, {@link StorageHealthReport}, {@link
  *       StorageHealthStatus} and {@link StorageUpdate}.
- *   <li>Kubernetes objects: {@link Claim}, {@link PersistentVolume}, {@link Pod} and {@link CsiNode}. A pod may be {@linkplain #podsInAnyPhase in any phase}.
+ *   <li>Kubernetes objects: {@link Claim}, {@link PersistentVolume}, {@link Pod} and {@link
+ *       CsiNode}. A pod may be {@linkplain #podsInAnyPhase in any phase}.
  *   <li>CSI messages: {@link VolumeHealth}, {@link ControllerGetVolumeHealthResponse}, {@link
  *       ControllerListVolumeHealthResponse}, {@link NodeGetVolumeHealthResponse} and {@link
  *       NodeGetStorageHealthResponse}.
@@ -96,8 +97,9 @@ import net.jqwik.api.Tuple;
  *
  * <p>Names vary, so read them from the generated object. A pod's volume is rarely named after its
  * PVC, and may be generic ephemeral, inline CSI, or a kind without health, such as a token. At
- * least one can have health. A volume may be mounted, used as a block device, used only by an init container, or used by no container. Generated JSON also varies as it does between writers, for example in
- * the order of conditions.
+ * least one can have health. A volume may be mounted, used as a block device, used only by an init
+ * container, or used by no container. Generated JSON also varies as it does between writers, for
+ * example in the order of conditions.
  */
 public final class HealthArbitraries {
 
@@ -406,7 +408,8 @@ public final class HealthArbitraries {
    * or a Kubernetes client.
    */
   public static Arbitrary<String> claimJson(Arbitrary<VolumeHealthStatus> statuses) {
-    return Combinators.combine(Manifests.numbers(), statuses, JsonLayout.any()).as(Manifests::claim);
+    return Combinators.combine(Manifests.numbers(), statuses, JsonLayout.any())
+        .as(Manifests::claim);
   }
 
   /**
@@ -442,7 +445,10 @@ public final class HealthArbitraries {
     return podJson(statuses, version, PodLayout.running());
   }
 
-  private static Arbitrary<String> podJson(Arbitrary<VolumeHealthStatus> statuses, KubernetesVersion version, Arbitrary<PodLayout> layouts) {
+  private static Arbitrary<String> podJson(
+      Arbitrary<VolumeHealthStatus> statuses,
+      KubernetesVersion version,
+      Arbitrary<PodLayout> layouts) {
     return Combinators.combine(
             Manifests.numbers(),
             statuses.list().ofMinSize(1).ofMaxSize(PodLayout.MAX_VOLUMES),
@@ -467,7 +473,8 @@ public final class HealthArbitraries {
    * @param statuses generates the health of each volume
    * @param version the Kubernetes version whose status format to use
    */
-  public static Arbitrary<String> podJsonInAnyPhase(Arbitrary<VolumeHealthStatus> statuses, KubernetesVersion version) {
+  public static Arbitrary<String> podJsonInAnyPhase(
+      Arbitrary<VolumeHealthStatus> statuses, KubernetesVersion version) {
     return podJson(statuses, version, PodLayout.any());
   }
 

@@ -1,6 +1,5 @@
 package io.github.csihealth.testkit.arbitraries;
 
-import io.github.csihealth.model.PersistentVolume;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.claims;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.controllerGetResponses;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.controllerListResponses;
@@ -37,6 +36,7 @@ import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
+import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
@@ -89,8 +89,12 @@ public final class HealthProvider implements ArbitraryProvider {
               Combinators.combine(storageStatuses(), invalidStorageConditionLists())
                   .as(StorageUpdate::new)),
           entry(Claim.class, claims(volumeStatuses()), claims(invalidVolumeStatuses())),
-          entry(PersistentVolume.class, persistentVolumes(), VolumeArbitraries.invalid().map(PersistentVolume::parse)),
- entry(Pod.class, podsInAnyPhase(volumeStatuses()), podsInAnyPhase(invalidVolumeStatuses())),
+          entry(
+              PersistentVolume.class,
+              persistentVolumes(),
+              VolumeArbitraries.invalid().map(PersistentVolume::parse)),
+          entry(
+              Pod.class, podsInAnyPhase(volumeStatuses()), podsInAnyPhase(invalidVolumeStatuses())),
           entry(CsiNode.class, csiNodes(storageStatuses()), csiNodes(invalidStorageStatuses())),
           entry(
               ControllerGetVolumeHealthResponse.class,

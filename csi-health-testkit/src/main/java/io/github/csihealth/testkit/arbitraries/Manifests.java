@@ -1,7 +1,5 @@
 package io.github.csihealth.testkit.arbitraries;
 
-import net.jqwik.api.Arbitraries;
-import net.jqwik.api.Arbitrary;
 import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 
@@ -13,6 +11,8 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.internal.VolumeObjects;
 import java.util.List;
 import java.util.UUID;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
 
 /** Writes the JSON of Kubernetes objects with given health. */
 final class Manifests {
@@ -31,12 +31,12 @@ final class Manifests {
   }
 
   static VolumeObjects objectsOf(int number) {
-    return new VolumeObjects(namespace(number), "data-web-" + number, new UUID(1, number).toString());
+    return new VolumeObjects(
+        namespace(number), "data-web-" + number, new UUID(1, number).toString());
   }
 
   static String claim(int number, VolumeHealthStatus health, JsonLayout layout) {
-    var claim = objectsOf(number)
-            .claim("pv-" + number, "Bound", VolumeHealthStatus.ABSENT);
+    var claim = objectsOf(number).claim("pv-" + number, "Bound", VolumeHealthStatus.ABSENT);
     if (layout.hasEmptyEntries() || !health.equals(VolumeHealthStatus.ABSENT)) {
       objectAt(claim, "/status").set("healthStatus", layout.apply(health.toJson()));
     }

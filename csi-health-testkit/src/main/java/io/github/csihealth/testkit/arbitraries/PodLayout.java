@@ -1,16 +1,14 @@
 package io.github.csihealth.testkit.arbitraries;
 
+import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.testkit.internal.pods.PodManifests;
 import io.github.csihealth.testkit.internal.pods.PodState;
 import io.github.csihealth.testkit.internal.pods.VolumeUse;
-import io.github.csihealth.testkit.internal.pods.PodManifests;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
-import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.List;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -21,7 +19,12 @@ import net.jqwik.api.Combinators;
  * @param names in no particular order; one is a prefix of another
  * @param others volumes that cannot have health, which are added while there is room
  */
-record PodLayout(List<String> names, List<Source> sources, List<VolumeUse> uses, List<OtherSource> others, PodState state) {
+record PodLayout(
+    List<String> names,
+    List<Source> sources,
+    List<VolumeUse> uses,
+    List<OtherSource> others,
+    PodState state) {
   static final int MAX_VOLUMES = 3;
 
   /** The source of a volume that can have health. */
@@ -54,8 +57,9 @@ record PodLayout(List<String> names, List<Source> sources, List<VolumeUse> uses,
     return Combinators.combine(
             Arbitraries.shuffle("data", "data-1", "logs"),
             Arbitraries.of(Source.class).list().ofSize(MAX_VOLUMES),
- Arbitraries.of(VolumeUse.class).list().ofSize(MAX_VOLUMES),
-            Arbitraries.of(OtherSource.class).list().uniqueElements().ofMaxSize(MAX_VOLUMES - 1), Arbitraries.of(states))
+            Arbitraries.of(VolumeUse.class).list().ofSize(MAX_VOLUMES),
+            Arbitraries.of(OtherSource.class).list().uniqueElements().ofMaxSize(MAX_VOLUMES - 1),
+            Arbitraries.of(states))
         .as(PodLayout::new)
         .withoutEdgeCases();
   }
@@ -67,7 +71,9 @@ record PodLayout(List<String> names, List<Source> sources, List<VolumeUse> uses,
       setSource(volume, i, pod.at("/metadata/name").asText(), names.get(i == 0 ? 1 : 0));
       uses.get(i).addTo(pod, volume);
     }
-    others.stream().limit(MAX_VOLUMES - count).forEach(source -> VolumeUse.MOUNT.addTo(pod, addOther(pod, source)));
+    others.stream()
+        .limit(MAX_VOLUMES - count)
+        .forEach(source -> VolumeUse.MOUNT.addTo(pod, addOther(pod, source)));
   }
 
   private void setSource(ObjectNode volume, int index, String pod, String otherVolume) {
@@ -91,7 +97,8 @@ record PodLayout(List<String> names, List<Source> sources, List<VolumeUse> uses,
     };
   }
 
-  private static ObjectNode prepend(ObjectNode pod, String name, String source, Map<String, String> fields) {
+  private static ObjectNode prepend(
+      ObjectNode pod, String name, String source, Map<String, String> fields) {
     ObjectNode volume = arrayAt(pod, "/spec/volumes").insertObject(0).put("name", name);
     fields.forEach(volume.putObject(source)::put);
     return volume;

@@ -1,13 +1,13 @@
 package io.github.csihealth.testkit.arbitraries;
 
-import java.util.List;
-import net.jqwik.api.Combinators;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Iterables;
+import java.util.List;
 import net.jqwik.api.Arbitraries;
-import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Combinators;
+import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.Tuple;
 
 /** Generates reasons and messages up to, and just beyond, a size limit in bytes. */
@@ -38,7 +38,8 @@ enum TextLimit {
     return mix(commonMessages(), anyMessages(), boundaryMessages());
   }
 
-  private static Arbitrary<String> mix(Arbitrary<String> common, Arbitrary<String> any, List<String> boundaries) {
+  private static Arbitrary<String> mix(
+      Arbitrary<String> common, Arbitrary<String> any, List<String> boundaries) {
     return Arbitraries.frequencyOf(
         Tuple.of(20, common.withoutEdgeCases()),
         Tuple.of(4, any.withoutEdgeCases()),
@@ -68,7 +69,12 @@ enum TextLimit {
   }
 
   private List<String> boundaryReasons() {
-    return List.of("R", "z9", this == CSI ? "aZ0" : "a,:_", "R".repeat(reasonBytes - 1), "R".repeat(reasonBytes));
+    return List.of(
+        "R",
+        "z9",
+        this == CSI ? "aZ0" : "a,:_",
+        "R".repeat(reasonBytes - 1),
+        "R".repeat(reasonBytes));
   }
 
   /** A message is any Unicode text. Its characters take one to four bytes in UTF-8. */
@@ -78,7 +84,10 @@ enum TextLimit {
             Tuple.of(6, uniform(' ', '~')),
             Tuple.of(1, uniform(0, 0x7f)),
             Tuple.of(1, uniform(0x80, 0x7ff)),
-            Tuple.of(1, uniform(0x800, 0xffff).filter(each -> Character.getType(each) != Character.SURROGATE)),
+            Tuple.of(
+                1,
+                uniform(0x800, 0xffff)
+                    .filter(each -> Character.getType(each) != Character.SURROGATE)),
             Tuple.of(1, uniform(0x10000, Character.MAX_CODE_POINT)));
     return repeated(codePoints.map(Character::toString), messageBytes);
   }
@@ -96,8 +105,10 @@ enum TextLimit {
 
   /** Generates texts of up to so many bytes. Two in three are short. */
   private static Arbitrary<String> repeated(Arbitrary<String> characters, int maxBytes) {
-    Arbitrary<Integer> sizes = Arbitraries.frequencyOf(Tuple.of(2, uniform(0, 24)), Tuple.of(1, uniform(0, maxBytes)));
-    return Combinators.combine(characters.list().ofMinSize(1).ofMaxSize(MAX_PATTERN_LENGTH), sizes).as(TextLimit::fill);
+    Arbitrary<Integer> sizes =
+        Arbitraries.frequencyOf(Tuple.of(2, uniform(0, 24)), Tuple.of(1, uniform(0, maxBytes)));
+    return Combinators.combine(characters.list().ofMinSize(1).ofMaxSize(MAX_PATTERN_LENGTH), sizes)
+        .as(TextLimit::fill);
   }
 
   private static String fill(List<String> pattern, int maxBytes) {
@@ -129,14 +140,22 @@ enum TextLimit {
   }
 
   Arbitrary<String> invalidReasons() {
-    return Boundaries.of(List.of(
-        "", "disk slow", "disk-slow", "1Disk", "Disk:", "Überhitzt", "R".repeat(reasonBytes + 1)));
+    return Boundaries.of(
+        List.of(
+            "",
+            "disk slow",
+            "disk-slow",
+            "1Disk",
+            "Disk:",
+            "Überhitzt",
+            "R".repeat(reasonBytes + 1)));
   }
 
   Arbitrary<String> invalidMessages() {
-    return Boundaries.of(List.of(
-        "m".repeat(messageBytes + 1),
-        "m" + "💾".repeat(messageBytes / 4),
-        "two\nlines\0" + "m".repeat(messageBytes)));
+    return Boundaries.of(
+        List.of(
+            "m".repeat(messageBytes + 1),
+            "m" + "💾".repeat(messageBytes / 4),
+            "two\nlines\0" + "m".repeat(messageBytes)));
   }
 }

@@ -1,8 +1,9 @@
 package io.github.csihealth.testkit.arbitraries;
 
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.VolumeMode;
 import java.util.List;
@@ -33,7 +34,8 @@ final class VolumeArbitraries {
 
   /** Each has a field of the wrong type. */
   static Arbitrary<String> invalid() {
-    return Combinators.combine(trees(), Arbitraries.of("csi", "claimRef", "accessModes", "volumeMode"))
+    return Combinators.combine(
+            trees(), Arbitraries.of("csi", "claimRef", "accessModes", "volumeMode"))
         .as(
             (valid, field) -> {
               ObjectNode volume = valid.deepCopy();
@@ -45,8 +47,13 @@ final class VolumeArbitraries {
   private static Arbitrary<ObjectNode> trees() {
     return Combinators.combine(
             Manifests.numbers(),
-            Arbitraries.frequencyOf(Tuple.of(7, Arbitraries.of(HANDLES)), Tuple.of(1, Arbitraries.just(""))),
-            Arbitraries.frequency(Tuple.of(5, "Bound"), Tuple.of(1, "Available"), Tuple.of(1, "Released"), Tuple.of(1, "Failed")),
+            Arbitraries.frequencyOf(
+                Tuple.of(7, Arbitraries.of(HANDLES)), Tuple.of(1, Arbitraries.just(""))),
+            Arbitraries.frequency(
+                Tuple.of(5, "Bound"),
+                Tuple.of(1, "Available"),
+                Tuple.of(1, "Released"),
+                Tuple.of(1, "Failed")),
             accessModes(),
             Arbitraries.of(VolumeMode.FILESYSTEM, VolumeMode.BLOCK))
         .as(VolumeArbitraries::volume)
@@ -56,15 +63,24 @@ final class VolumeArbitraries {
   /** Kubernetes allows ReadWriteOncePod only on its own. */
   private static Arbitrary<Set<AccessMode>> accessModes() {
     Arbitrary<Set<AccessMode>> combinable =
-        Arbitraries.of(AccessMode.READ_WRITE_ONCE, AccessMode.READ_ONLY_MANY, AccessMode.READ_WRITE_MANY).set().ofMinSize(1).ofMaxSize(3);
-    return Arbitraries.frequencyOf(Tuple.of(5, combinable), Tuple.of(1, Arbitraries.just(Set.of(AccessMode.READ_WRITE_ONCE_POD))));
+        Arbitraries.of(
+                AccessMode.READ_WRITE_ONCE, AccessMode.READ_ONLY_MANY, AccessMode.READ_WRITE_MANY)
+            .set()
+            .ofMinSize(1)
+            .ofMaxSize(3);
+    return Arbitraries.frequencyOf(
+        Tuple.of(5, combinable),
+        Tuple.of(1, Arbitraries.just(Set.of(AccessMode.READ_WRITE_ONCE_POD))));
   }
 
   /** Without a handle, it is an NFS volume without a CSI driver, which cannot be a block device. */
-  private static ObjectNode volume(int number, String handle, String phase, Set<AccessMode> accessModes, VolumeMode mode) {
+  private static ObjectNode volume(
+      int number, String handle, String phase, Set<AccessMode> accessModes, VolumeMode mode) {
     boolean isCsi = !handle.isEmpty();
     String driver = isCsi ? Manifests.driver(number) : "";
-    ObjectNode volume = Manifests.objectsOf(number).volume("pv-" + number, driver, handle.replace("%d", Integer.toString(number)), phase);
+    ObjectNode volume =
+        Manifests.objectsOf(number)
+            .volume("pv-" + number, driver, handle.replace("%d", Integer.toString(number)), phase);
     objectAt(volume, "/metadata").put("resourceVersion", "1");
     ArrayNode modes = objectAt(volume, "/spec").putArray("accessModes");
     accessModes.stream().sorted().forEach(each -> modes.add(each.value()));

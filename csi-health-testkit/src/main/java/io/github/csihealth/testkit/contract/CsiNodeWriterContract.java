@@ -47,7 +47,8 @@ public abstract class CsiNodeWriterContract {
    * @return the result of {@link HealthPatch#ofCsiNode}, or {@code new HealthPatch(path, body)} for
    *     a patch that you build yourself; empty if there is nothing to write
    */
-  protected abstract Optional<HealthPatch> patch(String csiNode, String driver, StorageHealthReport report, Instant now);
+  protected abstract Optional<HealthPatch> patch(
+      String csiNode, String driver, StorageHealthReport report, Instant now);
 
   /**
    * Returns the Content-Type with which a patch is sent. By default, it is a JSON merge patch.
@@ -64,7 +65,8 @@ public abstract class CsiNodeWriterContract {
 
   /**
    * Customizes the contract before its tests run. Override it to enable or disable rules, or to
-   * change other options. The timeout and the volume conditions have no effect here. By default, it does nothing.
+   * change other options. The timeout and the volume conditions have no effect here. By default, it
+   * does nothing.
    */
   protected void configure(ContractOptions options) {}
 
@@ -75,7 +77,8 @@ public abstract class CsiNodeWriterContract {
     var writer =
         new WriterUnderTest<>(
             new CsiNodeTarget(version(), options.driverName),
-            (node, call) -> patch(node, options.driverName, (StorageHealthReport) call.report(), call.now()),
+            (node, call) ->
+                patch(node, options.driverName, (StorageHealthReport) call.report(), call.now()),
             this::contentType);
     var inputs = ReconcilerTrial.defaultInputs(StorageKind.STORAGE, options);
     return new WriterTrial<>(writer, inputs, options).tests();

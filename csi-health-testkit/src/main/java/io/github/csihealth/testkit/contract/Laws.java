@@ -1,12 +1,7 @@
 package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.testkit.contract.ContractRule.ONLY_TRANSITIONS_MOVE_THE_TIME;
-import static io.github.csihealth.testkit.contract.ContractRule.ORDER_IS_NO_CHANGE;
-import static io.github.csihealth.testkit.contract.ContractRule.RECOVERY_CLEARS_CONDITIONS;
-import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
-import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_REPLACE_CONDITIONS;
 import static io.github.csihealth.testkit.contract.ContractRule.TRANSITIONS_MOVE_THE_TIME;
-import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * A JUnit base class that tests a function that patches the health of one volume in the status of
- * a pod. Extend it, and implement {@link #patch}:
+ * A JUnit base class that tests a function that patches the health of one volume in the status of a
+ * pod. Extend it, and implement {@link #patch}:
  *
  * <pre>{@code
  * class MyPodWriterTest extends PodWriterContract {
@@ -28,11 +28,11 @@ import org.junit.jupiter.api.TestFactory;
  * health that ends up stored, and two more:
  *
  * <ul>
- *   <li>{@link ContractRule#OTHER_FIELDS_ARE_KEPT}: nothing else in the pod changes, even if another
- *       writer changes the pod after your function has read it. If the API server rejects the patch
- *       then, your function is called again with the current pod.
- *   <li>{@link ContractRule#WRITES_HAVE_A_PRECONDITION}, which is optional: the patch cannot land on
- *       a pod that was recreated.
+ *   <li>{@link ContractRule#OTHER_FIELDS_ARE_KEPT}: nothing else in the pod changes, even if
+ *       another writer changes the pod after your function has read it. If the API server rejects
+ *       the patch then, your function is called again with the current pod.
+ *   <li>{@link ContractRule#WRITES_HAVE_A_PRECONDITION}, which is optional: the patch cannot land
+ *       on a pod that was recreated.
  * </ul>
  *
  * <p>The pods are Running, Pending or terminating, but never finished. The volume has a
@@ -59,7 +59,8 @@ public abstract class PodWriterContract {
    * @return the result of {@link HealthPatch#ofPod}, or {@code new HealthPatch(path, body)} for a
    *     patch that you build yourself; empty if there is nothing to write
    */
-  protected abstract Optional<HealthPatch> patch(String pod, String volume, VolumeHealthReport report, Instant now);
+  protected abstract Optional<HealthPatch> patch(
+      String pod, String volume, VolumeHealthReport report, Instant now);
 
   /**
    * Returns the Content-Type with which a patch is sent. By default, it is a JSON merge patch.
@@ -76,7 +77,8 @@ public abstract class PodWriterContract {
 
   /**
    * Customizes the contract before its tests run. Override it to enable or disable rules, or to
-   * change other options. The driver name is that of inline CSI volumes, and the timeout has no effect. By default, it does nothing.
+   * change other options. The driver name is that of inline CSI volumes, and the timeout has no
+   * effect. By default, it does nothing.
    */
   protected void configure(ContractOptions options) {}
 
@@ -88,7 +90,8 @@ public abstract class PodWriterContract {
     var writer =
         new WriterUnderTest<>(
             target,
-            (pod, call) -> patch(pod, target.name(), (VolumeHealthReport) call.report(), call.now()),
+            (pod, call) ->
+                patch(pod, target.name(), (VolumeHealthReport) call.report(), call.now()),
             this::contentType);
     return new WriterTrial<>(writer, ReconcilerTrial.volumeInputs(options), options).tests();
   }

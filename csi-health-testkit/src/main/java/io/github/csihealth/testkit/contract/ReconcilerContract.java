@@ -1,11 +1,10 @@
 package io.github.csihealth.testkit.contract;
 
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
-import io.github.csihealth.testkit.internal.reconciler.Reconciliation;
 import io.github.csihealth.testkit.internal.reconciler.ReconcilerRules;
-import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.testkit.internal.reconciler.Reconciliation;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -40,7 +39,8 @@ import org.junit.jupiter.api.TestFactory;
  *
  * <p>The contract does not need jqwik. To write properties of your own, see {@link
  * io.github.csihealth.testkit.arbitraries.HealthArbitraries}. To test a whole controller, use
- * {@link ControllerContract}, and for patches of pods and CSINodes, {@link PodWriterContract} and {@link CsiNodeWriterContract}.
+ * {@link ControllerContract}, and for patches of pods and CSINodes, {@link PodWriterContract} and
+ * {@link CsiNodeWriterContract}.
  */
 public abstract class ReconcilerContract {
   /** Creates the test. JUnit calls this through your subclass. */
@@ -82,7 +82,8 @@ public abstract class ReconcilerContract {
 
   private VolumeHealthStatus call(Reconciliation<VolumeHealthCondition> call) {
     return Objects.requireNonNull(
-        reconcile((VolumeHealthStatus) call.stored(), (VolumeHealthReport) call.report(), call.now()),
+        reconcile(
+            (VolumeHealthStatus) call.stored(), (VolumeHealthReport) call.report(), call.now()),
         "reconcile returned null; for a healthy volume, return a status without conditions");
   }
 }

@@ -2,16 +2,15 @@ package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.testkit.internal.reconciler.VolumeKind.VOLUME;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.model.Health;
 import io.github.csihealth.model.HealthCondition;
-import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.internal.reconciler.HealthKind;
 import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
 import io.github.csihealth.testkit.internal.reconciler.ReconcilerRules;
 import io.github.csihealth.testkit.internal.reconciler.Reconciliation;
 import java.util.List;
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Function;
@@ -24,11 +23,14 @@ final class ReconcilerTrial {
   private static final int HISTORIES = 300;
   private static final Pattern LONG_TEXT = Pattern.compile("R{20,}|m{20,}");
 
-  private final Function<Reconciliation<VolumeHealthCondition>, Health<VolumeHealthCondition>> function;
+  private final Function<Reconciliation<VolumeHealthCondition>, Health<VolumeHealthCondition>>
+      function;
   private final ContractRule rule;
   private final boolean storesHealthy;
 
-  ReconcilerTrial(Function<Reconciliation<VolumeHealthCondition>, Health<VolumeHealthCondition>> function, ContractRule rule) {
+  ReconcilerTrial(
+      Function<Reconciliation<VolumeHealthCondition>, Health<VolumeHealthCondition>> function,
+      ContractRule rule) {
     this.function = function;
     this.rule = rule;
     storesHealthy = ReconcilerRules.storesHealthy(VOLUME, function);
@@ -41,12 +43,15 @@ final class ReconcilerTrial {
     return defaultInputs(VOLUME, options);
   }
 
-  static <C extends HealthCondition<C>> ReconcilerInputs<C> defaultInputs(HealthKind<C> kind, ContractOptions options) {
+  static <C extends HealthCondition<C>> ReconcilerInputs<C> defaultInputs(
+      HealthKind<C> kind, ContractOptions options) {
     return inputs(kind, kind.defaultPool(), ReconcilerInputs.MAX_CONDITIONS, options);
   }
 
-  private static <C extends HealthCondition<C>> ReconcilerInputs<C> inputs(HealthKind<C> kind, List<C> pool, int perVolume, ContractOptions options) {
-    boolean hasPartlyUnknownReports = options.rules.contains(ContractRule.PARTLY_FAILED_CHECKS_ONLY_ADD);
+  private static <C extends HealthCondition<C>> ReconcilerInputs<C> inputs(
+      HealthKind<C> kind, List<C> pool, int perVolume, ContractOptions options) {
+    boolean hasPartlyUnknownReports =
+        options.rules.contains(ContractRule.PARTLY_FAILED_CHECKS_ONLY_ADD);
     return new ReconcilerInputs<>(kind, pool, perVolume, hasPartlyUnknownReports);
   }
 
@@ -61,17 +66,20 @@ final class ReconcilerTrial {
   }
 
   static String describeHistory(long seed) {
-    return "\nFound by a random history (replay with -D%s=%d)".formatted(History.SEED_PROPERTY, seed);
+    return "\nFound by a random history (replay with -D%s=%d)"
+        .formatted(History.SEED_PROPERTY, seed);
   }
 
   /** Returns the status that is stored after the call. */
   @CanIgnoreReturnValue
-  private Health<VolumeHealthCondition> play(Reconciliation<VolumeHealthCondition> call, String origin) {
+  private Health<VolumeHealthCondition> play(
+      Reconciliation<VolumeHealthCondition> call, String origin) {
     Health<VolumeHealthCondition> next;
     Supplier<String> expectation;
     try {
       next = function.apply(call);
-      expectation = new ReconcilerRules<>(function, storesHealthy, call, next).unmetExpectations().get(rule);
+      expectation =
+          new ReconcilerRules<>(function, storesHealthy, call, next).unmetExpectations().get(rule);
     } catch (RuntimeException | AssertionError e) {
       if (rule == ReconcilerRules.mainRuleOf(call)) {
         throw failure(rule, "reconcile threw " + e + call.describe() + origin, e);

@@ -1,40 +1,41 @@
 package io.github.csihealth.testkit.contract;
 
-import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
-import static io.github.csihealth.testkit.contract.ContractRule.OTHER_FIELDS_ARE_KEPT;
-import static io.github.csihealth.testkit.contract.ContractRule.WRITES_HAVE_A_PRECONDITION;
-import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
-import static io.github.csihealth.testkit.contract.ContractRule.RECOVERIES_MOVE_THE_TIME;
 import static io.github.csihealth.testkit.contract.ContractRule.CLOCK_SKEW_IS_TOLERATED;
+import static io.github.csihealth.testkit.contract.ContractRule.OTHER_FIELDS_ARE_KEPT;
+import static io.github.csihealth.testkit.contract.ContractRule.RECOVERIES_MOVE_THE_TIME;
+import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
+import static io.github.csihealth.testkit.contract.ContractRule.WRITES_HAVE_A_PRECONDITION;
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Iterators;
 import io.github.csihealth.model.Health;
 import io.github.csihealth.model.HealthCondition;
-import io.github.csihealth.testkit.internal.reconciler.Reconciliation;
 import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
 import io.github.csihealth.testkit.internal.reconciler.ReconcilerRules;
-import io.github.csihealth.testkit.internal.writer.Target;
+import io.github.csihealth.testkit.internal.reconciler.Reconciliation;
 import io.github.csihealth.testkit.internal.writer.CsiNodeTarget;
-import io.github.csihealth.testkit.internal.writer.Situation;
-import io.github.csihealth.testkit.internal.writer.Trait;
 import io.github.csihealth.testkit.internal.writer.Outcome;
+import io.github.csihealth.testkit.internal.writer.Situation;
+import io.github.csihealth.testkit.internal.writer.Target;
+import io.github.csihealth.testkit.internal.writer.Trait;
 import io.github.csihealth.testkit.internal.writer.WriterUnderTest;
-import java.util.List;
 import java.util.ArrayList;
-import java.util.Map;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.Optional;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Assumptions;
-import com.google.common.collect.Iterators;
-import java.util.Iterator;
-import java.util.stream.LongStream;
+import org.junit.jupiter.api.DynamicTest;
 
 /**
  * Calls a patch function with all inputs, until it violates a rule. One run serves all tests, and
@@ -44,7 +45,8 @@ final class WriterTrial<C extends HealthCondition<C>> {
   private static final int HISTORIES = 30;
 
   private static final Trait RECREATION =
-      new Trait("recreated the object", object -> objectAt(object, "/metadata").put("uid", "recreated"));
+      new Trait(
+          "recreated the object", object -> objectAt(object, "/metadata").put("uid", "recreated"));
 
   private final WriterUnderTest<C> writer;
   private final Target<C> target;
@@ -85,7 +87,10 @@ final class WriterTrial<C extends HealthCondition<C>> {
   Stream<DynamicTest> tests() {
     Supplier<Optional<Finding>> run = Suppliers.memoize(this::run);
     return rules.stream()
-        .map(rule -> DynamicTest.dynamicTest(rule.name(), () -> run.get().ifPresent(finding -> report(finding, rule))));
+        .map(
+            rule ->
+                DynamicTest.dynamicTest(
+                    rule.name(), () -> run.get().ifPresent(finding -> report(finding, rule))));
   }
 
   private static void report(Finding finding, ContractRule tested) {
@@ -104,27 +109,32 @@ final class WriterTrial<C extends HealthCondition<C>> {
   private Optional<Finding> checkEachTrait() {
     return firstFinding(
         plain.withEachTrait(),
-        situation -> firstFinding(inputs.basics(), call -> check(situation, each -> judge(each, call))));
+        situation ->
+            firstFinding(inputs.basics(), call -> check(situation, each -> judge(each, call))));
   }
 
   private Optional<Finding> checkConcurrentWrites() {
     return firstFinding(
         plain.withEachTrait(),
-        situation -> firstFinding(inputs.basics(), call -> check(situation, each -> judgeRaces(each, call))));
+        situation ->
+            firstFinding(
+                inputs.basics(), call -> check(situation, each -> judgeRaces(each, call))));
   }
 
   /** Each pair of traits gets a first fault, and the pairs take turns with all other calls. */
   private Optional<Finding> checkEachEdit() {
     List<Situation> pairs = plain.withEachPairOfTraits();
     Iterator<Situation> turns = Iterators.cycle(pairs);
-    List<Reconciliation<C>> calls = inputs.eachEditOnce().stream().filter(call -> target.canStore(call.stored())).toList();
+    List<Reconciliation<C>> calls =
+        inputs.eachEditOnce().stream().filter(call -> target.canStore(call.stored())).toList();
     return firstFinding(pairs, pair -> check(pair, each -> judge(each, inputs.firstFault())))
         .or(() -> firstFinding(calls, call -> check(turns.next(), each -> judge(each, call))));
   }
 
   private Optional<Finding> checkHistories() {
     int histories = Objects.requireNonNullElse(options.histories, HISTORIES);
-    return firstFinding(LongStream.range(0, histories).boxed().toList(), i -> checkHistory(options.seed + i));
+    return firstFinding(
+        LongStream.range(0, histories).boxed().toList(), i -> checkHistory(options.seed + i));
   }
 
   private Optional<Finding> checkHistory(long seed) {
@@ -137,27 +147,34 @@ final class WriterTrial<C extends HealthCondition<C>> {
           calls.add(call);
           return attempt(situation, call).map(Outcome::health).orElse(call.stored());
         });
-    return firstFinding(calls, call -> check(situation, each -> judge(each, call).or(() -> judgeRaces(each, call))))
+    return firstFinding(
+            calls,
+            call -> check(situation, each -> judge(each, call).or(() -> judgeRaces(each, call))))
         .map(finding -> finding.withDetail(ReconcilerTrial.describeHistory(seed)));
   }
 
-  private static <T> Optional<Finding> firstFinding(List<T> cases, Function<T, Optional<Finding>> check) {
+  private static <T> Optional<Finding> firstFinding(
+      List<T> cases, Function<T, Optional<Finding>> check) {
     return cases.stream().map(check).flatMap(Optional::stream).findFirst();
   }
 
   /** Judges a situation, and names the traits that a violation depends on. */
-  private static Optional<Finding> check(Situation situation, Function<Situation, Optional<Finding>> judge) {
+  private static Optional<Finding> check(
+      Situation situation, Function<Situation, Optional<Finding>> judge) {
     Optional<Finding> found = judge.apply(situation);
     if (found.isEmpty()) {
       return found;
     }
     Optional<ContractRule> rule = found.map(Finding::rule);
-    Situation smallest = situation.shrink(simpler -> judge.apply(simpler).map(Finding::rule).equals(rule));
+    Situation smallest =
+        situation.shrink(simpler -> judge.apply(simpler).map(Finding::rule).equals(rule));
     Finding finding = judge.apply(smallest).orElse(found.get());
     if (smallest.unusualTraits().isEmpty()) {
       return Optional.of(finding);
     }
-    return Optional.of(finding.withDetail("\nHandle this case too: " + String.join("; ", smallest.unusualTraits()) + "."));
+    return Optional.of(
+        finding.withDetail(
+            "\nHandle this case too: " + String.join("; ", smallest.unusualTraits()) + "."));
   }
 
   /** Returns the first enabled rule that a call breaks while no other writer interferes. */
@@ -171,42 +188,63 @@ final class WriterTrial<C extends HealthCondition<C>> {
       }
       return Optional.empty();
     } catch (RuntimeException | AssertionError e) {
-      return ifEnabled(new Finding(ReconcilerRules.mainRuleOf(call), "patch threw " + e + call.describe(), e));
+      return ifEnabled(
+          new Finding(ReconcilerRules.mainRuleOf(call), "patch threw " + e + call.describe(), e));
     }
   }
 
-  private Map<ContractRule, Supplier<String>> unmetExpectations(Situation situation, Reconciliation<C> call, Outcome<C> outcome) {
+  private Map<ContractRule, Supplier<String>> unmetExpectations(
+      Situation situation, Reconciliation<C> call, Outcome<C> outcome) {
     if (outcome.rejection().isPresent()) {
-      return Map.of(ReconcilerRules.mainRuleOf(call), () -> "the API server rejected the patch with " + outcome.rejection().orElseThrow());
+      return Map.of(
+          ReconcilerRules.mainRuleOf(call),
+          () -> "the API server rejected the patch with " + outcome.rejection().orElseThrow());
     }
-    var broken = new LinkedHashMap<>(new ReconcilerRules<>(asReconciler(writer, situation), storesHealthy, call, outcome.health()).unmetExpectations());
+    var broken =
+        new LinkedHashMap<>(
+            new ReconcilerRules<>(
+                    asReconciler(writer, situation), storesHealthy, call, outcome.health())
+                .unmetExpectations());
     if (!outcome.otherChanges().isEmpty()) {
-      broken.put(OTHER_FIELDS_ARE_KEPT, () -> "the patch must change only the health of \"%s\", but it also %s. A merge patch replaces a list as a whole, so repeat the other entries, and omit all other fields"
+      broken.put(
+          OTHER_FIELDS_ARE_KEPT,
+          () ->
+              "the patch must change only the health of \"%s\", but it also %s. A merge patch replaces a list as a whole, so repeat the other entries, and omit all other fields"
                   .formatted(target.name(), String.join(", ", outcome.otherChanges())));
     }
     // A writer may tidy up an entry without conditions, as long as that changes the object.
     boolean isTidyingUp = call.stored().isHealthy() && outcome.hasChangedObject();
     if (outcome.patch().isPresent() && outcome.health().equals(call.stored()) && !isTidyingUp) {
-      broken.putIfAbsent(UNCHANGED_HEALTH_IS_NOT_WRITTEN, () -> "the patch does not change the health, so return Optional.empty() instead");
+      broken.putIfAbsent(
+          UNCHANGED_HEALTH_IS_NOT_WRITTEN,
+          () -> "the patch does not change the health, so return Optional.empty() instead");
     }
     return broken;
   }
 
   /** Lets each concurrent write get in between the function's read and its patch. */
   private Optional<Finding> judgeRaces(Situation situation, Reconciliation<C> call) {
-    Optional<Outcome<C>> undisturbed = attempt(situation, call).filter(outcome -> outcome.patch().isPresent());
+    Optional<Outcome<C>> undisturbed =
+        attempt(situation, call).filter(outcome -> outcome.patch().isPresent());
     if (undisturbed.isEmpty()) {
       return Optional.empty();
     }
     try {
-      return firstFinding(target.concurrentWrites(), write -> judgeRace(situation, call, write, undisturbed.get().health()))
+      return firstFinding(
+              target.concurrentWrites(),
+              write -> judgeRace(situation, call, write, undisturbed.get().health()))
           .or(() -> judgeRecreation(situation, call));
     } catch (RuntimeException | AssertionError e) {
-      return ifEnabled(new Finding(OTHER_FIELDS_ARE_KEPT, "after a concurrent write, patch threw " + e + call.describe(), e));
+      return ifEnabled(
+          new Finding(
+              OTHER_FIELDS_ARE_KEPT,
+              "after a concurrent write, patch threw " + e + call.describe(),
+              e));
     }
   }
 
-  private Optional<Finding> judgeRace(Situation situation, Reconciliation<C> call, Trait write, Health<C> expected) {
+  private Optional<Finding> judgeRace(
+      Situation situation, Reconciliation<C> call, Trait write, Health<C> expected) {
     Outcome<C> outcome = writer.write(situation, call, Optional.of(write));
     var mistakes = new ArrayList<>(outcome.otherChanges());
     if (!outcome.health().equals(expected)) {
@@ -229,20 +267,25 @@ final class WriterTrial<C extends HealthCondition<C>> {
     if (outcome.isRetry()) {
       return Optional.empty();
     }
-    String expectation = "the patch landed on a recreated object. Put the object's metadata.uid or metadata.resourceVersion in the patch";
+    String expectation =
+        "the patch landed on a recreated object. Put the object's metadata.uid or metadata.resourceVersion in the patch";
     return Optional.of(finding(WRITES_HAVE_A_PRECONDITION, expectation, call, outcome));
   }
 
-  /** Returns nothing if the function throws or its patch is rejected, which {@link #judge} reports. */
+  /**
+   * Returns nothing if the function throws or its patch is rejected, which {@link #judge} reports.
+   */
   private Optional<Outcome<C>> attempt(Situation situation, Reconciliation<C> call) {
     try {
-      return Optional.of(writer.write(situation, call, Optional.empty())).filter(outcome -> outcome.rejection().isEmpty());
+      return Optional.of(writer.write(situation, call, Optional.empty()))
+          .filter(outcome -> outcome.rejection().isEmpty());
     } catch (RuntimeException | AssertionError e) {
       return Optional.empty();
     }
   }
 
-  private static <C extends HealthCondition<C>> Function<Reconciliation<C>, Health<C>> asReconciler(WriterUnderTest<C> writer, Situation situation) {
+  private static <C extends HealthCondition<C>> Function<Reconciliation<C>, Health<C>> asReconciler(
+      WriterUnderTest<C> writer, Situation situation) {
     return call -> writer.write(situation, call, Optional.empty()).health();
   }
 
@@ -250,10 +293,17 @@ final class WriterTrial<C extends HealthCondition<C>> {
     return Optional.of(finding).filter(found -> rules.contains(found.rule()));
   }
 
-  private Finding finding(ContractRule rule, String expectation, Reconciliation<C> call, Outcome<C> outcome) {
+  private Finding finding(
+      ContractRule rule, String expectation, Reconciliation<C> call, Outcome<C> outcome) {
     String detail =
         "%s.%s\n  entry:  %s%s%s\n  result: %s"
-            .formatted(expectation, outcome.advice(), target.name(), call.describe(), outcome.describePatch(), target.kind().describe(outcome.health()));
+            .formatted(
+                expectation,
+                outcome.advice(),
+                target.name(),
+                call.describe(),
+                outcome.describePatch(),
+                target.kind().describe(outcome.health()));
     return new Finding(rule, detail, null);
   }
 }

@@ -1,24 +1,24 @@
 package io.github.csihealth.testkit.arbitraries;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Streams;
 import io.github.csihealth.model.HealthCondition;
-import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.PersistentVolume;
-import io.github.csihealth.model.VolumeMode;
+import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.testkit.internal.apiserver.base.Json;
-import java.util.List;
-import java.util.Set;
-import java.util.Collections;
-import net.jqwik.api.Arbitrary;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
+import java.util.Collections;
+import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -30,7 +30,10 @@ import net.jqwik.api.statistics.StatisticsReport;
 @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
 class VarietyTest {
   private static <T> List<T> samples(Arbitrary<T> arbitrary, int count) {
-    return arbitrary.generator(1000).stream(new Random(1)).limit(count).map(Shrinkable::value).toList();
+    return arbitrary.generator(1000).stream(new Random(1))
+        .limit(count)
+        .map(Shrinkable::value)
+        .toList();
   }
 
   private static <T> List<T> edgeCases(Arbitrary<T> arbitrary) {
@@ -55,18 +58,25 @@ class VarietyTest {
     assertThat(String.join("", reasons).chars().distinct().count()).isEqualTo(65);
     assertThat(reasons).anyMatch(reason -> reason.length() > 64 && reason.length() < 255);
     assertThat(messages).anyMatch(message -> bytes(message) > 256 && bytes(message) < 1000);
-    assertThat(String.join("", messages).codePoints().map(each -> bytes(Character.toString(each))).distinct())
+    assertThat(
+            String.join("", messages)
+                .codePoints()
+                .map(each -> bytes(Character.toString(each)))
+                .distinct())
         .containsExactlyInAnyOrder(1, 2, 3, 4);
   }
 
   @Example
   void theBoundariesAreEdgeCases() {
-    for (var arbitrary : List.of(HealthArbitraries.volumeConditions(), HealthArbitraries.storageConditions())) {
+    for (var arbitrary :
+        List.of(HealthArbitraries.volumeConditions(), HealthArbitraries.storageConditions())) {
       List<? extends HealthCondition<?>> cases = edgeCases(arbitrary);
       assertThat(cases.stream().map(each -> each.reason().length())).contains(1, 2, 255, 256);
       assertThat(cases.stream().map(each -> bytes(each.message()))).contains(0, 1, 1023, 1024);
     }
-    assertThat(edgeCases(HealthArbitraries.volumeConditionLists())).map(List::size).contains(0, 1, 15, 16);
+    assertThat(edgeCases(HealthArbitraries.volumeConditionLists()))
+        .map(List::size)
+        .contains(0, 1, 15, 16);
     assertThat(edgeCases(HealthArbitraries.invalidVolumeConditions()))
         .anyMatch(each -> each.reason().isEmpty())
         .anyMatch(each -> each.reason().length() == 257)
@@ -86,20 +96,38 @@ class VarietyTest {
 
   @Example
   void runningPodsHaveConditionsContainersAndEachUseOfAVolume() {
-    List<String> pods = samples(HealthArbitraries.podJson(HealthArbitraries.volumeStatuses(V1_37), V1_37), 300);
+    List<String> pods =
+        samples(HealthArbitraries.podJson(HealthArbitraries.volumeStatuses(V1_37), V1_37), 300);
 
-    for (String text : List.of("volumeDevices", "subPath", "readOnly", "initContainerStatuses", "restartPolicy", "backup", "CrashLoopBackOff")) {
+    for (String text :
+        List.of(
+            "volumeDevices",
+            "subPath",
+            "readOnly",
+            "initContainerStatuses",
+            "restartPolicy",
+            "backup",
+            "CrashLoopBackOff")) {
       assertThat(pods).anyMatch(pod -> pod.contains("\"" + text + "\""));
     }
-    assertThat(pods).allMatch(pod -> pod.contains("\"Ready\"")).anyMatch(pod -> !pod.contains("\"volumeMounts\"") && !pod.contains("\"volumeDevices\""));
+    assertThat(pods)
+        .allMatch(pod -> pod.contains("\"Ready\""))
+        .anyMatch(pod -> !pod.contains("\"volumeMounts\"") && !pod.contains("\"volumeDevices\""));
   }
 
   @Example
   void podsInAnyPhaseAreAlsoPendingTerminatingOrFinished() {
     List<JsonNode> pods =
-        samples(HealthArbitraries.podJsonInAnyPhase(HealthArbitraries.volumeStatuses(V1_37), V1_37), 300).stream().map(Json::parse).toList();
+        samples(
+                HealthArbitraries.podJsonInAnyPhase(HealthArbitraries.volumeStatuses(V1_37), V1_37),
+                300)
+            .stream()
+            .map(Json::parse)
+            .toList();
 
-    assertThat(pods).map(pod -> pod.at("/status/phase").asText()).containsOnly("Pending", "Running", "Succeeded", "Failed");
+    assertThat(pods)
+        .map(pod -> pod.at("/status/phase").asText())
+        .containsOnly("Pending", "Running", "Succeeded", "Failed");
     assertThat(pods).anyMatch(pod -> pod.path("metadata").has("deletionTimestamp"));
     assertThat(pods)
         .filteredOn(pod -> pod.at("/status/phase").asText().equals("Pending"))
@@ -108,7 +136,8 @@ class VarietyTest {
   }
 
   @Property(tries = 200, seed = "1")
-  void forAllGivesPodsAndPvsOfEachKind(@ForAll Pod pod, @ForAll PersistentVolume volume, @ForAll @Invalid PersistentVolume invalid) {
+  void forAllGivesPodsAndPvsOfEachKind(
+      @ForAll Pod pod, @ForAll PersistentVolume volume, @ForAll @Invalid PersistentVolume invalid) {
     assertThat(pod.problems()).isEmpty();
     assertThat(volume.problems()).isEmpty();
     assertThat(invalid.problems()).isNotEmpty();
@@ -122,7 +151,9 @@ class VarietyTest {
   }
 
   private static void varies(String label, boolean holds) {
-    Statistics.label(label).collect(holds).coverage(coverage -> coverage.check(true).percentage(p -> p > 5 && p < 95));
+    Statistics.label(label)
+        .collect(holds)
+        .coverage(coverage -> coverage.check(true).percentage(p -> p > 5 && p < 95));
   }
 
   @Example

@@ -1,17 +1,20 @@
 package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.github.csihealth.testkit.contract.ContractRule.WRITES_HAVE_A_PRECONDITION;
-import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
 import static io.github.csihealth.testkit.contract.ContractRule.RECOVERY_CLEARS_CONDITIONS;
-import io.github.csihealth.model.HealthReport;
-import io.github.csihealth.model.HealthPatch;
+import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
+import static io.github.csihealth.testkit.contract.ContractRule.WRITES_HAVE_A_PRECONDITION;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
 import io.github.csihealth.model.CsiNode;
-import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.model.HealthPatch;
+import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.model.StorageHealthReport;
+import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.HealthReconciler;
+import io.github.csihealth.testkit.contract.PlainWriter.Bug;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Optional;
@@ -21,10 +24,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.opentest4j.TestAbortedException;
-import static org.assertj.core.api.Assertions.catchThrowable;
-import io.github.csihealth.testkit.contract.PlainWriter.Bug;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
+import org.opentest4j.TestAbortedException;
 
 /** Each bug of a pod or CSINode writer fails one test, whose message names the mistake. */
 class BrokenWritersTest {
@@ -35,7 +36,8 @@ class BrokenWritersTest {
   private static Stream<DynamicTest> onPods(Writer writer, Consumer<ContractOptions> settings) {
     return new PodWriterContract() {
       @Override
-      protected Optional<HealthPatch> patch(String pod, String volume, VolumeHealthReport report, Instant now) {
+      protected Optional<HealthPatch> patch(
+          String pod, String volume, VolumeHealthReport report, Instant now) {
         return writer.patch(pod, volume, report, now);
       }
 
@@ -46,10 +48,12 @@ class BrokenWritersTest {
     }.contract();
   }
 
-  private static Stream<DynamicTest> onCsiNodes(Writer writer, String type, Consumer<ContractOptions> settings) {
+  private static Stream<DynamicTest> onCsiNodes(
+      Writer writer, String type, Consumer<ContractOptions> settings) {
     return new CsiNodeWriterContract() {
       @Override
-      protected Optional<HealthPatch> patch(String csiNode, String driver, StorageHealthReport report, Instant now) {
+      protected Optional<HealthPatch> patch(
+          String csiNode, String driver, StorageHealthReport report, Instant now) {
         return writer.patch(csiNode, driver, report, now);
       }
 
@@ -90,7 +94,9 @@ class BrokenWritersTest {
   @ParameterizedTest
   @EnumSource(mode = Mode.MATCH_NONE, names = "NONE|POD_.*")
   void eachBugOfACsiNodeWriterFailsItsRule(Bug bug) {
-    var tests = onCsiNodes(new PlainWriter(bug, false)::patch, "application/merge-patch+json", options -> {});
+    var tests =
+        onCsiNodes(
+            new PlainWriter(bug, false)::patch, "application/merge-patch+json", options -> {});
 
     assertThat(onlyFailureOf(tests, bug.rule))
         .hasMessageContaining(bug.hint)
@@ -118,24 +124,29 @@ class BrokenWritersTest {
   void aJsonPatchWithTheDefaultContentTypeGetsAdvice() {
     var tests = onPods(new PlainWriter(Bug.NONE, true)::patch, options -> {});
 
-    assertThat(onlyFailureOf(tests, REPORTS_ARE_STORED)).hasMessageContaining("override contentType");
+    assertThat(onlyFailureOf(tests, REPORTS_ARE_STORED))
+        .hasMessageContaining("override contentType");
   }
 
   @Test
   void disablingARuleRevealsTheNextViolation() {
     Writer neverRecovers = new PlainWriter(Bug.NEVER_RECOVERS, false)::patch;
     Writer alsoSkipsInlineVolumes =
-        (pod, volume, report, now) -> neverRecovers.patch(pod, volume, report, now).filter(patch -> !pod.contains("\"csi\""));
+        (pod, volume, report, now) ->
+            neverRecovers.patch(pod, volume, report, now).filter(patch -> !pod.contains("\"csi\""));
 
-    var tests = onPods(alsoSkipsInlineVolumes, options -> options.disable(RECOVERY_CLEARS_CONDITIONS));
+    var tests =
+        onPods(alsoSkipsInlineVolumes, options -> options.disable(RECOVERY_CLEARS_CONDITIONS));
 
     assertThat(onlyFailureOf(tests, REPORTS_ARE_STORED)).hasMessageContaining("inline CSI");
   }
 
   /** A strategic merge patch of one driver needs no precondition to keep the other drivers. */
-  private static Optional<HealthPatch> mergeByName(String node, String driver, HealthReport<?> report, Instant now) {
+  private static Optional<HealthPatch> mergeByName(
+      String node, String driver, HealthReport<?> report, Instant now) {
     StorageHealthStatus stored = CsiNode.parse(node).storageHealthOf(driver);
-    StorageHealthStatus next = HealthReconciler.reconcile(stored, (StorageHealthReport) report, now);
+    StorageHealthStatus next =
+        HealthReconciler.reconcile(stored, (StorageHealthReport) report, now);
     if (next.equals(stored)) {
       return Optional.empty();
     }
@@ -150,23 +161,35 @@ class BrokenWritersTest {
   @Test
   void aPatchThatMergesByNameBreaksOnlyTheOptionalPrecondition() throws Throwable {
     String type = "application/strategic-merge-patch+json";
-    for (DynamicTest test : onCsiNodes(BrokenWritersTest::mergeByName, type, options -> {}).toList()) {
+    for (DynamicTest test :
+        onCsiNodes(BrokenWritersTest::mergeByName, type, options -> {}).toList()) {
       test.getExecutable().execute();
     }
 
-    var tests = onCsiNodes(BrokenWritersTest::mergeByName, type, options -> options.enable(WRITES_HAVE_A_PRECONDITION));
+    var tests =
+        onCsiNodes(
+            BrokenWritersTest::mergeByName,
+            type,
+            options -> options.enable(WRITES_HAVE_A_PRECONDITION));
 
-    assertThat(onlyFailureOf(tests, WRITES_HAVE_A_PRECONDITION)).hasMessageContaining("recreated object");
+    assertThat(onlyFailureOf(tests, WRITES_HAVE_A_PRECONDITION))
+        .hasMessageContaining("recreated object");
   }
 
   @Test
   void aBugThatOnlyARandomHistoryFindsHasItsSeed() {
     Writer correct = new PlainWriter(Bug.NONE, false)::patch;
     Writer stopsInMarch =
-        (node, driver, report, now) -> correct.patch(node, driver, report, now).filter(patch -> !report.isHealthy() || now.isBefore(Instant.parse("2026-03-01T00:00:00Z")));
+        (node, driver, report, now) ->
+            correct
+                .patch(node, driver, report, now)
+                .filter(
+                    patch ->
+                        !report.isHealthy() || now.isBefore(Instant.parse("2026-03-01T00:00:00Z")));
 
     var tests = onCsiNodes(stopsInMarch, "application/merge-patch+json", options -> {});
 
-    assertThat(onlyFailureOf(tests, RECOVERY_CLEARS_CONDITIONS)).hasMessageContaining("-Dcsihealth.seed=");
+    assertThat(onlyFailureOf(tests, RECOVERY_CLEARS_CONDITIONS))
+        .hasMessageContaining("-Dcsihealth.seed=");
   }
 }

@@ -1,27 +1,28 @@
 package io.github.csihealth.testkit.contract;
 
-import static io.github.csihealth.testkit.contract.ContractRule.OTHER_FIELDS_ARE_KEPT;
-import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
-import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
-import static io.github.csihealth.testkit.contract.ContractRule.RECOVERY_CLEARS_CONDITIONS;
-import static io.github.csihealth.testkit.contract.ContractRule.TRANSITIONS_MOVE_THE_TIME;
-import static io.github.csihealth.testkit.contract.ContractRule.ONLY_TRANSITIONS_MOVE_THE_TIME;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_RPCS_CLEAR_NOTHING;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.github.csihealth.testkit.contract.ContractRule.ONLY_TRANSITIONS_MOVE_THE_TIME;
+import static io.github.csihealth.testkit.contract.ContractRule.OTHER_FIELDS_ARE_KEPT;
+import static io.github.csihealth.testkit.contract.ContractRule.RECOVERY_CLEARS_CONDITIONS;
+import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
+import static io.github.csihealth.testkit.contract.ContractRule.TRANSITIONS_MOVE_THE_TIME;
+import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH_IS_NOT_WRITTEN;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.github.csihealth.model.HealthReport;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.HealthPatch;
+import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import java.time.Instant;
-import java.util.List;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import java.util.stream.Collectors;
-import com.fasterxml.jackson.databind.JsonNode;
+import java.util.stream.Stream;
 
 /**
  * A writer for Kubernetes v1.37 that edits JSON by hand and uses nothing of the engine. It sends a
@@ -53,7 +54,8 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
 
     POD_SKIPS_PENDING(REPORTS_ARE_STORED, "too: the pod is Pending, as after a failed mount."),
     POD_SKIPS_TERMINATING(REPORTS_ARE_STORED, "too: the pod is terminating."),
-    POD_NEVER_RECOVERS_WHILE_TERMINATING(RECOVERY_CLEARS_CONDITIONS, "too: the pod is terminating."),
+    POD_NEVER_RECOVERS_WHILE_TERMINATING(
+        RECOVERY_CLEARS_CONDITIONS, "too: the pod is terminating."),
     POD_SKIPS_BLOCK_DEVICES(REPORTS_ARE_STORED, "block device"),
     POD_SKIPS_PENDING_BLOCK_DEVICES(REPORTS_ARE_STORED, "volumeDevices; the pod is Pending"),
     POD_SKIPS_INIT_CONTAINERS(REPORTS_ARE_STORED, "only an init container"),
@@ -97,7 +99,9 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
       }
     }
     if (bug == Bug.MOVES_THE_TIME_OF_OTHERS) {
-      entries.findParents("lastTransitionTime").forEach(each -> ((ObjectNode) each).put("lastTransitionTime", now.toString()));
+      entries
+          .findParents("lastTransitionTime")
+          .forEach(each -> ((ObjectNode) each).put("lastTransitionTime", now.toString()));
     }
     ObjectNode entry = Json.object().put("name", name);
     entry.putArray("healthConditions").addAll(conditionsOf(report));
@@ -134,7 +138,8 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
   }
 
   private boolean keeps(String other, String name) {
-    return bug != Bug.ERASES_OTHER_ENTRIES && !(bug == Bug.MATCHES_NAMES_BY_PREFIX && other.startsWith(name));
+    return bug != Bug.ERASES_OTHER_ENTRIES
+        && !(bug == Bug.MATCHES_NAMES_BY_PREFIX && other.startsWith(name));
   }
 
   private List<JsonNode> conditionsOf(HealthReport<?> report) {
@@ -169,14 +174,17 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
   }
 
   private boolean isUnchanged(JsonNode old, JsonNode entry) {
-    if (bug == Bug.COMPARES_IN_ORDER && !old.findValuesAsText("status").equals(entry.findValuesAsText("status"))) {
+    if (bug == Bug.COMPARES_IN_ORDER
+        && !old.findValuesAsText("status").equals(entry.findValuesAsText("status"))) {
       return false;
     }
-    return bug != Bug.ALWAYS_WRITES && each(old, PlainWriter::content).equals(each(entry, PlainWriter::content));
+    return bug != Bug.ALWAYS_WRITES
+        && each(old, PlainWriter::content).equals(each(entry, PlainWriter::content));
   }
 
   private void setTimes(JsonNode old, ObjectNode entry, boolean isPod, String now) {
-    Function<JsonNode, String> key = bug == Bug.MOVES_THE_TIME_FOR_A_MESSAGE ? PlainWriter::content : PlainWriter::key;
+    Function<JsonNode, String> key =
+        bug == Bug.MOVES_THE_TIME_FOR_A_MESSAGE ? PlainWriter::content : PlainWriter::key;
     boolean hasSameKeys = each(old, key).equals(each(entry, key));
     if (isPod) {
       boolean keepsTime = hasSameKeys || bug == Bug.NEVER_MOVES_THE_TIME;
@@ -198,7 +206,9 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
   }
 
   private static String timeOf(JsonNode stored, String now) {
-    return stored.hasNonNull("lastTransitionTime") ? stored.get("lastTransitionTime").asText() : now;
+    return stored.hasNonNull("lastTransitionTime")
+        ? stored.get("lastTransitionTime").asText()
+        : now;
   }
 
   private String path(JsonNode object, boolean isPod) {

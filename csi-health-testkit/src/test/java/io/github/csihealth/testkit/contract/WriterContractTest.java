@@ -1,14 +1,15 @@
 package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_38;
+
+import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.Pod;
-import io.github.csihealth.model.CsiNode;
-import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.StorageHealthReport;
+import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.HealthReconciler;
 import java.time.Instant;
 import java.util.Optional;
@@ -18,7 +19,8 @@ import org.junit.jupiter.api.Nested;
 class WriterContractTest {
   private abstract static class EngineOnPods extends PodWriterContract {
     @Override
-    protected Optional<HealthPatch> patch(String pod, String volume, VolumeHealthReport report, Instant now) {
+    protected Optional<HealthPatch> patch(
+        String pod, String volume, VolumeHealthReport report, Instant now) {
       VolumeHealthStatus stored = Pod.parse(pod).volumeHealthOf(volume);
       VolumeHealthStatus next = HealthReconciler.reconcile(stored, report, now, version());
       if (next.equals(stored)) {
@@ -35,7 +37,8 @@ class WriterContractTest {
 
   private abstract static class EngineOnCsiNodes extends CsiNodeWriterContract {
     @Override
-    protected Optional<HealthPatch> patch(String csiNode, String driver, StorageHealthReport report, Instant now) {
+    protected Optional<HealthPatch> patch(
+        String csiNode, String driver, StorageHealthReport report, Instant now) {
       StorageHealthStatus stored = CsiNode.parse(csiNode).storageHealthOf(driver);
       StorageHealthStatus next = HealthReconciler.reconcile(stored, report, now, version());
       if (next.equals(stored)) {
@@ -75,7 +78,8 @@ class WriterContractTest {
   @Nested
   class PodsByJsonPatch extends PodWriterContract {
     @Override
-    protected Optional<HealthPatch> patch(String pod, String volume, VolumeHealthReport report, Instant now) {
+    protected Optional<HealthPatch> patch(
+        String pod, String volume, VolumeHealthReport report, Instant now) {
       return new PlainWriter(PlainWriter.Bug.NONE, true).patch(pod, volume, report, now);
     }
 
@@ -88,7 +92,8 @@ class WriterContractTest {
   @Nested
   class CsiNodesByHand extends CsiNodeWriterContract {
     @Override
-    protected Optional<HealthPatch> patch(String csiNode, String driver, StorageHealthReport report, Instant now) {
+    protected Optional<HealthPatch> patch(
+        String csiNode, String driver, StorageHealthReport report, Instant now) {
       return new PlainWriter(PlainWriter.Bug.NONE, false).patch(csiNode, driver, report, now);
     }
 

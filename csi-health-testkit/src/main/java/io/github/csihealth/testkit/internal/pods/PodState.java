@@ -2,9 +2,10 @@ package io.github.csihealth.testkit.internal.pods;
 
 import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 
 /** Where a scheduled pod is in its lifecycle: its phase, conditions and container statuses. */
 public enum PodState {

@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.internal.pods;
 
 import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 

@@ -1,4 +1,6 @@
-/** The parts of realistic pods, for generators and contracts. Not API; may change in any release. */
+/**
+ * The parts of realistic pods, for generators and contracts. Not API; may change in any release.
+ */
 @NullMarked
 package io.github.csihealth.testkit.internal.pods;
 

@@ -14,8 +14,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The arguments that the contracts for reconcilers and writers try. They are enumerated, not picked: each kind
- * of stored status, with each report that is one edit away, at each age.
+ * The arguments that the contracts for reconcilers and writers try. They are enumerated, not
+ * picked: each kind of stored status, with each report that is one edit away, at each age.
  */
 public final class ReconcilerInputs<C extends HealthCondition<C>> {
   public static final int MAX_CONDITIONS = 16;
@@ -220,8 +220,7 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
             .toList();
     var neighbors = new ArrayList<List<C>>(List.of(faults, List.of()));
     for (C fault : faults) {
-      List<C> rest =
-          faults.stream().filter(each -> !each.equals(fault)).toList();
+      List<C> rest = faults.stream().filter(each -> !each.equals(fault)).toList();
       for (String message : List.of("m2", "M1", "m1 ", "")) {
         neighbors.add(plus(rest, fault.with(fault.reason(), message)));
       }
@@ -242,13 +241,11 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
     return neighbors;
   }
 
-  private List<C> withNewMessages(
-      List<C> conditions) {
+  private List<C> withNewMessages(List<C> conditions) {
     return conditions.stream().map(each -> each.with(each.reason(), "m2")).toList();
   }
 
-  private List<C> plus(
-      List<C> conditions, C other) {
+  private List<C> plus(List<C> conditions, C other) {
     return ImmutableList.<C>builder().addAll(conditions).add(other).build();
   }
 }

@@ -97,7 +97,8 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
   /** Returns whether the function stores {@code Healthy} for a volume without a status. */
   public static <C extends HealthCondition<C>> boolean storesHealthy(
       HealthKind<C> kind, Function<Reconciliation<C>, Health<C>> function) {
-    var call = new Reconciliation<>(kind, kind.absent(), kind.report(List.of()), ReconcilerInputs.START);
+    var call =
+        new Reconciliation<>(kind, kind.absent(), kind.report(List.of()), ReconcilerInputs.START);
     try {
       return isReportedHealthy(function.apply(call));
     } catch (RuntimeException | AssertionError e) {
@@ -170,8 +171,7 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
   }
 
   private void checkUnrecognizedStatusIsIgnored() {
-    var without =
-        new Reconciliation<>(kind, stored, kind.report(report.conditions()), call.now());
+    var without = new Reconciliation<>(kind, stored, kind.report(report.conditions()), call.now());
     Health<C> expected = function.apply(without);
     // Like the kubelet of v1.38, a function may store a further condition Unknown.
     boolean storesUnknown =
@@ -196,10 +196,7 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
   }
 
   /** A function may put off a write that would change only messages. */
-  private void checkConditions(
-      List<C> before,
-      List<C> after,
-      List<C> expected) {
+  private void checkConditions(List<C> before, List<C> after, List<C> expected) {
     if (after.equals(expected)) {
       return;
     }
@@ -209,13 +206,10 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
         () -> describeDifference(after, expected));
   }
 
-  private String describeDifference(
-      List<C> actual, List<C> expected) {
+  private String describeDifference(List<C> actual, List<C> expected) {
     var text = new StringJoiner(", and ", "the result ", "");
-    List<C> missing =
-        expected.stream().filter(each -> !actual.contains(each)).toList();
-    List<C> surplus =
-        actual.stream().filter(each -> !expected.contains(each)).toList();
+    List<C> missing = expected.stream().filter(each -> !actual.contains(each)).toList();
+    List<C> surplus = actual.stream().filter(each -> !expected.contains(each)).toList();
     if (!missing.isEmpty()) {
       text.add("lacks " + missing);
     }
@@ -245,8 +239,7 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
           "the stored conditions must stay as they are");
       return;
     }
-    List<C> expected =
-        storesHealthy ? storableUnknownConditions() : kind.conditionsOf(stored);
+    List<C> expected = storesHealthy ? storableUnknownConditions() : kind.conditionsOf(stored);
     require(
         HEALTHY_AND_UNKNOWN_MATCH_A_VERSION,
         !isReportedHealthy(next)
@@ -358,7 +351,8 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
 
   /** Returns the keys of the conditions. Their {@code equals} treats all unknown statuses alike. */
   private Set<C> withoutStatusNames(Health<C> status) {
-    return Set.copyOf(status.conditions().stream().map(each -> each.with(each.reason(), "")).toList());
+    return Set.copyOf(
+        status.conditions().stream().map(each -> each.with(each.reason(), "")).toList());
   }
 
   private List<C> faults(Health<C> status) {

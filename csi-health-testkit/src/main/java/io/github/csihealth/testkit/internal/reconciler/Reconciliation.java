@@ -6,7 +6,8 @@ import io.github.csihealth.model.HealthReport;
 import java.time.Instant;
 
 /** The arguments of one call of a reconcile function. */
-public record Reconciliation<C extends HealthCondition<C>>(HealthKind<C> kind, Health<C> stored, HealthReport<C> report, Instant now) {
+public record Reconciliation<C extends HealthCondition<C>>(
+    HealthKind<C> kind, Health<C> stored, HealthReport<C> report, Instant now) {
 
   public boolean isPartlyUnknown() {
     return report.isUnknown() && !report.conditions().isEmpty();
@@ -27,7 +28,8 @@ public record Reconciliation<C extends HealthCondition<C>>(HealthKind<C> kind, H
 
   /** Returns the arguments for a failure message, each on a new line. */
   public String describe() {
-    return "\n  stored: %s\n  report: %s\n  now:    %s".formatted(kind.describe(stored), describeReport(), now);
+    return "\n  stored: %s\n  report: %s\n  now:    %s"
+        .formatted(kind.describe(stored), describeReport(), now);
   }
 
   private String describeReport() {

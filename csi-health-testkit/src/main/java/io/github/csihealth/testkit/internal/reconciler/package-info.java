@@ -1,4 +1,7 @@
-/** The calls that the contracts for reconcilers and writers make, and their rules. Not API; may change in any release. */
+/**
+ * The calls that the contracts for reconcilers and writers make, and their rules. Not API; may
+ * change in any release.
+ */
 @NullMarked
 package io.github.csihealth.testkit.internal.reconciler;
 

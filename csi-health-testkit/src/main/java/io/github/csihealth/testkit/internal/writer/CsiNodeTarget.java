@@ -2,17 +2,18 @@ package io.github.csihealth.testkit.internal.writer;
 
 import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.Health;
 import io.github.csihealth.model.KubernetesVersion;
-import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.reconciler.HealthKind;
 import io.github.csihealth.testkit.internal.reconciler.StorageKind;
-import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -21,7 +22,8 @@ import java.util.stream.Stream;
  *
  * @param name the name of the driver
  */
-public record CsiNodeTarget(KubernetesVersion version, String name) implements Target<StorageHealthCondition> {
+public record CsiNodeTarget(KubernetesVersion version, String name)
+    implements Target<StorageHealthCondition> {
   private static final int MAX_NAME_LENGTH = 63;
 
   @Override
@@ -37,8 +39,10 @@ public record CsiNodeTarget(KubernetesVersion version, String name) implements T
   /** The names that extend the driver's are used only if they are short enough to be valid. */
   @Override
   public List<String> otherNames() {
-    Stream<String> similar = Stream.of(name + ".cn", "cache." + name, name.replaceFirst("\\.[^.]*$", ""));
-    Stream<String> unrelated = Stream.of("file", "blob", "tape", "pool").map(each -> each + ".example.org");
+    Stream<String> similar =
+        Stream.of(name + ".cn", "cache." + name, name.replaceFirst("\\.[^.]*$", ""));
+    Stream<String> unrelated =
+        Stream.of("file", "blob", "tape", "pool").map(each -> each + ".example.org");
     return Stream.concat(similar, unrelated)
         .filter(other -> !other.equals(name) && other.length() <= MAX_NAME_LENGTH)
         .distinct()
@@ -61,15 +65,29 @@ public record CsiNodeTarget(KubernetesVersion version, String name) implements T
 
   private static List<Trait> nodeNames() {
     return Stream.of("node-1", "ip-192-0-2-1.eu.example.com")
-        .map(node -> new Trait("the node is " + node, object -> objectAt(object, "/metadata").put("name", node)))
+        .map(
+            node ->
+                new Trait(
+                    "the node is " + node,
+                    object -> objectAt(object, "/metadata").put("name", node)))
         .toList();
   }
 
   private List<Trait> registrations() {
     List<String> others = otherNames();
     return List.of(
-        registered("the driver is the first of several", name, others.get(0), others.get(1), others.get(2)),
-        registered("the driver is the last in spec.drivers", others.get(0), others.get(1), others.get(2), name),
+        registered(
+            "the driver is the first of several",
+            name,
+            others.get(0),
+            others.get(1),
+            others.get(2)),
+        registered(
+            "the driver is the last in spec.drivers",
+            others.get(0),
+            others.get(1),
+            others.get(2),
+            name),
         registered("no other driver is registered", name),
         new Trait(
             "the driver has no topology keys and no volume limit",
@@ -77,7 +95,8 @@ public record CsiNodeTarget(KubernetesVersion version, String name) implements T
   }
 
   private static Trait registered(String description, String... drivers) {
-    return new Trait(description, node -> List.of(drivers).forEach(driver -> register(node, driver)));
+    return new Trait(
+        description, node -> List.of(drivers).forEach(driver -> register(node, driver)));
   }
 
   @CanIgnoreReturnValue
@@ -91,7 +110,8 @@ public record CsiNodeTarget(KubernetesVersion version, String name) implements T
 
   @Override
   public List<Trait> concurrentWrites() {
-    return new HealthEntries<>(this).concurrentWrites(registered("registered another driver", otherNames().get(3)));
+    return new HealthEntries<>(this)
+        .concurrentWrites(registered("registered another driver", otherNames().get(3)));
   }
 
   @Override

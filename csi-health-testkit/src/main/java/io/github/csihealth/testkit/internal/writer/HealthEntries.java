@@ -1,20 +1,21 @@
 package io.github.csihealth.testkit.internal.writer;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
-import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
 import io.github.csihealth.model.Health;
 import io.github.csihealth.model.HealthCondition;
-import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
+import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
 import java.time.Instant;
-import java.util.List;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 
 /** The list of health in the status of a pod or a CSINode, and what other writers do to it. */
 record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
@@ -33,7 +34,8 @@ record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
     traits.add(Trait.plain("there is no other entry"));
     traits.add(new Trait("another entry comes first", object -> prepend(object, 0, faults(0, 2))));
     traits.add(new Trait("another entry comes last", object -> append(object, 1, faults(0, 1))));
-    traits.add(new Trait("there are three other entries, one without a time", this::addThreeEntries));
+    traits.add(
+        new Trait("there are three other entries, one without a time", this::addThreeEntries));
     traits.add(
         new Trait(
             "another entry has no conditions",
@@ -118,7 +120,8 @@ record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
     ObjectNode byName = objectAt(object, "/status").putObject(target.listField());
     for (JsonNode entry : entries) {
       if (isUnderTest(entry)) {
-        ((ObjectNode) entry).remove(List.of("healthStatus", "healthConditions", "lastTransitionTime"));
+        ((ObjectNode) entry)
+            .remove(List.of("healthStatus", "healthConditions", "lastTransitionTime"));
       }
       entry.findValues("healthConditions").forEach(HealthEntries::sort);
       boolean hasOnlyAName = entry.size() == 1;

@@ -32,6 +32,7 @@ public record Outcome<C extends HealthCondition<C>>(
     if (patch.isEmpty()) {
       return "\n  patch:  none";
     }
-    return "\n  path:   %s\n  patch:  %s".formatted(patch.get().path(), Ascii.truncate(patch.get().body(), 2000, "..."));
+    return "\n  path:   %s\n  patch:  %s"
+        .formatted(patch.get().path(), Ascii.truncate(patch.get().body(), 2000, "..."));
   }
 }

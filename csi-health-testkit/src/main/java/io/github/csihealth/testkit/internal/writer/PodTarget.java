@@ -1,31 +1,34 @@
 package io.github.csihealth.testkit.internal.writer;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
-import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.Health;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
+import io.github.csihealth.testkit.internal.pods.PodManifests;
 import io.github.csihealth.testkit.internal.pods.PodState;
 import io.github.csihealth.testkit.internal.pods.VolumeUse;
-import io.github.csihealth.testkit.internal.pods.PodManifests;
 import io.github.csihealth.testkit.internal.reconciler.HealthKind;
 import io.github.csihealth.testkit.internal.reconciler.VolumeKind;
-import io.github.csihealth.testkit.internal.apiserver.base.Json;
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
 /** The health of one volume in the status of a pod. */
-public record PodTarget(KubernetesVersion version, String driver) implements Target<VolumeHealthCondition> {
+public record PodTarget(KubernetesVersion version, String driver)
+    implements Target<VolumeHealthCondition> {
   private static final String VOLUME = "data-1";
-  private static final List<String> OTHER_VOLUMES = List.of("data", "data-10", "old-data-1", "logs");
+  private static final List<String> OTHER_VOLUMES =
+      List.of("data", "data-10", "old-data-1", "logs");
 
   /** The volume under test is neither the first nor the last in the spec. */
   private static final int POSITION = 1;
@@ -102,8 +105,12 @@ public record PodTarget(KubernetesVersion version, String driver) implements Tar
         claim("the volume has the name of its PVC", VOLUME),
         claim("the volume's PVC has the name of another volume", OTHER_VOLUMES.get(0)),
         claim("another volume has the same PVC", OTHER_VOLUMES.get(0) + "-web-0"),
-        new Trait("the volume is a generic ephemeral volume", pod -> PodManifests.setGenericEphemeral(volumeOf(pod))),
-        new Trait("the volume is an inline CSI volume", pod -> PodManifests.setInlineCsi(volumeOf(pod), driver)));
+        new Trait(
+            "the volume is a generic ephemeral volume",
+            pod -> PodManifests.setGenericEphemeral(volumeOf(pod))),
+        new Trait(
+            "the volume is an inline CSI volume",
+            pod -> PodManifests.setInlineCsi(volumeOf(pod), driver)));
   }
 
   private static Trait claim(String description, String claimName) {
@@ -138,7 +145,10 @@ public record PodTarget(KubernetesVersion version, String driver) implements Tar
   @Override
   public List<Trait> concurrentWrites() {
     return new HealthEntries<>(this)
-        .concurrentWrites(new Trait("changed the pod's conditions and container statuses", PodState.CRASH_LOOPING::applyTo));
+        .concurrentWrites(
+            new Trait(
+                "changed the pod's conditions and container statuses",
+                PodState.CRASH_LOOPING::applyTo));
   }
 
   @Override
@@ -153,6 +163,7 @@ public record PodTarget(KubernetesVersion version, String driver) implements Tar
 
   @Override
   public String statusPath(JsonNode pod) {
-    return "/api/v1/namespaces/%s/pods/%s/status".formatted(Json.metadata(pod, "namespace"), Json.metadata(pod, "name"));
+    return "/api/v1/namespaces/%s/pods/%s/status"
+        .formatted(Json.metadata(pod, "namespace"), Json.metadata(pod, "name"));
   }
 }

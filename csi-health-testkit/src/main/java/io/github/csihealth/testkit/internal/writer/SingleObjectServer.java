@@ -1,20 +1,21 @@
 package io.github.csihealth.testkit.internal.writer;
 
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.model.KubernetesVersion;
-import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
 import io.github.csihealth.testkit.internal.apiserver.base.WriteTarget;
+import io.github.csihealth.testkit.internal.apiserver.http.Reply;
 import io.github.csihealth.testkit.internal.apiserver.http.Request;
 import io.github.csihealth.testkit.internal.apiserver.http.RequestRouter;
-import io.github.csihealth.testkit.internal.apiserver.http.Reply;
 import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
 import io.github.csihealth.testkit.internal.apiserver.store.ResourceTypes;
 import io.github.csihealth.testkit.internal.apiserver.store.Writes;
+import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -32,7 +33,11 @@ final class SingleObjectServer {
     var types = new ResourceTypes(store);
     writes = new Writes(store, types, InstantSource.fixed(ReconcilerInputs.START), version);
     router = new RequestRouter(store, types, writes, LOGGER);
-    key = new ObjectKey(types.named(object.path("kind").asText()), Json.metadata(object, "namespace"), Json.metadata(object, "name"));
+    key =
+        new ObjectKey(
+            types.named(object.path("kind").asText()),
+            Json.metadata(object, "namespace"),
+            Json.metadata(object, "name"));
     writes.createAsGiven(object);
   }
 
@@ -62,7 +67,9 @@ final class SingleObjectServer {
   Optional<String> send(HealthPatch patch, String contentType) {
     String[] pathAndQuery = patch.path().split("\\?", 2);
     String query = pathAndQuery.length > 1 ? pathAndQuery[1] : "";
-    var answer = (Reply.Answer) router.reply(Request.parse("PATCH", pathAndQuery[0], query, contentType, patch.body()));
+    var answer =
+        (Reply.Answer)
+            router.reply(Request.parse("PATCH", pathAndQuery[0], query, contentType, patch.body()));
     if (answer.code() < 400) {
       return Optional.empty();
     }

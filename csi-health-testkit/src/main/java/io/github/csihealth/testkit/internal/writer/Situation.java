@@ -1,8 +1,8 @@
 package io.github.csihealth.testkit.internal.writer;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 
@@ -61,7 +61,10 @@ public record Situation(List<List<Trait>> features, List<Trait> traits) {
   /** Returns the descriptions of the traits that are not the most ordinary ones. */
   public List<String> unusualTraits() {
     List<Trait> ordinary = plain(features).traits();
-    return traits.stream().filter(each -> !ordinary.contains(each)).map(Trait::description).toList();
+    return traits.stream()
+        .filter(each -> !ordinary.contains(each))
+        .map(Trait::description)
+        .toList();
   }
 
   void applyTo(ObjectNode object) {

@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.internal.writer;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.Health;
@@ -50,6 +51,7 @@ public interface Target<C extends HealthCondition<C>> {
       return status.state() != HealthState.REPORTED_HEALTHY
           && status.conditions().stream().allMatch(C::isKnown);
     }
-    return status.conditions().stream().noneMatch(each -> each.compareTo(kind().unrecognized()) == 0);
+    return status.conditions().stream()
+        .noneMatch(each -> each.compareTo(kind().unrecognized()) == 0);
   }
 }

@@ -6,15 +6,15 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.Sets;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthPatch;
-import io.github.csihealth.testkit.internal.reconciler.Reconciliation;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
-import java.util.List;
+import io.github.csihealth.testkit.internal.reconciler.Reconciliation;
 import java.util.ArrayList;
-import java.util.Optional;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /** Passes an object to a user's patch function, sends the patch, and compares the whole object. */
 public record WriterUnderTest<C extends HealthCondition<C>>(
@@ -30,7 +30,8 @@ public record WriterUnderTest<C extends HealthCondition<C>>(
    *
    * @param concurrentWrite what another writer does after the function has read the object
    */
-  public Outcome<C> write(Situation situation, Reconciliation<C> call, Optional<Trait> concurrentWrite) {
+  public Outcome<C> write(
+      Situation situation, Reconciliation<C> call, Optional<Trait> concurrentWrite) {
     var entries = new HealthEntries<>(target);
     ObjectNode object = target.newObject();
     entries.store(object, call.stored());
@@ -51,10 +52,15 @@ public record WriterUnderTest<C extends HealthCondition<C>>(
     boolean hasChanged = !after.equals(before);
     var otherChanges = new ArrayList<String>();
     if (hasChanged) {
-      compare("", entries.withoutHealthUnderTest(before), entries.withoutHealthUnderTest(after), otherChanges);
+      compare(
+          "",
+          entries.withoutHealthUnderTest(before),
+          entries.withoutHealthUnderTest(after),
+          otherChanges);
     }
     String advice = patch.map(sent -> adviceFor(sent, before)).orElse("");
-    return new Outcome<>(target.healthIn(after), otherChanges, patch, rejection, isRetry, hasChanged, advice);
+    return new Outcome<>(
+        target.healthIn(after), otherChanges, patch, rejection, isRetry, hasChanged, advice);
   }
 
   private Optional<HealthPatch> patchFor(JsonNode object, Reconciliation<C> call) {
@@ -78,7 +84,9 @@ public record WriterUnderTest<C extends HealthCondition<C>>(
     } else if (after.isMissingNode()) {
       changes.add("removed " + path);
     } else {
-      changes.add("set %s to %s".formatted(path, Ascii.truncate(after.toString(), MAX_VALUE_LENGTH, "...")));
+      changes.add(
+          "set %s to %s"
+              .formatted(path, Ascii.truncate(after.toString(), MAX_VALUE_LENGTH, "...")));
     }
   }
 

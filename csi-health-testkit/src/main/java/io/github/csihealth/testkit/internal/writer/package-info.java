@@ -1,4 +1,7 @@
-/** Sends the patches of a pod or CSINode writer, and compares the objects. Not API; may change in any release. */
+/**
+ * Sends the patches of a pod or CSINode writer, and compares the objects. Not API; may change in
+ * any release.
+ */
 @NullMarked
 package io.github.csihealth.testkit.internal.writer;
 
