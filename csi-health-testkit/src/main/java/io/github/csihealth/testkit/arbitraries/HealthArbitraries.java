@@ -461,7 +461,8 @@ public final class HealthArbitraries {
 
   /**
    * Generates pods as {@link #pods} does, which may also be Pending, terminating, Succeeded or
-   * Failed, or wait for a new sandbox after a reboot. Each is scheduled to a node.
+   * Failed, or wait for a new sandbox after a reboot. Each is scheduled to a node. A terminating
+   * pod has a finalizer, so an API server keeps it.
    */
   public static Arbitrary<Pod> podsInAnyPhase(Arbitrary<VolumeHealthStatus> statuses) {
     return podJsonInAnyPhase(statuses, KubernetesVersion.V1_38).map(Pod::parse);

@@ -246,8 +246,15 @@ final class WriterTrial<C extends HealthCondition<C>> {
   private Optional<Finding> judgeRace(
       Situation situation, Reconciliation<C> call, Trait write, Health<C> expected) {
     Outcome<C> outcome = writer.write(situation, call, Optional.of(write));
+    if (outcome.rejection().isPresent()) {
+      String expectation =
+          "another writer %s, and the API server also rejected the patch for the current object with %s"
+              .formatted(write.description(), outcome.rejection().get());
+      return ifEnabled(finding(OTHER_FIELDS_ARE_KEPT, expectation, call, outcome));
+    }
     var mistakes = new ArrayList<>(outcome.otherChanges());
-    if (!outcome.health().equals(expected)) {
+    if (!outcome.health().diff(expected).isEmpty()
+        || outcome.health().state() != expected.state()) {
       mistakes.add("did not store " + target.kind().describe(expected));
     }
     if (mistakes.isEmpty()) {

@@ -1,23 +1,32 @@
 package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static io.github.csihealth.model.KubernetesVersion.V1_38;
+import static io.github.csihealth.testkit.contract.ContractRule.OTHER_FIELDS_ARE_KEPT;
 import static io.github.csihealth.testkit.contract.ContractRule.RECOVERY_CLEARS_CONDITIONS;
 import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
 import static io.github.csihealth.testkit.contract.ContractRule.WRITES_HAVE_A_PRECONDITION;
+import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.model.HealthReport;
+import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.HealthReconciler;
 import io.github.csihealth.testkit.contract.PlainWriter.Bug;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -126,6 +135,63 @@ class BrokenWritersTest {
 
     assertThat(onlyFailureOf(tests, REPORTS_ARE_STORED))
         .hasMessageContaining("override contentType");
+  }
+
+  @Test
+  void aServerSideApplyCannotReplaceTheHealthOfAnotherManager() {
+    Writer applies =
+        (node, driver, report, now) ->
+            mergeByName(node, driver, report, now)
+                .map(
+                    patch ->
+                        new HealthPatch(
+                            patch.path() + "?fieldManager=mine",
+                            patch.body().replace(", \"$patch\": \"delete\"", "")));
+
+    var tests = onCsiNodes(applies, "application/apply-patch+yaml", options -> {});
+
+    assertThat(onlyFailureOf(tests, RECOVERY_CLEARS_CONDITIONS))
+        .hasMessageContaining("Server-side apply cannot remove");
+  }
+
+  @Test
+  void aRetryWithAStaleResourceVersionFails() {
+    Writer correct = new PlainWriter(Bug.NONE, false)::patch;
+    var firstVersion = new AtomicReference<String>();
+    Writer stale =
+        (pod, volume, report, now) -> {
+          JsonNode object = Json.parse(pod);
+          firstVersion.compareAndSet(null, Json.metadata(object, "resourceVersion"));
+          objectAt(object, "/metadata").put("resourceVersion", firstVersion.get());
+          return correct.patch(object.toString(), volume, report, now);
+        };
+
+    assertThat(onlyFailureOf(onPods(stale, options -> {}), OTHER_FIELDS_ARE_KEPT))
+        .hasMessageContaining("also rejected the patch for the current object with HTTP 409");
+  }
+
+  @Test
+  void aWriterForVersion138MustKeepTheHostPhase() {
+    var contract =
+        new PodWriterContract() {
+          @Override
+          protected Optional<HealthPatch> patch(
+              String json, String volume, VolumeHealthReport report, Instant now) {
+            String pod = json.replace(",\"hostPhase\":\"Mounted\"", "");
+            VolumeHealthStatus stored = Pod.parse(pod).volumeHealthOf(volume);
+            return Optional.of(HealthReconciler.reconcile(stored, report, now, V1_38))
+                .filter(next -> !next.equals(stored))
+                .map(next -> HealthPatch.ofPod(pod, volume, next, V1_38));
+          }
+
+          @Override
+          protected KubernetesVersion version() {
+            return V1_38;
+          }
+        };
+
+    assertThat(onlyFailureOf(contract.contract(), OTHER_FIELDS_ARE_KEPT))
+        .hasMessageContaining("also have a hostPhase");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.internal.reconciler;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableList;
 import io.github.csihealth.model.Health;
 import io.github.csihealth.model.HealthCondition;
@@ -11,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -47,6 +49,7 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
   private final List<C> pool;
   private final int maxSize;
   private final boolean hasPartlyUnknownReports;
+  private final Supplier<List<Reconciliation<C>>> all = Suppliers.memoize(this::enumerate);
 
   /**
    * Enumerates the arguments.
@@ -72,6 +75,10 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
 
   /** Returns all of them, those with the fewest conditions first. */
   public List<Reconciliation<C>> all() {
+    return all.get();
+  }
+
+  private List<Reconciliation<C>> enumerate() {
     var calls = new ArrayList<Reconciliation<C>>();
     for (Health<C> stored : storedStatuses()) {
       List<HealthReport<C>> reports = reportsAfter(stored);
