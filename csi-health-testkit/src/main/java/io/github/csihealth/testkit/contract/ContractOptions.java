@@ -14,9 +14,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a contract test. Change them by overriding {@link ControllerContract#configure}
- * or {@link ReconcilerContract#configure}. The methods throw {@link IllegalArgumentException} for
- * an invalid value.
+ * The settings of a contract test. Change them by overriding {@link ControllerContract#configure},
+ * or the same method of another contract. The methods throw {@link IllegalArgumentException} for an
+ * invalid value.
  */
 public final class ContractOptions {
   final Set<ContractRule> rules = EnumSet.allOf(ContractRule.class);

@@ -4,8 +4,9 @@ import java.util.function.Supplier;
 
 /**
  * A rule that {@link ControllerContract} or {@link ReconcilerContract} checks, with one test per
- * rule. Use {@link ContractOptions} to enable optional rules or disable others. Later versions may
- * add rules.
+ * rule. {@link PodWriterContract} and {@link CsiNodeWriterContract} check the rules that apply to
+ * their objects. Use {@link ContractOptions} to enable optional rules or disable others. Later
+ * versions may add rules.
  *
  * <p>PVC stands for PersistentVolumeClaim, and PV for PersistentVolume.
  */

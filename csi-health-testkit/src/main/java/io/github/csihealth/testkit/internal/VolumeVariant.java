@@ -59,9 +59,10 @@ public record VolumeVariant(String handlePattern, boolean isProvisioned, State s
   private static List<VolumeVariant> combine() {
     var variants = new ArrayList<VolumeVariant>();
     for (boolean isProvisioned : List.of(true, false)) {
+      int nextPattern = isProvisioned ? 0 : 3; // So that a state meets two forms of handle.
       for (State state : State.values()) {
-        int handle = (state.ordinal() + (isProvisioned ? 0 : 3)) % HANDLE_PATTERNS.size();
-        variants.add(new VolumeVariant(HANDLE_PATTERNS.get(handle), isProvisioned, state));
+        String pattern = HANDLE_PATTERNS.get(nextPattern++ % HANDLE_PATTERNS.size());
+        variants.add(new VolumeVariant(pattern, isProvisioned, state));
       }
     }
     return List.copyOf(variants);
