@@ -6,8 +6,10 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,17 @@ public record PersistentVolume(
     List<String> problems) {
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("PersistentVolume");
+
+  /** The in-tree volume sources that Kubernetes hands to a CSI driver. */
+  private static final ImmutableMap<String, String> DRIVER_BY_SOURCE =
+      ImmutableMap.of(
+          "awsElasticBlockStore", "ebs.csi.aws.com",
+          "azureDisk", "disk.csi.azure.com",
+          "azureFile", "file.csi.azure.com",
+          "cinder", "cinder.csi.openstack.org",
+          "gcePersistentDisk", "pd.csi.storage.gke.io",
+          "portworxVolume", "pxd.portworx.com",
+          "vsphereVolume", "csi.vsphere.vmware.com");
 
   /** Creates a PV. A null string becomes empty, and a null mode {@code FILESYSTEM}. */
   public PersistentVolume(
@@ -91,17 +104,18 @@ public record PersistentVolume(
   }
 
   /**
-   * Reads an in-tree PV that a CSI driver serves, such as one of EKS's {@code gp2}, with the driver
-   * from its annotation {@code pv.kubernetes.io/migrated-to}. Pass the result to {@link
-   * PodStorageHealth}, so that the conditions of that driver's backends apply to it. Do not pass it
-   * to a controller or a freshness check: it has no volume handle, so no health monitor polls it.
+   * Reads an in-tree PV that a CSI driver serves, such as one of EKS's {@code gp2} or a static
+   * {@code azureFile} share. The driver is the one in its annotation {@code
+   * pv.kubernetes.io/migrated-to}, which only provisioned PVs have, or else the one for its volume
+   * source. Pass the result to {@link PodStorageHealth}, so that the conditions of that driver's
+   * backends apply to it. Do not pass it to a controller or a freshness check: it has no volume
+   * handle, so no health monitor polls it.
    *
    * @return empty for any other PV
    */
   public static Optional<PersistentVolume> fromMigratedTree(JsonNode json) {
     requireNonNull(json, "json");
-    JsonNode annotations = json.path("metadata").path("annotations");
-    String driver = annotations.path("pv.kubernetes.io/migrated-to").asText("");
+    String driver = migratedDriver(json);
     if (driver.isEmpty() || json.path("spec").hasNonNull("csi")) {
       return Optional.empty();
     }
@@ -116,6 +130,20 @@ public record PersistentVolume(
             inTree.accessModes,
             inTree.volumeMode,
             inTree.problems));
+  }
+
+  private static String migratedDriver(JsonNode json) {
+    JsonNode annotations = json.path("metadata").path("annotations");
+    String annotated = annotations.path("pv.kubernetes.io/migrated-to").asText("");
+    if (!annotated.isEmpty()) {
+      return annotated;
+    }
+    for (Map.Entry<String, String> source : DRIVER_BY_SOURCE.entrySet()) {
+      if (json.path("spec").path(source.getKey()).isObject()) {
+        return source.getValue();
+      }
+    }
+    return "";
   }
 
   /**

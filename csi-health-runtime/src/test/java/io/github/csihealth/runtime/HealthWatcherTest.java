@@ -400,8 +400,10 @@ class HealthWatcherTest {
     assertThat(Fabric8.withCondition(List.of(ready), "StorageHealthy", 2, health)).hasSize(2);
   }
 
-  @Test
-  void anInTreeVolumeIsUnmonitoredButHasTheFaultsOfItsDriversBackend() {
+  @ParameterizedTest
+  @CsvSource({"disk.example.com, disk.example.com", "'', ebs.csi.aws.com"})
+  void anInTreeVolumeIsUnmonitoredButHasTheFaultsOfItsDriversBackend(
+      String migratedTo, String driver) {
     server.create(
         """
       {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "old"},
@@ -409,17 +411,17 @@ class HealthWatcherTest {
       """);
     server.create(
         """
-      {"kind": "PersistentVolume", "metadata": {"name": "gp2", "annotations": {"pv.kubernetes.io/migrated-to": "disk.example.com"}},
+      {"kind": "PersistentVolume", "metadata": {"name": "gp2", "annotations": {"pv.kubernetes.io/migrated-to": "%s"}},
        "spec": {"awsElasticBlockStore": {"volumeID": "1"}, "claimRef": {"namespace": "shop", "name": "old", "uid": "%s"}}, "status": {"phase": "Bound"}}
       """
-            .formatted(server.claim("shop", "old").uid()));
+            .formatted(migratedTo, server.claim("shop", "old").uid()));
     server.runPod("shop", "old", "old-node", "old");
     server.patch("pods", "shop", "old", "{\"metadata\": {\"labels\": {\"app\": \"db\"}}}");
     awaitCondition("Unknown", "NoHeartbeat");
 
     server.setStorageHealth(
         "old-node",
-        FakeCluster.DRIVER,
+        driver,
         new StorageHealthCondition(
             StorageHealthStatusType.STORAGE_UNREACHABLE, "NoRoute", "", null, null, null));
     awaitCondition("False", "NoRoute");
