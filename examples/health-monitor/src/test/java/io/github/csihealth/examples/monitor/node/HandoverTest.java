@@ -8,7 +8,10 @@ import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -30,9 +33,8 @@ class HandoverTest extends WaitingPodFixture {
       true  | other | 9000 | Waiting for detach for volume "PV" Volume is already used by pod(s) old
       true  | other | 9000 | SetUp failed for volume "config" : the Event about the wait has expired
       true  | node  | 600  | SetUp failed for volume "PV" : volume uses the ReadWriteOncePod access mode and is already in use by another pod
-      true  |       | 600  | Waiting for detach for volume "PV" Volume is already exclusively attached to one node
-      true  |       | 600  | Waiting for detach for volume "PV" Volume is already used by 1 pod(s) in different namespaces
-      false |       | 1000 | Waiting for detach for volume "PV" Volume is already exclusively attached to one node
+      false |       | 200  | Waiting for detach for volume "PV" Volume is already exclusively attached to one node
+      false |       | 600  | Waiting for detach for volume "PV" Volume is already used by 1 pod(s) in different namespaces
       false |       | 600  | Waiting for detach for volume "PV" Volume is already used by pod(s) old
       false | node  | 600  | SetUp failed for volume "config" : not found
       false | other | 600  | SetUp failed for volume "PV" : connection refused
@@ -48,6 +50,74 @@ class HandoverTest extends WaitingPodFixture {
     emit(createPod("db", false, age, MOUNTS_DATA, ""), event.replace("PV", volume));
     startAgent(Duration.ofMillis(100));
     assertThat(series()).isEqualTo(isHandover ? IN_USE : FAILED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"600, true", "-120, true", "-240, false", "-2400, false"})
+  void theExcuseEndsThreeMinutesAfterTheGracePeriod(int secondsLeft, boolean isExcused) {
+    createClaim("plain");
+    createTerminatingHolder(Instant.now().plusSeconds(secondsLeft));
+    createPod("db", false, 2400, MOUNTS_DATA, "");
+    startAgent(Duration.ofMillis(100));
+    assertThat(series()).isEqualTo(isExcused ? IN_USE : FAILED);
+  }
+
+  @Test
+  void statusSaysWhatToDoAboutALostNode() {
+    createClaim("plain");
+    createTerminatingHolder(Instant.now().minusSeconds(2400));
+    createPod("db", false, 2400, MOUNTS_DATA, "");
+    startAgent(Duration.ofMillis(100));
+
+    Program status = status("--fail-on=Inaccessible");
+    assertThat(status.out())
+        .contains("make sure that the node is off", "node.kubernetes.io/out-of-service")
+        .doesNotContain("no storage fault", "Recreate");
+    assertThat(status.code()).isEqualTo(13);
+  }
+
+  @Test
+  void aPodThatWaitsItselfExcusesNoOther() {
+    String volume = createClaim("plain");
+    server.create(
+        """
+        {"kind": "Pod", "metadata": {"namespace": "shop", "name": "twin"},
+         "spec": {"nodeName": "other", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]},
+         "status": {"phase": "Pending", "conditions": [
+           {"type": "PodReadyToStartContainers", "status": "False", "lastTransitionTime": "2026-01-01T00:00:00Z"}]}}
+        """);
+    emit(
+        createPod("db", false, 600, MOUNTS_DATA, ""),
+        "Multi-Attach error for volume \"" + volume + "\" Volume is already used by pod(s) twin");
+    startAgent(Duration.ofMillis(100));
+    assertThat(series()).isEqualTo(FAILED);
+  }
+
+  @Test
+  void theExcuseAlsoEndsWhileTheApiServerFails() {
+    createClaim("plain");
+    createTerminatingHolder(Instant.now().minusSeconds(175));
+    createPod("db", false, 600, MOUNTS_DATA, "");
+    var lists = new AtomicInteger();
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("list", "events", "")
+            .and(
+                request ->
+                    request.query().contains("involvedObject.uid") && lists.incrementAndGet() > 1),
+        Fault.status(503, "ServiceUnavailable"));
+    startAgent(Duration.ofMillis(100));
+    eventually("it fails", () -> series().equals(FAILED));
+  }
+
+  private void createTerminatingHolder(Instant gracePeriodEnd) {
+    server.create(
+        """
+        {"kind": "Pod", "metadata": {"namespace": "shop", "name": "old", "deletionTimestamp": "%s", "deletionGracePeriodSeconds": 30},
+         "spec": {"nodeName": "lost", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]},
+         "status": {"phase": "Running"}}
+        """
+            .formatted(gracePeriodEnd.truncatedTo(ChronoUnit.SECONDS)));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.github.csihealth.examples.monitor.node.discovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Comparators;
 import com.google.common.net.UrlEscapers;
 import io.github.csihealth.examples.monitor.base.MountFailure;
 import io.github.csihealth.model.Pod;
@@ -17,19 +18,18 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Recognizes a volume that a pod waits for only because its previous user has not released it, as
- * in a rolling update. Kubernetes says so in an Event, but only once: that Event can expire during
- * the wait, or outlast it. So the previous pod is looked up too.
+ * Excuses a pod's wait for a volume that another pod holds, as in a rolling update.
+ *
+ * <p>A wait is excused while another pod holds the volume and is not past its grace period, and for
+ * the mount timeout after that. A pod on a lost node stays Terminating, so the grace period is what
+ * ends its excuse. An Event that names another cause ends the excuse at once.
  */
 public final class Handovers {
-  /** Longer than the six minutes after which Kubernetes detaches a volume from a lost node. */
-  private static final Duration DETACH_TIMEOUT = Duration.ofMinutes(15);
-
   private static final int PAGE_SIZE = 50;
 
   /** What is known about the wait of one pod for one volume. */
   private static final class Wait {
-    /** The pod that had the volume at the last lookup; empty if there was none. */
+    /** The pod that excused the wait at the last lookup; empty if there was none. */
     String holder = "";
 
     Instant lastHeld = Instant.MIN;
@@ -40,13 +40,13 @@ public final class Handovers {
     boolean hasOtherCause;
   }
 
+  /** Another pod that has the volume, and the end of its grace period if it is terminating. */
+  private record Holder(String name, Instant allowedUntil) {}
+
   private final ApiReads api;
   private final Duration mountTimeout;
   private final Map<String, Wait> waits = new HashMap<>();
 
-  /**
-   * A handover lasts for {@code mountTimeout} after the release, unless an attach or mount fails.
-   */
   public Handovers(KubernetesApi api, Duration mountTimeout) {
     this.api = new ApiReads(api);
     this.mountTimeout = mountTimeout;
@@ -61,9 +61,7 @@ public final class Handovers {
     return volume.pod().uid() + "/" + volume.name();
   }
 
-  /**
-   * Whether the volume is being handed over. While the API server fails, the last result stands.
-   */
+  /** Whether the wait for this volume is excused. */
   public boolean isInProgress(AwaitedVolume volume, Instant now) throws InterruptedException {
     Wait wait = waits.computeIfAbsent(keyOf(volume), key -> new Wait());
     if (!volume.isForOneNode() || wait.hasOtherCause) {
@@ -73,8 +71,12 @@ public final class Handovers {
       lookUp(wait, volume, now);
       return !wait.hasOtherCause;
     } catch (IOException e) {
-      return wait.lastHeld.isAfter(Instant.MIN);
+      return wasHeldRecently(wait, now); // The next round tries again.
     }
+  }
+
+  private boolean wasHeldRecently(Wait wait, Instant now) {
+    return wait.lastHeld.plus(mountTimeout).isAfter(now);
   }
 
   private void lookUp(Wait wait, AwaitedVolume volume, Instant now)
@@ -84,13 +86,20 @@ public final class Handovers {
       wait.hasOtherCause = true;
       return;
     }
-    wait.holder = findHolder(volume, wait.holder, /* isStated= */ event != null);
-    boolean isDetaching =
-        event != null && event.isAwaitingDetach() && !volume.hasWaited(DETACH_TIMEOUT, now);
-    if (!wait.holder.isEmpty() || isDetaching) {
-      wait.lastHeld = now;
+    // Pods of one node share a volume, unless Kubernetes reports a conflict, as for
+    // ReadWriteOncePod.
+    boolean includesOwnNode = event != null && event.isUsedByAnotherPod();
+    String selector = wait.holder.isEmpty() ? "" : "metadata.name=" + wait.holder;
+    List<Holder> holders =
+        list("pods", volume.pod(), selector, pod -> asHolder(pod, volume, includesOwnNode));
+    wait.holder = "";
+    for (Holder holder : holders) {
+      wait.lastHeld = Comparators.max(wait.lastHeld, Comparators.min(now, holder.allowedUntil()));
+      if (holder.allowedUntil().isAfter(now)) {
+        wait.holder = holder.name();
+      }
     }
-    wait.hasOtherCause = wait.lastHeld.plus(mountTimeout).isBefore(now);
+    wait.hasOtherCause = !wasHeldRecently(wait, now);
   }
 
   private Optional<MountFailure> latestFailure(AwaitedVolume volume)
@@ -107,21 +116,9 @@ public final class Handovers {
     }
   }
 
-  /** Returns the name of another pod that has the volume; empty if there is none. */
-  private String findHolder(AwaitedVolume volume, String lastHolder, boolean isStated)
-      throws IOException, InterruptedException {
-    String selector = lastHolder.isEmpty() ? "" : "metadata.name=" + lastHolder;
-    List<String> holders =
-        list("pods", volume.pod(), selector, pod -> nameIfHolder(pod, volume, isStated));
-    return holders.isEmpty() ? "" : holders.get(0);
-  }
-
-  /**
-   * Returns the name of a pod that has the volume mounted on another node or, if an Event states a
-   * conflict, of any that may have it.
-   */
-  private static Optional<String> nameIfHolder(
-      JsonNode json, AwaitedVolume volume, boolean isStated) {
+  /** Returns empty unless the pod has the volume mounted, or may still be unmounting it. */
+  private static Optional<Holder> asHolder(
+      JsonNode json, AwaitedVolume volume, boolean includesOwnNode) {
     Pod pod = Pod.fromTree(json);
     boolean hasClaim =
         pod.volumes().stream()
@@ -130,12 +127,14 @@ public final class Handovers {
     if (!hasClaim || pod.nodeName().isEmpty()) {
       return Optional.empty();
     }
-    PodMounts mounts = PodMounts.of(json);
-    boolean hasMounts = Pod.hasMountedVolumes(json) || mounts.isTerminating();
-    boolean isElsewhere = !pod.nodeName().equals(volume.pod().nodeName());
-    boolean mayHaveIt = hasMounts || (isElsewhere && mounts.waitingSince().isPresent());
-    boolean isHolder = (hasMounts && isElsewhere) || (isStated && mayHaveIt);
-    return isHolder ? Optional.of(pod.name()) : Optional.empty();
+    if (pod.nodeName().equals(volume.pod().nodeName()) && !includesOwnNode) {
+      return Optional.empty();
+    }
+    Optional<Instant> gracePeriodEnd = PodMounts.of(json).gracePeriodEnd();
+    if (gracePeriodEnd.isEmpty() && !Pod.hasMountedVolumes(json)) {
+      return Optional.empty();
+    }
+    return Optional.of(new Holder(pod.name(), gracePeriodEnd.orElse(Instant.MAX)));
   }
 
   /** Lists a resource in the namespace of a pod, and keeps only what the reader returns. */

@@ -45,7 +45,8 @@ public enum Cause {
   INCOMPLETE_INPUT("Include Leases, PVs and pods to see what monitors them."),
   WAITING_FOR_VOLUME(""),
   WAITING_FOR_UNMOUNT(
-      "Pods cannot terminate: %s. A volume may fail to unmount, or the node is down. Read the logs of the kubelet and the driver's node plugin."),
+      "Pods cannot terminate: %s. A volume may fail to unmount, or the node is down. Read the logs of the kubelet and the driver's node plugin."
+          + NextSteps.IF_NODE_IS_LOST),
   EVENTS_ONLY(""),
   BACKEND_NOT_LISTED(
       "The storage backend is unhealthy on node %s. Omit --namespace and --selector to list its conditions."),

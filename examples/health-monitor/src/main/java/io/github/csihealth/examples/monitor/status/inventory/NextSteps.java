@@ -16,6 +16,10 @@ public final class NextSteps {
   private static final String WORKLOAD_DATA =
       POD_DATA + " Scaling down a StatefulSet with whenScaled: Delete destroys its PVCs.";
 
+  static final String IF_NODE_IS_LOST =
+      " If a lost node still holds the volume, make sure that the node is off, and delete its Node or taint it with node.kubernetes.io/out-of-service. That deletes its pods."
+          + POD_DATA;
+
   /**
    * The pods of a node share the staging mount, which the kubelet keeps while one of them is left.
    */
@@ -40,7 +44,8 @@ public final class NextSteps {
               "Read the logs of the kubelet and the driver's node plugin, and restore the backend or unmount the volume by force, which loses unwritten data.")
           .put(
               AgentReason.MOUNT_FAILED.reason(),
-              "Read the pod's Events with kubectl describe, and repair the backend or the driver. The kubelet keeps retrying.")
+              "Read the pod's Events with kubectl describe, and repair the backend or the driver. The kubelet keeps retrying."
+                  + IF_NODE_IS_LOST)
           .put(
               MountReasons.SOURCE_REPLACED,
               "Restart the container if it needs the new content. A subPath never receives updates.")
