@@ -84,7 +84,12 @@ podMonitor:
 prometheusRule:
   enabled: false
   labels: {}
-  # Names from alerts.yaml, for example [NodeVolumeUnknown].
+  # Set this too. It selects volume-alerts.yaml, which covers the agent and the sidecar, instead of the
+  # deprecated alerts.yaml.
+  volumeAlerts: false
+  # The address of your copy of docs/alerts.md, for the alerts' runbook_url. Needs volumeAlerts.
+  runbookUrl: ""
+  # Names of alerts to leave out, for example [CsiVolumeUnknown].
   disabledAlerts: []
 
 # Lets only these peers reach the agent, and only its port. For example

@@ -7,16 +7,25 @@ metadata:
   labels:
     {{- include "csi-health-node.labels" . | fromYaml | merge (dict) .Values.prometheusRule.labels | toYaml | nindent 4 }}
 spec:
+  {{- $file := "alerts.yaml" }}
+  {{- if .Values.prometheusRule.volumeAlerts }}
+  {{- $file = "volume-alerts.yaml" }}
+  {{- else if .Values.prometheusRule.runbookUrl }}
+  {{- fail "prometheusRule.runbookUrl needs prometheusRule.volumeAlerts=true" }}
+  {{- end }}
   {{- /* The pattern below needs LF, and Git on Windows checks files out with CRLF. */}}
-  {{- $allRules := .Files.Get "alerts.yaml" | replace "\r\n" "\n" }}
+  {{- $allRules := .Files.Get $file | replace "\r\n" "\n" }}
   {{- $rules := $allRules }}
   {{- range .Values.prometheusRule.disabledAlerts }}
   {{- /* An alert, with the lines that are indented further. */}}
   {{- $alert := printf "      - alert: %s\n(        .*\n)*" (regexQuoteMeta .) }}
   {{- if not (regexMatch $alert $allRules) }}
-  {{- fail (print "prometheusRule.disabledAlerts has " . ", which is not an alert in alerts.yaml") }}
+  {{- fail (print "prometheusRule.disabledAlerts has " . ", which is not an alert in " $file) }}
   {{- end }}
   {{- $rules = regexReplaceAll $alert $rules "" }}
+  {{- end }}
+  {{- with .Values.prometheusRule.runbookUrl }}
+  {{- $rules = regexReplaceAllLiteral "runbook_url: [^#\n]*" $rules (print "runbook_url: " .) }}
   {{- end }}
   {{- $rules | nindent 2 }}
 {{- end }}

@@ -10,6 +10,7 @@ import com.google.common.collect.TreeBasedTable;
 import io.github.csihealth.examples.monitor.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
@@ -21,6 +22,9 @@ import java.util.stream.Stream;
 final class MetricHistory {
 
   private static final String FIRING = "ALERTS{alertstate=\"firing\", persistentvolumeclaim!=\"\"}";
+
+  static final String RULES = "chart/volume-alerts.yaml";
+  static final String DEPRECATED_RULES = "chart/alerts.yaml";
 
   private final Shell shell;
   private final Supplier<Stream<String>> scrape;
@@ -46,14 +50,21 @@ final class MetricHistory {
   }
 
   void assertNoAlert(Path folder) throws Exception {
-    ObjectNode file = toTestFile();
-    check(file, "count_over_time(ALERTS[1d])", minutes - 1);
-    assertPasses(file, folder);
+    for (String rules : List.of(RULES, DEPRECATED_RULES)) {
+      ObjectNode file = toTestFile(rules);
+      check(file, "count_over_time(ALERTS[1d])", minutes - 1);
+      assertPasses(file, folder);
+    }
   }
 
   /** Asserts that one alert fires from this minute to the end, and that no other ever does. */
   void assertOneAlertFrom(int start, Path folder) throws Exception {
-    ObjectNode file = toTestFile();
+    assertOneAlertFrom(start, RULES, folder);
+    assertOneAlertFrom(start, DEPRECATED_RULES, folder);
+  }
+
+  void assertOneAlertFrom(int start, String rules, Path folder) throws Exception {
+    ObjectNode file = toTestFile(rules);
     for (int minute = start; minute < minutes; minute++) {
       for (String alerts : new String[] {FIRING, "count_over_time(" + FIRING + "[1d])"}) {
         check(file, "count(" + alerts + ")", minute)
@@ -65,9 +76,9 @@ final class MetricHistory {
     assertPasses(file, folder);
   }
 
-  private ObjectNode toTestFile() {
+  private ObjectNode toTestFile(String rules) {
     ObjectNode file = new JsonMapper().createObjectNode();
-    file.putArray("rule_files").add(Path.of("chart/alerts.yaml").toAbsolutePath().toString());
+    file.putArray("rule_files").add(Path.of(rules).toAbsolutePath().toString());
     ObjectNode test = file.putArray("tests").addObject().put("interval", "1m");
     for (Map.Entry<String, Map<Integer, String>> series : values.rowMap().entrySet()) {
       var text = new StringJoiner(" ");

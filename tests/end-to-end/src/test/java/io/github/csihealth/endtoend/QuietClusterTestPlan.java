@@ -138,7 +138,8 @@ class QuietClusterTestPlan {
       cluster.pods.awaitRemoval(pod);
       history.record(9);
     }
-    history.assertOneAlertFrom(20, folder);
+    // The current rules leave such short pods to KubeJobFailed and KubePersistentVolumeFillingUp.
+    history.assertOneAlertFrom(20, MetricHistory.DEPRECATED_RULES, folder);
   }
 
   @Test

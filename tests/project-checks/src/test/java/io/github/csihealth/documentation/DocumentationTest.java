@@ -74,14 +74,14 @@ class DocumentationTest {
   /** The Markdown and alert files. */
   private static List<Path> pages() throws IOException {
     return ProjectFiles.under(ROOT).stream()
-        .filter(file -> file.toString().endsWith(".md") || file.endsWith("alerts.yaml"))
+        .filter(file -> file.toString().endsWith(".md") || file.toString().endsWith("alerts.yaml"))
         .toList();
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"deploy", "chart"})
-  void eachAlertHasARunbookWhoseLinkIsChecked(String directory) throws IOException {
-    Path alerts = ROOT.resolve("examples/health-monitor/" + directory + "/alerts.yaml");
+  @ValueSource(strings = {"deploy/alerts.yaml", "chart/alerts.yaml", "chart/volume-alerts.yaml"})
+  void eachAlertHasARunbookWhoseLinkIsChecked(String file) throws IOException {
+    Path alerts = ROOT.resolve("examples/health-monitor/" + file);
     assertThat(pages()).contains(alerts);
     assertThat(Stream.of(Files.readString(alerts).split("- alert: ")).skip(1))
         .isNotEmpty()

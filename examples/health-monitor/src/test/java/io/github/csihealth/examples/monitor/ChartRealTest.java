@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.base.Ascii;
 import com.google.common.collect.Streams;
 import io.github.csihealth.testkit.support.NeedsTools;
 import java.io.IOException;
@@ -64,13 +65,15 @@ class ChartRealTest {
         .isEqualTo(objects.containsKey("ValidatingAdmissionPolicyBinding"));
   }
 
-  @Test
-  void thePlainMonitoringIsTheOutputOfTheChart() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"deploy/node/monitoring, false", "deploy/volume-alerts, true"})
+  void thePlainMonitoringIsTheOutputOfTheChart(Path folder, boolean volumeAlerts) throws Exception {
     assertThat(
             assertGenerated(
-                Path.of("deploy/node/monitoring/monitoring.yaml"),
+                folder.resolve("monitoring.yaml"),
                 "# Generated from the Helm chart by ChartRealTest.\n",
                 "--set podMonitor.enabled=true,prometheusRule.enabled=true"
+                    + (volumeAlerts ? ",prometheusRule.volumeAlerts=true" : "")
                     + " -s templates/pod-monitor.yaml -s templates/prometheus-rule.yaml"))
         .containsOnlyKeys("PodMonitor", "PrometheusRule");
   }
@@ -206,6 +209,25 @@ class ChartRealTest {
         .doesNotContain("ingress:");
   }
 
+  @Test
+  void theVolumeAlertsCanBeDisabledAndLinkToOtherRunbooks() throws Exception {
+    String values =
+        "--set 'prometheusRule.enabled=true,prometheusRule.volumeAlerts=true,"
+            + "prometheusRule.disabledAlerts={CsiVolumeUnknown},prometheusRule.runbookUrl=https://wiki.example.com/$1'";
+    JsonNode rule = byKind(shell.run(TEMPLATE + IMAGE + values)).get("PrometheusRule");
+
+    List<String> alerts = rule.findValuesAsText("alert");
+    assertThat(alerts)
+        .contains("CsiVolumeDegraded", "NodeStorageUnreachable")
+        .doesNotContain("CsiVolumeUnknown", "NodeVolumeDegraded");
+    assertThat(rule.findValuesAsText("runbook_url"))
+        .isEqualTo(
+            alerts.stream()
+                .map(name -> "https://wiki.example.com/$1#" + Ascii.toLowerCase(name))
+                .toList());
+    assertThat(rule.findValuesAsText("description")).hasSameSizeAs(alerts);
+  }
+
   /** Git on Windows checks the chart out with CRLF line endings. */
   @Test
   void aChartWithCrlfLineEndingsRendersTheSameObjects(@TempDir Path copy) throws Exception {
@@ -268,6 +290,9 @@ class ChartRealTest {
     "image.repository=, set image.repository",
     "podMonitor.enable=true, enable",
     "'prometheusRule.enabled=true,prometheusRule.disabledAlerts={NodeVolume}', not an alert",
+    "'prometheusRule.enabled=true,prometheusRule.volumeAlerts=true,prometheusRule.disabledAlerts={NodeVolumeUnknown}', not an alert in volume-alerts.yaml",
+    "'prometheusRule.enabled=true,prometheusRule.runbookUrl=https://wiki.example.com', needs prometheusRule.volumeAlerts",
+    "prometheusRule.runbookUrl=https://wiki.example.com/#alerts, runbookUrl",
     "securityContext.runAsUser=1000, runAsUser",
     "resources.limit.cpu=1, limit",
     "kubeletDir=kubelet, kubeletDir",

@@ -11,6 +11,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Streams;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.support.NeedsTools;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** The alerts, on the histories in the folder {@code alerts} of the test resources. */
 @NeedsTools("promtool")
@@ -29,7 +32,15 @@ class AlertsRealTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"claims", "monitors", "writes", "node-volumes", "node-claims", "node-agents"})
+      strings = {
+        "claims",
+        "monitors",
+        "writes",
+        "node-volumes",
+        "node-claims",
+        "node-agents",
+        "volume-alerts"
+      })
   void alertsFireOnlyWhenTheirConditionHolds(String histories) throws Exception {
     assertPasses("src/test/resources/alerts/" + histories + ".yaml");
   }
@@ -84,14 +95,21 @@ class AlertsRealTest {
 
   /** The volume has every fault for an hour, and alerts outlast it. */
   @ParameterizedTest
-  @ValueSource(
-      strings = {"namespace=\"shop\"", "namespace=\"storage\", exported_namespace=\"shop\""})
-  void theDashboardShowsAVolumeWheneverAnAlertOnItFires(String namespace, @TempDir Path folder)
-      throws Exception {
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      chart/volume-alerts.yaml             | namespace="shop"
+      chart/volume-alerts.yaml             | namespace="storage", exported_namespace="shop"
+      chart/alerts.yaml deploy/alerts.yaml | namespace="shop"
+      chart/alerts.yaml deploy/alerts.yaml | namespace="storage", exported_namespace="shop"
+      """)
+  void theDashboardShowsAVolumeWheneverAnAlertOnItFires(
+      String ruleFiles, String namespace, @TempDir Path folder) throws Exception {
     var json = new JsonMapper();
     ObjectNode file = json.createObjectNode();
     var alerts = new TreeSet<String>();
-    for (String rules : List.of("chart/alerts.yaml", "deploy/alerts.yaml")) {
+    for (String rules : Splitter.on(' ').split(ruleFiles)) {
       file.withArray("rule_files").add(Path.of(rules).toAbsolutePath().toString());
       for (String rule : Splitter.on("- alert: ").split(Files.readString(Path.of(rules)))) {
         if (rule.contains("$labels.persistentvolumeclaim")) {
@@ -141,6 +159,19 @@ class AlertsRealTest {
     alerts.forEach(
         name -> fired.addObject().put("labels", "{alertname=\"" + name + "\"}").put("value", 1));
     assertPasses(Files.writeString(folder.resolve("test.yaml"), file.toString()).toString());
+  }
+
+  /** Copies a file of rules. If the namespace is enforced, as on OpenShift, each rule sets it. */
+  static Path copyRules(String file, boolean isEnforced, Path folder) throws IOException {
+    JsonNode rules =
+        new JsonMapper()
+            .valueToTree(
+                new Load(LoadSettings.builder().build())
+                    .loadFromString(Files.readString(Path.of(file))));
+    if (isEnforced) {
+      rules.findParents("expr").forEach(rule -> rule.withObject("/labels").put("namespace", "own"));
+    }
+    return Files.writeString(folder.resolve("rules.yaml"), rules.toString());
   }
 
   static void assertPasses(String file) throws Exception {

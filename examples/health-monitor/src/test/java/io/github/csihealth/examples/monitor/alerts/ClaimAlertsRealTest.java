@@ -1,19 +1,15 @@
 package io.github.csihealth.examples.monitor.alerts;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.support.NeedsTools;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
  * When the alerts of a PVC and of its pods fire. Each character of a timeline is a minute. A letter
@@ -133,7 +129,8 @@ class ClaimAlertsRealTest {
             .toList();
     for (boolean isEnforced : List.of(false, true)) {
       ObjectNode file = new JsonMapper().createObjectNode();
-      file.putArray("rule_files").add(rules(isEnforced).toString());
+      file.putArray("rule_files")
+          .add(AlertsRealTest.copyRules("chart/alerts.yaml", isEnforced, folder).toString());
       ObjectNode test = file.putArray("tests").addObject().put("interval", "1m");
       String label = isEnforced ? "namespace='own', exported_namespace" : "namespace";
       for (String namespace : List.of("shop", "bank")) {
@@ -147,18 +144,6 @@ class ClaimAlertsRealTest {
       AlertsRealTest.assertPasses(
           Files.writeString(folder.resolve("test.yaml"), file.toString()).toString());
     }
-  }
-
-  private Path rules(boolean isEnforced) throws IOException {
-    JsonNode rules =
-        new JsonMapper()
-            .valueToTree(
-                new Load(LoadSettings.builder().build())
-                    .loadFromString(Files.readString(Path.of("chart/alerts.yaml"))));
-    if (isEnforced) {
-      rules.findParents("expr").forEach(rule -> rule.withObject("/labels").put("namespace", "own"));
-    }
-    return Files.writeString(folder.resolve("rules.yaml"), rules.toString());
   }
 
   private static void addFaults(ObjectNode test, String labels, String timeline) {

@@ -7,17 +7,14 @@ import io.github.csihealth.testkit.support.NeedsTools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The chart's rules in a live Prometheus, on a clock that runs 100 times as fast. */
 @NeedsTools("prometheus")
 class PrometheusRestartRealTest {
-  private static final Map<String, Integer> MILLIS = Map.of("s", 10, "m", 600, "d", 864_000);
-
   /**
    * Stands in for the agent, since a scrape that times out on a busy machine would end the fault.
    */
@@ -54,8 +51,6 @@ class PrometheusRestartRealTest {
   }
 
   private static String faster(String text) {
-    return Pattern.compile("\\b(\\d+)([smd])\\b")
-        .matcher(text)
-        .replaceAll(time -> Integer.parseInt(time.group(1)) * MILLIS.get(time.group(2)) + "ms");
+    return ToolServer.withMinuteOf(Duration.ofMillis(600), text);
   }
 }

@@ -17,8 +17,11 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 
 /** A Prometheus or an Alertmanager that runs in a folder with its {@code config.yaml}. */
 public final class ToolServer implements AutoCloseable {
@@ -42,6 +45,21 @@ public final class ToolServer implements AutoCloseable {
             .start();
     Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
     eventually(tool + " is ready", this::isReady);
+  }
+
+  /** Scales the durations in rules, configuration or flags, so that time passes faster. */
+  static String withMinuteOf(Duration minute, String text) {
+    Map<String, Integer> seconds = Map.of("s", 1, "m", 60, "h", 3600, "d", 86_400);
+    return Pattern.compile("\\b(\\d+)([smhd])\\b")
+        .matcher(text)
+        .replaceAll(
+            time ->
+                Long.parseLong(time.group(1)) * seconds.get(time.group(2)) * minute.toMillis() / 60
+                    + "ms");
+  }
+
+  String address() {
+    return address;
   }
 
   private boolean isReady() {

@@ -66,6 +66,9 @@ class DeployFilesTest {
     return Stream.of(
         Arguments.of("deploy/alerts.yaml", controller),
         Arguments.of("chart/alerts.yaml", node),
+        Arguments.of(
+            "chart/volume-alerts.yaml",
+            Sets.union(Sets.union(controller, node), Set.of("csi_volume_health_status"))),
         Arguments.of("src/test/resources/alerts/node-metrics.txt", node),
         Arguments.of("deploy/dashboard.json", Sets.union(controller, node)));
   }

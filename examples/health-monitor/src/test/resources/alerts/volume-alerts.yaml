@@ -1,0 +1,81 @@
+# The sources of csi_volume_health_status, and the alerts that differ from the deprecated ones.
+rule_files: [../../../../chart/volume-alerts.yaml]
+evaluation_interval: 1m
+tests:
+  - name: every source is joined, and only an inline volume has a pod
+    interval: 1m
+    input_series:
+      - {series: 'csi_controller_volume_health_status{namespace="shop", pod="sidecar", persistentvolumeclaim="a", status="Inaccessible"}', values: 1x5}
+      - {series: 'csi_controller_volume_health_status{namespace="old", instance="0", exported_namespace="shop", persistentvolumeclaim="a", status="Inaccessible"}', values: 1x5}
+      - {series: 'csi_controller_volume_health_status{namespace="new", instance="1", exported_namespace="shop", persistentvolumeclaim="a", status="Inaccessible"}', values: 1x5}
+      - {series: 'csi_health_monitor_volume_missing{namespace="shop", persistentvolumeclaim="b"}', values: 1x5}
+      - {series: 'kubelet_volume_stats_health_status_abnormal{namespace="shop", persistentvolumeclaim="c"}', values: 1x5}
+      - {series: 'kubelet_volume_stats_health_status_abnormal{namespace="shop", persistentvolumeclaim="healthy"}', values: 0x5}
+      - {series: 'csi_health_node_volume_status{namespace="agent", pod="agent", exported_namespace="shop", exported_pod="web", volume="keys", status="Inaccessible"}', values: 1x5}
+      - {series: 'csi_health_node_volume_status{namespace="shop", pod="a", volume="keys", status="Unknown", reason="MountedInGuest"}', values: 1x5}
+      - {series: 'csi_health_node_volume_status{namespace="shop", persistentvolumeclaim="d", status="Unknown", reason="VolumeInUse"}', values: 1x5}
+      - {series: 'csi_health_node_volume_status{namespace="shop", persistentvolumeclaim="e", status="Degraded", reason="MountSourceReplaced"}', values: 1x5}
+    promql_expr_test:
+      - expr: sum without (exported_namespace) (csi_volume_health_status)
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{namespace="shop", persistentvolumeclaim="a", status="Inaccessible"}', value: 1}
+          - {labels: '{namespace="shop", persistentvolumeclaim="b", status="Inaccessible"}', value: 1}
+          - {labels: '{namespace="shop", persistentvolumeclaim="c", status="Degraded"}', value: 1}
+          - {labels: '{namespace="shop", pod="web", volume="keys", status="Inaccessible"}', value: 1}
+
+  # The sidecar restarts at minute 10, and its backend responds again at minute 50.
+  - name: a sidecar that restarts during an outage resolves nothing, and revives nothing
+    interval: 1m
+    input_series:
+      - {series: 'csi_controller_volume_health_status{instance="0", namespace="shop", persistentvolumeclaim="dead", status="Inaccessible"}', values: 1x9 stale}
+      - {series: 'csi_controller_volume_health_status{instance="0", namespace="shop", persistentvolumeclaim="repaired", status="Inaccessible"}', values: 1x7 stale}
+      - {series: 'csi_health_monitor_polls_total{instance="0", driver_name="disk"}', values: 1x9 stale _x39 1x20}
+      - {series: 'csi_health_monitor_leader{instance="0", driver_name="disk"}', values: 1x70}
+    promql_expr_test:
+      - expr: count by (persistentvolumeclaim) (ALERTS{alertname="CsiVolumeInaccessible"})
+        eval_time: 49m
+        exp_samples: [{labels: '{persistentvolumeclaim="dead"}', value: 1}]
+      - {expr: 'ALERTS{alertname="CsiVolumeInaccessible"}', eval_time: 56m, exp_samples: []}
+
+  - name: a backend has one alert per node, whoever reports it, and through a gap
+    interval: 1m
+    input_series:
+      - {series: 'csi_health_node_storage_status{node="a", driver_name="disk", status="StorageUnreachable", reason="NoRoute"}', values: 1x9 stale _x2 1x20}
+      - {series: 'csi_node_storage_health_status{node="a", driver_name="disk", status="StorageUnreachable"}', values: 1x5 stale}
+      - {series: 'csi_node_storage_health_status{instance="b", driver_name="disk", status="StorageDegraded"}', values: 1x30}
+    promql_expr_test:
+      - expr: sum by (alertname, node) (count_over_time(ALERTS{alertname=~"NodeStorage.*"}[1h]))
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="NodeStorageUnreachable", node="a"}', value: 27}
+          - {labels: '{alertname="NodeStorageDegraded", node="b"}', value: 17}
+
+  - name: agents without a sidecar raise nothing, until they are gone
+    interval: 1m
+    input_series:
+      - {series: 'csi_health_node_ready{node="a"}', values: 1x30 stale}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 30m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="NodeHealthAgentDown"}', value: 1}
+          - {labels: '{alertname="VolumeHealthNoProbes"}', value: 1}
+
+  - name: a sidecar without agents raises nothing
+    interval: 1m
+    input_series:
+      - {series: csi_health_monitor_build_info, values: 1x30}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 30m, exp_samples: []}
+
+  - name: all agents disappear beside a sidecar
+    interval: 1m
+    input_series:
+      - {series: csi_health_monitor_build_info, values: 1x30}
+      - {series: 'csi_health_node_ready{node="a"}', values: 1x5 stale}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NodeHealthAgentDown"}', value: 1}]
