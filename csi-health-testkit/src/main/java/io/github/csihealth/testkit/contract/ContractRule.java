@@ -214,14 +214,14 @@ public enum ContractRule {
   /**
    * An outage of the driver or vendor API clears no conditions, and the controller stores the
    * latest reports once it is over. This holds even if the outage began before the controller
-   * started, or lasted for hours.
+   * started, or lasted for days.
    */
   DRIVER_OUTAGES_ARE_SURVIVED(Source.IMPLIED),
 
   /**
    * After an outage of the API server, the controller stores the latest reports, and no retry
    * overwrites them with older ones. This holds even if the outage began before the controller
-   * started, or lasted for hours.
+   * started, or lasted for days.
    */
   API_OUTAGES_ARE_SURVIVED(Source.IMPLIED);
 

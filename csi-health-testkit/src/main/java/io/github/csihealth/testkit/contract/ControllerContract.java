@@ -46,7 +46,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  *       fail.
  *   <li>Volume handles have the forms of real drivers. PVs are static or provisioned, and PVCs may
  *       be Terminating or being expanded while they are in use.
- *   <li>On a simulated clock, 10 seconds to 11 minutes pass between polls.
+ *   <li>On a simulated clock, 10 seconds to 11 minutes pass between polls, and up to a day during
+ *       an outage.
  * </ul>
  *
  * <p>Each fault also occurs as an outage that hits several PVCs. It begins before the controller

@@ -200,7 +200,7 @@ final class ControllerRunner {
               || Duration.ofNanos(elapsed.elapsed(NANOSECONDS)).compareTo(limit) > 0)) {
         return false;
       }
-      work(rule, round);
+      work(rule, POLL_INTERVAL.multipliedBy(1L << Math.min(round, 6)));
     }
     return true;
   }
@@ -208,9 +208,9 @@ final class ControllerRunner {
   /**
    * Lets the controller work for a moment, which is one step if it is stepped.
    *
-   * @param round counts from 0. The simulated time before the step doubles with the first rounds
+   * @param simulatedTime how far the clock advances before the step
    */
-  void work(ContractRule rule, int round) throws Exception {
+  void work(ContractRule rule, Duration simulatedTime) throws Exception {
     Optional<String> exit = Objects.requireNonNull(controller).exit();
     if (exit.isPresent()) {
       if (!restartsAfterExit) {
@@ -226,7 +226,7 @@ final class ControllerRunner {
       Thread.sleep(5);
     }
     if (isStepped()) {
-      environment.advance(POLL_INTERVAL.multipliedBy(1L << Math.min(round, 6)));
+      environment.advance(simulatedTime);
       Objects.requireNonNull(controller).step();
     }
   }

@@ -31,7 +31,7 @@ final class Convergence {
     this.options = options;
   }
 
-  /** Waits three times as long as usual, since a backoff can grow longer than its outage. */
+  /** Waits three times as long as usual, since the controller may be backing off. */
   void awaitTruthAfterBackoff() throws Exception {
     if (awaitWrites(false).isPresent()) {
       awaitWrites(false);

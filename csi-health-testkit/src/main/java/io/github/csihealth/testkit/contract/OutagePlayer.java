@@ -3,6 +3,7 @@ package io.github.csihealth.testkit.contract;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -15,11 +16,16 @@ import java.util.function.Function;
 
 /** Leads the controller through an outage that hits several PVCs, and checks that it resumes. */
 final class OutagePlayer {
-  /** More than work queues allow by default. On a simulated clock, they take over two hours. */
+  /** More than work queues allow by default. On a simulated clock, they take days. */
   private static final int LASTING_POLLS = 20;
 
-  /** On a simulated clock, these take half an hour, in which delayed retries become due. */
+  /** On a simulated clock, these take 40 minutes, in which delayed retries become due. */
   private static final int POLLS_FOR_OLD_RETRIES = 8;
+
+  private static final Duration FIRST_INTERVAL = Duration.ofSeconds(10);
+
+  /** Long enough for a backoff without a cap to outgrow the time that it gets after the outage. */
+  private static final Duration MAX_INTERVAL = Duration.ofDays(1);
 
   /** An outage ends early if a single start or poll blocks for this long. */
   private static final Duration MAX_BLOCKING = Duration.ofSeconds(2);
@@ -43,6 +49,9 @@ final class OutagePlayer {
   private final ActiveOutage active;
   private final List<VolumeHealthCondition> mild;
   private final List<Course> courses = new ArrayList<>();
+
+  /** The simulated time before the next poll of {@link #waitFor}. It doubles each time. */
+  private Duration interval = FIRST_INTERVAL;
 
   OutagePlayer(
       ContractEnvironment environment,
@@ -79,6 +88,7 @@ final class OutagePlayer {
       convergence.awaitTruthAfterBackoff();
       active.end();
       if (outage.reportsChange()) {
+        interval = FIRST_INTERVAL;
         waitFor(POLLS_FOR_OLD_RETRIES);
       }
       convergence.awaitSilence();
@@ -131,7 +141,8 @@ final class OutagePlayer {
     var elapsed = Stopwatch.createStarted();
     for (int round = 0; round < polls; round++) {
       active.extend();
-      controller.work(rule, round);
+      controller.work(rule, interval);
+      interval = Comparators.min(interval.multipliedBy(2), MAX_INTERVAL);
     }
     boolean hitsAnInformer =
         outage.cause() == Outage.Cause.FAILED_READS && controller.needsRealTime();

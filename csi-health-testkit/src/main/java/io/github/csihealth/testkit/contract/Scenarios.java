@@ -112,7 +112,8 @@ final class Scenarios {
                   step(Kind.RECREATE, none),
                   fails,
                   step(Kind.RECREATE, one),
-                  step(Kind.RECREATE_IN_WRITE, other));
+                  step(Kind.RECREATE_WITH_PV, other),
+                  step(Kind.RECREATE_IN_WRITE, one));
           case FAILED_WRITES_ARE_RETRIED ->
               List.of(
                   step(Kind.CONFLICT, one),

@@ -89,6 +89,9 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report, Optional<
     RECREATE(
         RECREATED_PVCS_GET_THEIR_OWN_HEALTH,
         "PVC %s is recreated on a new volume with %s; the old PV is Released"),
+    RECREATE_WITH_PV(
+        RECREATED_PVCS_GET_THEIR_OWN_HEALTH,
+        "PVC %s and its PV are recreated with the same names, on a new volume with %s"),
     RECREATE_IN_WRITE(
         RECREATED_PVCS_GET_THEIR_OWN_HEALTH,
         "while %2$s is being written, PVC %1$s is recreated on a healthy volume"),
@@ -223,7 +226,7 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report, Optional<
         case RECREATE_IN_WRITE -> OUTDATED;
         case SHORT_PAGES -> WATCH_EXPIRES;
         case READS_FAIL -> WATCH_ENDS;
-        case LATE_BINDING, STALE_BINDING, WATCH_ENDS, WATCH_EXPIRES -> RECREATE;
+        case RECREATE_WITH_PV, LATE_BINDING, STALE_BINDING, WATCH_ENDS, WATCH_EXPIRES -> RECREATE;
         case EMPTY_GET, ENDLESS_LIST -> OUTAGE;
         default -> REPORT;
       };
@@ -316,7 +319,7 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report, Optional<
       case TIMEOUTS -> List.of(Kind.OUTAGE, Kind.HANG);
       case BROKEN_LISTS -> List.of(Kind.BROKEN_LIST);
       case CONFLICTS -> List.of(Kind.CONFLICT);
-      case SERVER_ERRORS -> List.of(Kind.SERVER_ERROR);
+      case SERVER_ERRORS, FORBIDDEN_WRITES -> List.of(Kind.SERVER_ERROR);
       case THROTTLING -> List.of(Kind.THROTTLED);
       case LOST_RESPONSES -> List.of(Kind.LOST_RESPONSE);
       case FAILED_READS -> List.of(Kind.READS_FAIL);

@@ -108,6 +108,7 @@ final class StepPlayer {
       case INVALID -> reportInvalid();
       case LOOKALIKES -> claims.addLookalikes(claim());
       case RECREATE -> recreate();
+      case RECREATE_WITH_PV -> claims.recreateWithVolumeName(step.pvc(), step.report());
       case RECREATE_IN_WRITE -> duringWrite(this::recreateHealthy);
       case RESIZE -> duringWrite(claim()::resize);
       case CONFLICT -> failWrite(Fault.status(409, "Conflict"));

@@ -30,7 +30,7 @@ final class TestClaim {
   private final String namespace;
   private final VolumeObjects objects;
   private final VolumeVariant variant;
-  private final String volumeName;
+  private String volumeName;
   private int capacity = 1;
   private List<VolumeHealthCondition> truth = List.of();
   private List<VolumeHealthCondition> reported = List.of();
@@ -74,6 +74,11 @@ final class TestClaim {
 
   String volumeName() {
     return volumeName;
+  }
+
+  /** Call this before the PV is created. */
+  void reuseVolumeNameOf(TestClaim predecessor) {
+    volumeName = predecessor.volumeName;
   }
 
   void createBound(String driver, VolumeHealthStatus health) {
@@ -294,7 +299,7 @@ final class TestClaim {
     boolean hasNeverWritten = lastWrite().isEmpty() && !environment.hasStoredHealth;
     return describeDifference(stored())
         + adviceOnMissingWrite(rule)
-        + describeVariant()
+        + describeVariant(rule)
         + describeLastWrite()
         + (hasNeverWritten
             ? "\nThe controller has not tried to write it. Does it use env.driverName() and the PV's spec.csi.volumeHandle, and see all namespaces?"
@@ -310,10 +315,11 @@ final class TestClaim {
     return mayBeUnlisted ? ". Lists may omit a healthy volume" : "";
   }
 
-  private String describeVariant() {
-    return variant.equals(VolumeVariant.PLAIN)
-        ? ""
-        : "\n%s, and has the volume handle %s".formatted(variant, handle);
+  private String describeVariant(ContractRule rule) {
+    if (rule != ContractRule.ALL_VOLUMES_IN_USE_ARE_MONITORED) {
+      return "";
+    }
+    return "\n%s, and has the volume handle %s".formatted(variant, handle);
   }
 
   private String describeWrongState(ContractRule rule, VolumeHealthStatus stored) {
@@ -330,7 +336,7 @@ final class TestClaim {
               ". Compute each retry from the latest report, instead of sending an old patch again";
           default -> "";
         };
-    return describeDifference(stored) + advice + describeVariant() + describeLastWrite();
+    return describeDifference(stored) + advice + describeVariant(rule) + describeLastWrite();
   }
 
   private String describeDifference(VolumeHealthStatus stored) {

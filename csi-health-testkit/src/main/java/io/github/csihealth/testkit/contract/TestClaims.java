@@ -94,6 +94,16 @@ final class TestClaims {
     recreate(name, report, VolumeHealthStatus.ABSENT);
   }
 
+  /** Recreates a PVC and its PV, as when the manifests of a static volume are applied again. */
+  synchronized void recreateWithVolumeName(String name, List<VolumeHealthCondition> report) {
+    TestClaim predecessor = get(name);
+    predecessor.deleteWithVolume();
+    TestClaim claim = replace(name, handle(name));
+    claim.reuseVolumeNameOf(predecessor);
+    claim.report(report);
+    claim.createBound(environment.driverName(), VolumeHealthStatus.ABSENT);
+  }
+
   synchronized boolean mayInheritHealth() {
     return byName.values().stream().anyMatch(TestClaim::mayInheritHealth);
   }

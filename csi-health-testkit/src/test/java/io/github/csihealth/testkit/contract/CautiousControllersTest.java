@@ -3,6 +3,7 @@ package io.github.csihealth.testkit.contract;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Comparators;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,10 +22,15 @@ class CautiousControllersTest {
     ControllerUnderTest start(ContractEnvironment env) throws Exception;
   }
 
-  /** Doubles its pause after each failed poll, without a cap. */
+  /** Doubles its pause after each failed poll, up to a cap. */
   private static final class Backoff {
+    private final Duration cap;
     private Duration pause = Duration.ZERO;
     private Instant nextPoll = Instant.MIN;
+
+    Backoff(Duration cap) {
+      this.cap = cap;
+    }
 
     void poll(PlainController controller, Instant now) throws Exception {
       if (now.isBefore(nextPoll)) {
@@ -34,7 +40,7 @@ class CautiousControllersTest {
         controller.poll();
         pause = Duration.ZERO;
       } catch (StatusRuntimeException | IOException e) {
-        pause = pause.multipliedBy(2).plusMinutes(1);
+        pause = Comparators.min(pause.multipliedBy(2).plusSeconds(1), cap);
         nextPoll = now.plus(pause);
       }
     }
@@ -79,16 +85,24 @@ class CautiousControllersTest {
     session.close();
   }
 
-  @Test
-  void anUncappedBackoffPasses() {
-    Starter backingOff =
-        env -> {
-          var controller = new PlainController(env, Set.of(), false);
-          var backoff = new Backoff();
-          return ControllerUnderTest.stepped(() -> backoff.poll(controller, env.clock().instant()));
-        };
+  private static Starter backingOffUpTo(Duration cap) {
+    return env -> {
+      var controller = new PlainController(env, Set.of(), false);
+      var backoff = new Backoff(cap);
+      return ControllerUnderTest.stepped(() -> backoff.poll(controller, env.clock().instant()));
+    };
+  }
 
-    assertThatCode(() -> checkDriverOutages(backingOff)).doesNotThrowAnyException();
+  @Test
+  void aBackoffOfUpToTwoHoursPasses() {
+    assertThatCode(() -> checkDriverOutages(backingOffUpTo(Duration.ofHours(2))))
+        .doesNotThrowAnyException();
+  }
+
+  @Test
+  void aBackoffThatGrowsAsLongAsTheOutageFails() {
+    assertThatThrownBy(() -> checkDriverOutages(backingOffUpTo(Duration.ofDays(365))))
+        .hasMessageContainingAll("DRIVER_OUTAGES_ARE_SURVIVED is violated", "cap the backoff");
   }
 
   @Test

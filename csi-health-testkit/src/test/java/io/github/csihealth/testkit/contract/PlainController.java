@@ -156,6 +156,8 @@ final class PlainController implements AutoCloseable {
     CLEARS_AFTER_15_FAILED_LISTS(DRIVER_OUTAGES_ARE_SURVIVED),
     DROPS_A_VOLUME_AFTER_15_FAILED_GETS(DRIVER_OUTAGES_ARE_SURVIVED),
     DROPS_A_PVC_AFTER_15_FAILED_WRITES(API_OUTAGES_ARE_SURVIVED),
+    GIVES_UP_ON_403(API_OUTAGES_ARE_SURVIVED),
+    CACHES_HANDLES_BY_PV_NAME(RECREATED_PVCS_GET_THEIR_OWN_HEALTH),
     RETRIES_AN_OLD_PATCH(API_OUTAGES_ARE_SURVIVED),
     STOPS_IF_THE_FIRST_READ_FAILS(API_OUTAGES_ARE_SURVIVED);
 
@@ -191,6 +193,7 @@ final class PlainController implements AutoCloseable {
   private final Set<JsonNode> skipped = new HashSet<>();
   private final Multiset<String> failuresInARow = HashMultiset.create();
   private final Map<String, Retry> retries = new HashMap<>();
+  private final Map<JsonNode, String> handleByPv = new HashMap<>();
   private final PlainCache claims;
   private final PlainCache volumes;
 
@@ -274,6 +277,10 @@ final class PlainController implements AutoCloseable {
             && (bugs.contains(Bug.IGNORES_DRIVER)
                 || volume.at("/spec/csi/driver").asText().equals(env.driverName()))) {
           String handle = volume.at("/spec/csi/volumeHandle").asText();
+          if (bugs.contains(Bug.CACHES_HANDLES_BY_PV_NAME)) {
+            handleByPv.putIfAbsent(volume.at("/metadata/name"), handle);
+            handle = handleByPv.get(volume.at("/metadata/name"));
+          }
           if (bugs.contains(Bug.CUTS_THE_HANDLE_AT_A_SLASH)) {
             handle = handle.substring(handle.lastIndexOf('/') + 1);
           }
@@ -573,7 +580,9 @@ final class PlainController implements AutoCloseable {
         && bugs.contains(Bug.DROPS_A_PVC_AFTER_15_FAILED_WRITES)) {
       skipped.add(claim.at("/metadata/uid"));
     }
-    if (bugs.contains(Bug.GIVES_UP_ON_429) && response.path("code").asInt() == 429) {
+    int code = response.path("code").asInt();
+    if ((bugs.contains(Bug.GIVES_UP_ON_429) && code == 429)
+        || (bugs.contains(Bug.GIVES_UP_ON_403) && code == 403)) {
       skipped.add(claim.at("/metadata/uid"));
     }
     Preconditions.checkState(

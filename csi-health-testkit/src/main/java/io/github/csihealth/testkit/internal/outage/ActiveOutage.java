@@ -55,6 +55,7 @@ public final class ActiveOutage {
       case CONFLICTS -> failWrites(Fault.status(409, "Conflict"));
       case SERVER_ERRORS -> failWrites(Fault.status(500, "InternalError"));
       case THROTTLING -> failWrites(Fault.status(429, "TooManyRequests"));
+      case FORBIDDEN_WRITES -> failWrites(Fault.status(403, "Forbidden"));
       case LOST_RESPONSES -> failWrites(Fault.answerLost());
       case FAILED_READS -> failReads();
       case GATE_DISABLED -> dropWrites();

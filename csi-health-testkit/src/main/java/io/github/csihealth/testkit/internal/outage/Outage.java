@@ -22,6 +22,7 @@ public record Outage(Cause cause, Onset onset, Length length, boolean reportsCha
     CONFLICTS("writes get 409 Conflict"),
     SERVER_ERRORS("writes get 500"),
     THROTTLING("writes get 429"),
+    FORBIDDEN_WRITES("writes get 403 Forbidden, as if RBAC were incomplete"),
     LOST_RESPONSES("writes are stored, but their responses are lost"),
     FAILED_READS("watches end, and reads of PVCs and PVs get 503"),
     GATE_DISABLED("the API server drops health, because the feature gate is disabled");
@@ -73,7 +74,7 @@ public record Outage(Cause cause, Onset onset, Length length, boolean reportsCha
    * the hardest outage of each cause, and those that hit the first requests of a controller.
    */
   public boolean isPlayedInRealTime() {
-    if (cause == Cause.GATE_DISABLED) {
+    if (cause == Cause.GATE_DISABLED || cause == Cause.FORBIDDEN_WRITES) {
       return false; // A correct controller may pause for minutes.
     }
     if (onset == Onset.BEFORE_START) {
