@@ -85,11 +85,12 @@ class NotificationsRealTest {
     String address = "127.0.0.1:" + peer.getAddress().getPort();
     try (var alertmanager = startAlertmanager(folder.resolve("alertmanager"), address)) {
       for (int until : List.of(RESTART_OF_PROMETHEUS, END)) {
-        try (var unused = startPrometheus(folder, address, alertmanager.address())) {
+        try (var prometheus = startPrometheus(folder, address, alertmanager.address())) {
           while (minute.get() < until) {
             Thread.sleep(MINUTE.toMillis());
             minute.incrementAndGet();
           }
+          assertThat(prometheus.get("/api/v1/rules").findValuesAsText("health")).containsOnly("ok");
         }
       }
     } finally {
