@@ -21,6 +21,7 @@ final class CallRules {
 
   private static final int MAX_NAME_LENGTH = 63;
 
+  /** These rules call no health RPC, so they may precede the rules about the first poll. */
   static final List<Rule> OF_IDENTITY =
       List.of(
           Rule.required(
@@ -31,14 +32,14 @@ final class CallRules {
               HealthCall.LIST,
               "is offered only together with ControllerGetVolumeHealth",
               "ControllerListVolumeHealth",
-              CallRules::offersGetToo),
-          Rule.required(
-              "Health calls are implemented if and only if they are offered",
-              "ControllerGetCapabilities, NodeGetCapabilities",
-              CallRules::offersWhatItImplements));
+              CallRules::offersGetToo));
 
   static final List<Rule> RULES =
       List.of(
+          Rule.required(
+              "Health calls are implemented if and only if they are offered",
+              "ControllerGetCapabilities, NodeGetCapabilities",
+              CallRules::offersWhatItImplements),
           Rule.required(
               "Health calls do not repeat secrets",
               "CSI secrets requirements",

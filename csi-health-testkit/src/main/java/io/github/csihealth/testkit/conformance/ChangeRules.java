@@ -35,16 +35,31 @@ final class ChangeRules {
 
   private static final long PAUSE_MILLIS = 100;
 
+  /** Injects or repairs a fault. */
+  private interface Change {
+    void make() throws RuleEndedException;
+  }
+
   private final Trial trial;
   private final HealthView view;
   private final List<String> volumeIds = new ArrayList<>();
   private final Map<String, Trial.Fault> faults = new HashMap<>();
 
-  private ChangeRules(Trial trial, HealthView view) throws Exception {
+  private ChangeRules(Trial trial, HealthView view) {
     this.trial = trial;
     this.view = view;
-    volumeIds.add(view.volume(trial));
-    trial.requireInjector();
+  }
+
+  /** These rules must come before any other rule calls the RPCs. */
+  static List<Rule> ofFirstPolls(List<HealthView> views) {
+    return views.stream()
+        .map(
+            view ->
+                view.rule(
+                    "reports a fault that precedes its first poll",
+                    SOURCE,
+                    trial -> new ChangeRules(trial, view).reportsAnEarlierFault()))
+        .toList();
   }
 
   /** The rules about outages come last, because a driver may not recover from one. */
@@ -70,14 +85,32 @@ final class ChangeRules {
               "hides no fault during a backend outage, and works again after it",
               SOURCE + ", CSI error scheme",
               trial -> new ChangeRules(trial, view).survivesOutages()));
+      rules.add(
+          view.rule(
+              "reports faults and repairs that happened during a backend outage",
+              SOURCE,
+              trial -> new ChangeRules(trial, view).catchesUpAfterOutages()));
     }
     return rules;
   }
 
   // The rules
 
+  private void reportsAnEarlierFault() throws Exception {
+    String volumeId = addFaultyVolume();
+    Optional<String> wrong = await(trial.lag(view));
+    if (wrong.isEmpty()) {
+      return;
+    }
+    endFault(volumeId);
+    beginWithAFault(); // This ends the rule if the RPC does not see a later fault either.
+    throw failed(
+        "after a fault that preceded the first poll, %s. The RPC does report a later fault, so do not take the first poll as a healthy baseline"
+            .formatted(wrong.get()));
+  }
+
   private void followsRepeatedFaults() throws Exception {
-    String volumeId = volumeIds.get(0);
+    String volumeId = requireVolume();
     beginWithAFault();
     repair(volumeId, "after a repair");
     degrade(volumeId, "after a second fault");
@@ -85,7 +118,7 @@ final class ChangeRules {
   }
 
   private void keepsVolumesApart() throws Exception {
-    String first = volumeIds.get(0);
+    String first = requireVolume();
     String second = requireNeighbor();
     beginWithAFault();
     degrade(second, "after a fault of both volumes");
@@ -95,6 +128,7 @@ final class ChangeRules {
   }
 
   private void survivesOutages() throws Exception {
+    requireVolume();
     if (view.call() == HealthCall.LIST) {
       // A list can lose any part of its volumes, so as many as possible get a fault.
       requireNeighbor();
@@ -106,6 +140,10 @@ final class ChangeRules {
     for (String neighbor : volumeIds.subList(1, volumeIds.size())) {
       degrade(neighbor, "after a fault of " + neighbor);
     }
+    if (view.isPerVolume() && trial.givenVolumes().isEmpty()) {
+      // Only a new volume is certain to have no last known health that the driver may repeat.
+      addFaultyVolume();
+    }
     outage();
     for (String volumeId : volumeIds) {
       repair(volumeId, "after a backend outage and a repair");
@@ -114,7 +152,37 @@ final class ChangeRules {
     degrade(volumeIds.get(0), "after a backend outage and a new fault");
   }
 
+  private void catchesUpAfterOutages() throws Exception {
+    String volumeId = requireVolume();
+    beginWithAFault();
+    repair(volumeId, "after a repair");
+    duringOutage("a fault", () -> inject(volumeId));
+    duringOutage("a repair", () -> endFault(volumeId));
+  }
+
   // The steps
+
+  private String requireVolume() throws Exception {
+    volumeIds.add(view.volume(trial));
+    trial.requireInjector();
+    return volumeIds.get(0);
+  }
+
+  /** Adds a volume that gets its fault before the RPC is called for it. */
+  private String addFaultyVolume() throws Exception {
+    String volumeId;
+    if (view.isPerVolume() && !trial.givenVolumes().isEmpty()) {
+      // Preparing an existing volume calls the RPC, to check that the volume is there.
+      volumeId = trial.volume();
+      inject(volumeId);
+      view.prepare(trial, volumeId);
+    } else {
+      volumeId = view.volume(trial);
+      inject(volumeId);
+    }
+    volumeIds.add(volumeId);
+    return volumeId;
+  }
 
   /** Adds a second volume. A setup that passes the other rules without one stays complete. */
   private String requireNeighbor() throws Exception {
@@ -163,13 +231,17 @@ final class ChangeRules {
     faults.put(volumeId, trial.degrade(view.call(), volumeId));
   }
 
+  private void endFault(String volumeId) throws RuleEndedException {
+    requireNonNull(faults.remove(volumeId)).end();
+  }
+
   private void degrade(String volumeId, String when) throws Exception {
     inject(volumeId);
     expect(when, trial.lag(view));
   }
 
   private void repair(String volumeId, String when) throws Exception {
-    requireNonNull(faults.remove(volumeId)).end();
+    endFault(volumeId);
     expect(when, trial.lag(view));
   }
 
@@ -194,6 +266,28 @@ final class ChangeRules {
     expect("after the backend has returned", trial.recoveryTime(view));
   }
 
+  /** Changes the first volume's health while the backend is unreachable. */
+  private void duringOutage(String description, Change change) throws RuleEndedException {
+    Trial.Fault outage = trial.disconnectBackend();
+    view.poll(trial, volumeIds); // This lets the driver notice the outage.
+    try {
+      change.make();
+    } catch (RuleEndedException e) {
+      outage.end();
+      trial.recoverIfDegraded(view.call(), volumeIds.get(0));
+      await(trial.recoveryTime(view)); // The next rule needs a driver that works again.
+      throw notEnabled(
+          "needs %s during a backend outage, but %s".formatted(description, e.getMessage()));
+    }
+    outage.end();
+    Optional<String> wrong = await(trial.recoveryTime(view));
+    if (wrong.isPresent()) {
+      throw failed(
+          "after %s during a backend outage, %s. Read the current health again when the backend returns"
+              .formatted(description, wrong.get()));
+    }
+  }
+
   // The checks
 
   private void requireHonest(List<Map<String, Sighting>> polls) throws RuleEndedException {
@@ -204,7 +298,7 @@ final class ChangeRules {
                 state == State.GONE || (state == State.HEALTHY && faults.containsKey(id)));
     if (lie.isPresent()) {
       throw failed(
-          "during a backend outage, %s. Fail the RPC with a code such as UNAVAILABLE, or report the last known health"
+          "during a backend outage, %s. Fail the RPC with a code such as UNAVAILABLE, or report the last known health if there is one"
               .formatted(lie.get()));
     }
   }

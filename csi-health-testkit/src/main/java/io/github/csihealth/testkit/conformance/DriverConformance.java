@@ -31,6 +31,7 @@ public final class DriverConformance {
   private static final List<Rule> HEALTH_RULES =
       Stream.of(
               CallRules.OF_IDENTITY,
+              ChangeRules.ofFirstPolls(HealthView.CURRENT),
               ReportRules.of(HealthCall.GET),
               VolumeRules.of(HealthCall.GET),
               ReportRules.of(HealthCall.LIST),

@@ -6,7 +6,8 @@ package io.github.csihealth.testkit.conformance;
  * backends or both. By default, each method throws {@link UnsupportedOperationException}.
  *
  * <p>A method must not return until the driver's next response will reflect the change. If a method
- * throws, the rule is {@link Verdict#INCONCLUSIVE}.
+ * throws, the rule is {@link Verdict#INCONCLUSIVE}. Neither applies to a change during a {@linkplain
+ * #disconnectBackend backend outage}.
  *
  * <p>{@link #disconnectBackend} and {@link #reconnectBackend} are optional. Without them, the rules
  * about backend outages are {@link Verdict#SKIPPED}.
@@ -46,7 +47,12 @@ public interface FaultInjector {
   /**
    * Makes the backend from which the driver reads health unreachable until {@link
    * #reconnectBackend} is called, for example by blocking the storage API. The driver must keep
-   * running, and injected faults must stay in place. No fault is injected or removed meanwhile.
+   * running, and injected faults must stay in place.
+   *
+   * <p>One rule injects and removes a fault during the outage. The driver cannot see that yet, so
+   * those methods must return as soon as the storage has changed. If they cannot change it, they
+   * must throw, and that rule is {@link Verdict#SKIPPED}. The fault is then removed after the
+   * outage, in case it exists.
    */
   default void disconnectBackend() throws Exception {
     throw new UnsupportedOperationException("disconnectBackend is not implemented");

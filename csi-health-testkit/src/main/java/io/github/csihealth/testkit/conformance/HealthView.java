@@ -73,6 +73,21 @@ record HealthView(HealthCall call, @Nullable LegacyCall legacy) {
     return legacy == null ? trial.volume(call) : legacy.volume(trial);
   }
 
+  /** Makes a volume of {@link Trial#volume()} one that this RPC can report on. */
+  void prepare(Trial trial, String volumeId) throws Exception {
+    if (call == HealthCall.NODE) {
+      trial.publish(volumeId);
+    }
+    if (legacy != null) {
+      legacy.requireIfGiven(trial, volumeId);
+    }
+  }
+
+  /** Whether each request names one volume. */
+  boolean isPerVolume() {
+    return call == HealthCall.GET || call == HealthCall.NODE;
+  }
+
   /** Whether CSI lets this RPC miss a fault that another one reports. */
   boolean mayMissFaults() {
     return legacy != null || call == HealthCall.NODE;

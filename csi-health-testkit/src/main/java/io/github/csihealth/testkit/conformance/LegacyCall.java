@@ -66,6 +66,12 @@ enum LegacyCall {
   /** A healthy volume that this RPC can report on. */
   String volume(Trial trial) throws Exception {
     String volumeId = trial.volume(successor);
+    requireIfGiven(trial, volumeId);
+    return volumeId;
+  }
+
+  /** Ends the rule if the user supplied the volume, and this RPC cannot report on it. */
+  void requireIfGiven(Trial trial, String volumeId) throws RuleEndedException {
     if (trial.isGiven(volumeId)) {
       if (this == NODE && trial.paths(volumeId).getVolumePublishPath().isEmpty()) {
         throw notSetUp("needs the path at which " + volumeId + " is published (--volume-path)");
@@ -74,7 +80,6 @@ enum LegacyCall {
         throw notFound(volumeId);
       }
     }
-    return volumeId;
   }
 
   /** A volume that the user supplied may be misspelled, which is not the driver's fault. */

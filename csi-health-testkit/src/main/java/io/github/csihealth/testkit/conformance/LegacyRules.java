@@ -67,6 +67,7 @@ final class LegacyRules {
 
   static final List<Rule> RULES =
       Stream.of(
+              ChangeRules.ofFirstPolls(HealthView.LEGACY),
               new ConditionRules(GET).rules(),
               OF_GET,
               new ConditionRules(LIST).rules(),

@@ -347,10 +347,30 @@ final class Trial {
     FaultInjector faults = requireInjector();
     if (call == HealthCall.STORAGE) {
       inject(faults::degradeStorage);
-      return new Fault(faults::recoverStorage);
+    } else {
+      inject(() -> faults.degradeVolume(volumeId));
     }
-    inject(() -> faults.degradeVolume(volumeId));
-    return new Fault(() -> faults.recoverVolume(volumeId));
+    return new Fault(recovery(call, volumeId));
+  }
+
+  /** Removes a fault that may or may not exist, because the injector failed during a change. */
+  void recoverIfDegraded(HealthCall call, String volumeId) throws RuleEndedException {
+    try {
+      inject(recovery(call, volumeId));
+    } catch (RuleEndedException e) {
+      // An injector may fail if there is nothing to repair, so only an interrupt ends the rule.
+      if (Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+    }
+  }
+
+  private Undo recovery(HealthCall call, String volumeId) throws RuleEndedException {
+    FaultInjector faults = requireInjector();
+    if (call == HealthCall.STORAGE) {
+      return faults::recoverStorage;
+    }
+    return () -> faults.recoverVolume(volumeId);
   }
 
   /** Makes the driver's backend unreachable. The rule is skipped if the injector cannot. */

@@ -29,6 +29,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 
 /** The volumes of one trial: existing ones, or new ones that are deleted at its end. */
@@ -41,6 +42,10 @@ final class TrialVolumes {
               VolumeCapability.AccessMode.newBuilder()
                   .setMode(VolumeCapability.AccessMode.Mode.SINGLE_NODE_WRITER))
           .build();
+
+  /** The codes with which a driver may reject a volume for its parameters. */
+  private static final Set<Status.Code> REJECTED_PARAMETERS =
+      Set.of(Status.Code.INVALID_ARGUMENT, Status.Code.FAILED_PRECONDITION);
 
   private final Trial trial;
   private final Map<String, Volume> created = new HashMap<>();
@@ -131,11 +136,12 @@ final class TrialVolumes {
       throws RuleEndedException {
     Answer<R> answer = trial.ask(method, request);
     if (answer.value() == null) {
-      throw inconclusive(
-          "needs a volume, but "
-              + answer
-              + ": see the driver's log, or give existing volumes (--volume-id). If the driver requires"
-              + " parameters, pass them with volumeParameters (--volume-parameters)");
+      String advice = "see the driver's log, or give existing volumes (--volume-id)";
+      if (REJECTED_PARAMETERS.contains(answer.status().getCode())) {
+        advice +=
+            ". If the driver requires parameters, pass them with volumeParameters (--volume-parameters)";
+      }
+      throw inconclusive("needs a volume, but " + answer + ": " + advice);
     }
     return answer.value();
   }

@@ -261,9 +261,23 @@ final class WriterTrial<C extends HealthCondition<C>> {
       return Optional.empty();
     }
     String expectation =
-        "another writer %s after your function had read the object. Your patch then %s. Put the object's metadata.resourceVersion in the patch, so that the API server rejects it if the object has changed"
-            .formatted(write.description(), String.join(", ", mistakes));
+        "another writer %s after your function had read the object. %s"
+            .formatted(write.description(), explainRace(outcome, String.join(", ", mistakes)));
     return ifEnabled(finding(OTHER_FIELDS_ARE_KEPT, expectation, call, outcome));
+  }
+
+  /** Says which call of the function went wrong after a concurrent write, and what to do. */
+  private static String explainRace(Outcome<?> outcome, String mistakes) {
+    if (!outcome.isRetry()) {
+      return "Your patch then %s. Put the object's metadata.resourceVersion in the patch, so that the API server rejects it if the object has changed"
+          .formatted(mistakes);
+    }
+    if (outcome.patch().isEmpty()) {
+      return "The API server rejected your first patch, and the second call, with the current object, returned no patch, so it %s. Compare the report with the health in the object that you are given, and do not remember a patch as written before the API server has accepted it"
+          .formatted(mistakes);
+    }
+    return "The API server rejected your first patch, and the patch of the second call, with the current object, %s. Build each patch only from the object that you are given"
+        .formatted(mistakes);
   }
 
   private Optional<Finding> judgeRecreation(Situation situation, Reconciliation<C> call) {

@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -320,7 +321,23 @@ class BrokenDriversTest {
           new Broken(
               call + " reports nothing",
               good -> reporting(call, health -> health(health.getVolumeId())),
-              withChangeRules(call, "reports a fault")));
+              withChangeRules(call, "reports a fault", LyingDriversTest.FIRST)));
+    } else {
+      var wasHealthy = new AtomicBoolean();
+      drivers.add(
+          new Broken(
+              call + " takes its first poll as the baseline",
+              good ->
+                  reporting(
+                      call,
+                      health -> {
+                        wasHealthy.compareAndSet(false, health.getHealthStatusesCount() == 0);
+                        if (wasHealthy.get()) {
+                          return health;
+                        }
+                        return health(health.getVolumeId());
+                      }),
+              Set.of(call + " " + LyingDriversTest.FIRST)));
     }
     drivers.add(
         new Broken(
@@ -376,10 +393,10 @@ class BrokenDriversTest {
     }
   }
 
-  /** Returns a rule of the call, and those that any call breaks whose report does not change. */
-  private static Set<String> withChangeRules(HealthCall call, String rule) {
+  /** Returns rules of the call, and those that any call breaks whose report does not change. */
+  private static Set<String> withChangeRules(HealthCall call, String... rules) {
     return Stream.concat(
-            Stream.of(call + " " + rule),
+            Stream.of(rules).map(rule -> call + " " + rule),
             ChangeRules.of(List.of(new HealthView(call, null))).stream().map(Rule::name))
         .collect(Collectors.toSet());
   }

@@ -29,6 +29,7 @@ import io.grpc.ClientInterceptors;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.HashSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -178,7 +179,8 @@ class LegacyDriversTest {
             "reports normal after a recovery",
             LyingDriversTest.FOLLOWS,
             LyingDriversTest.APART,
-            LyingDriversTest.OUTAGE)) {
+            LyingDriversTest.OUTAGE,
+            LyingDriversTest.CATCHES_UP)) {
       var seen = new HashSet<Boolean>();
       lies.put(
           rule,
@@ -189,6 +191,15 @@ class LegacyDriversTest {
                 return condition(seen.contains(true), "cached");
               }));
     }
+    var wasNormal = new AtomicBoolean();
+    lies.put(
+        LyingDriversTest.FIRST,
+        reporting(
+            call,
+            bad -> {
+              wasNormal.compareAndSet(false, !bad);
+              return condition(bad && wasNormal.get(), "since the first poll");
+            }));
     lies.put(
         "describes an abnormal condition", reporting(call, bad -> condition(bad, bad ? "" : "ok")));
     lies.put(

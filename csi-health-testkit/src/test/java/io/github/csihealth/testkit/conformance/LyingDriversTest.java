@@ -1,9 +1,18 @@
 package io.github.csihealth.testkit.conformance;
 
+import static com.google.common.base.Preconditions.checkState;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static io.github.csihealth.testkit.driver.FakeDriver.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterators;
+import io.github.csihealth.csi.v1.ControllerGrpc;
+import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.csi.v1.CreateVolumeResponse;
+import io.github.csihealth.csi.v1.NodeGrpc;
+import io.github.csihealth.csi.v1.NodePublishVolumeResponse;
+import io.github.csihealth.csi.v1.Volume;
+import java.util.Iterator;
 import com.google.protobuf.UnknownFieldSet;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
@@ -44,6 +53,9 @@ class LyingDriversTest {
   static final String FOLLOWS = "follows repeated faults and repairs";
   static final String APART = "keeps the health of two volumes apart";
   static final String OUTAGE = "hides no fault during a backend outage, and works again after it";
+  static final String FIRST = "reports a fault that precedes its first poll";
+  static final String CATCHES_UP =
+      "reports faults and repairs that happened during a backend outage";
 
   private static final List<String> VOLUMES = List.of("a", "b", "c");
   private static final String STORAGE = "";
@@ -53,10 +65,11 @@ class LyingDriversTest {
   @AutoClose private final FakeDriver fake = FakeDriver.start();
 
   /** The storage system, and the memory of the driver in front of it. */
-  private static final class Backend implements FaultInjector {
+  private static class Backend implements FaultInjector {
     final Set<String> faulty = new HashSet<>();
     final Set<String> repaired = new HashSet<>();
     final Map<String, Boolean> cache = new HashMap<>();
+    final Set<String> alerts = new HashSet<>(); // These miss the events during an outage.
     Status error = Status.UNAVAILABLE;
     boolean isAway;
     int outages;
@@ -82,12 +95,18 @@ class LyingDriversTest {
     @Override
     public void degradeVolume(String volumeId) {
       faulty.add(volumeId);
+      if (!isAway) {
+        alerts.add(volumeId);
+      }
       readsSinceChange = 0;
     }
 
     @Override
     public void recoverVolume(String volumeId) {
       faulty.remove(volumeId);
+      if (!isAway) {
+        alerts.remove(volumeId);
+      }
       repaired.add(volumeId);
       readsSinceChange = 0;
     }
@@ -167,7 +186,17 @@ class LyingDriversTest {
               "freezes with a fault",
               OUTAGE,
               (b, id) -> b.outages > 0 ? b.cache.get(id) : b.readAndCache(id)),
-          new Bug("freezes while healthy", OUTAGE, (b, id) -> b.outages < 2 && b.read(id)));
+          new Bug("freezes while healthy", OUTAGE, (b, id) -> b.outages < 2 && b.read(id)),
+          new Bug("does not resync", CATCHES_UP, (b, id) -> b.alerts.contains(id)),
+          new Bug(
+              "resyncs only faults",
+              CATCHES_UP,
+              (b, id) -> {
+                if (b.read(id)) {
+                  b.alerts.add(id);
+                }
+                return b.alerts.contains(id);
+              }));
 
   private static String next(String volumeId) {
     return VOLUMES.get((VOLUMES.indexOf(volumeId) + 1) % VOLUMES.size());
@@ -216,6 +245,118 @@ class LyingDriversTest {
     }
     Source lastKnown = (b, id) -> b.isAway ? b.cache.get(id) : b.readAndCache(id);
     assertVerdict(check(driver(view, new Backend(), lastKnown), view, OUTAGE), Verdict.PASS);
+    for (String rule : List.of(FIRST, CATCHES_UP)) {
+      assertVerdict(check(driver(view, new Backend(), lastKnown), view, rule), Verdict.PASS);
+    }
+  }
+
+  @Test
+  void theFirstPollIsNoBaseline() {
+    Source baselined = (b, id) -> !b.cache.merge(id, b.read(id), Boolean::logicalAnd) && b.read(id);
+    for (HealthView view : VIEWS) {
+      var conformance = driver(view, new Backend(), baselined);
+      if (view.equals(new HealthView(HealthCall.GET, null))) {
+        conformance = creatingDriver(view, baselined);
+      }
+      // No earlier rule may use up the first poll.
+      conformance
+          .volumeConditions()
+          .selectedRules()
+          .takeWhile(rule -> !rule.name().equals(view + " " + FIRST))
+          .filter(rule -> rule.name().matches("(Health calls|" + view + ") .*"))
+          .forEach(conformance::check);
+      RuleResult result = check(conformance, view, FIRST);
+      assertVerdict(result, Verdict.FAIL);
+      assertThat(result.detail()).startsWith("after a fault that preceded the first poll");
+    }
+  }
+
+  @Test
+  void aColdCacheIsNotHealthyDuringAnOutage() {
+    Source assumesHealthy = (b, id) -> b.isAway ? b.cache.getOrDefault(id, false) : b.readAndCache(id);
+    Source failsIfCold =
+        (b, id) -> b.isAway && b.cache.containsKey(id) ? b.cache.get(id) : b.readAndCache(id);
+    Source snapshot = (b, id) -> b.alerts.contains(id);
+    for (HealthView view : VIEWS.stream().filter(HealthView::isPerVolume).toList()) {
+      Function<Source, RuleResult> check =
+          source -> check(creatingDriver(view, source), view, OUTAGE);
+      assertVerdict(check.apply(assumesHealthy), Verdict.FAIL);
+      assertVerdict(check.apply(failsIfCold), Verdict.PASS);
+      assertVerdict(check.apply(snapshot), Verdict.PASS);
+
+      // The driver may know an existing volume's health from before the rule.
+      var warm = new Backend();
+      VOLUMES.forEach(warm::readAndCache);
+      assertVerdict(check(driver(view, warm, failsIfCold), view, OUTAGE), Verdict.PASS);
+    }
+  }
+
+  @Test
+  void anInjectorNeedNotWorkDuringAnOutage() {
+    for (HealthView view : VIEWS) {
+      for (Backend backend : limitedInjectors()) {
+        RuleResult result = check(driver(view, backend, Backend::read), view, CATCHES_UP);
+        assertVerdict(result, Verdict.SKIPPED);
+        assertThat(result.detail()).startsWith("not enabled: ").contains("during a backend outage");
+        assertThat(backend.faulty).isEmpty();
+        assertThat(backend.isAway).isFalse();
+      }
+    }
+  }
+
+  /** During an outage, these fail before any change, after a fault, and before a repair. */
+  private static List<Backend> limitedInjectors() {
+    return List.of(
+        new Backend() {
+          @Override
+          public void degradeVolume(String volumeId) {
+            checkState(!isAway, "unreachable");
+            super.degradeVolume(volumeId);
+          }
+
+          @Override
+          public void recoverVolume(String volumeId) {
+            checkState(faulty.contains(volumeId), "nothing to repair");
+            super.recoverVolume(volumeId);
+          }
+        },
+        new Backend() {
+          @Override
+          public void degradeVolume(String volumeId) {
+            super.degradeVolume(volumeId);
+            checkState(!isAway, "timed out waiting for the driver");
+          }
+        },
+        new Backend() {
+          @Override
+          public void recoverVolume(String volumeId) {
+            checkState(!isAway, "unreachable");
+            super.recoverVolume(volumeId);
+          }
+        });
+  }
+
+  /** Returns the check of a driver on which the suite creates and publishes its own volumes. */
+  private DriverConformance creatingDriver(HealthView view, Source source) {
+    Iterator<String> ids = Iterators.cycle(VOLUMES);
+    fake.answer(
+            ControllerGrpc.getCreateVolumeMethod(),
+            request ->
+                CreateVolumeResponse.newBuilder()
+                    .setVolume(Volume.newBuilder().setVolumeId(ids.next()))
+                    .build())
+        .answer(
+            NodeGrpc.getNodePublishVolumeMethod(),
+            request -> NodePublishVolumeResponse.getDefaultInstance());
+    var canCreate =
+        Lie.changing(
+            CsiMethods.CONTROLLER_GET_CAPABILITIES,
+            response -> {
+              var more = response.toBuilder();
+              more.addCapabilitiesBuilder().getRpcBuilder().setType(RPC.Type.CREATE_DELETE_VOLUME);
+              return more.build();
+            });
+    return driver(view, new Backend(), source, canCreate).volumes(List.of()).volumePaths(Map.of());
   }
 
   @Test
@@ -290,7 +431,8 @@ class LyingDriversTest {
 
   private static RuleResult check(DriverConformance conformance, HealthView view, String name) {
     return conformance.check(
-        ChangeRules.of(List.of(view)).stream()
+        Stream.of(ChangeRules.ofFirstPolls(List.of(view)), ChangeRules.of(List.of(view)))
+            .flatMap(List::stream)
             .filter(rule -> rule.name().endsWith(name))
             .findFirst()
             .orElseThrow());

@@ -64,11 +64,12 @@ class SetupTest {
     assertThat(notPassed(conformance))
         .allMatch(result -> result.verdict() == Verdict.SKIPPED)
         .filteredOn(result -> result.rule().startsWith("NodeGetStorageHealth"))
-        .singleElement()
-        .extracting(RuleResult::detail)
-        .asString()
-        .startsWith("not enabled: ")
-        .contains("disconnectBackend", "--inject-outages");
+        .hasSize(2)
+        .allSatisfy(
+            result ->
+                assertThat(result.detail())
+                    .startsWith("not enabled: ")
+                    .contains("disconnectBackend", "--inject-outages"));
   }
 
   @Test
@@ -95,6 +96,14 @@ class SetupTest {
         .isNotEmpty()
         .allMatch(result -> result.detail().contains("--volume-parameters"));
     assertThat(notPassed(picky.volumeParameters(Map.of("pool", "fast")))).isEmpty();
+  }
+
+  @Test
+  void parametersAreNotSuggestedForADriverThatIsUnavailable() {
+    driver.fake.fail(ControllerGrpc.getCreateVolumeMethod(), Status.UNAVAILABLE);
+    assertThat(notPassed(conformance))
+        .isNotEmpty()
+        .allMatch(result -> result.detail().endsWith("give existing volumes (--volume-id)"));
   }
 
   @Test

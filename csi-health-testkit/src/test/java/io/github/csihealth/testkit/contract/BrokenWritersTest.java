@@ -25,7 +25,10 @@ import io.github.csihealth.testkit.contract.PlainWriter.Bug;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -168,6 +171,43 @@ class BrokenWritersTest {
 
     assertThat(onlyFailureOf(onPods(stale, options -> {}), OTHER_FIELDS_ARE_KEPT))
         .hasMessageContaining("also rejected the patch for the current object with HTTP 409");
+  }
+
+  @Test
+  void aRetryWithoutAPatchIsExplained() {
+    String type = "application/merge-patch+json";
+    for (var tests :
+        List.of(
+            onPods(retryingWith(patch -> Optional.empty()), options -> {}),
+            onCsiNodes(retryingWith(patch -> Optional.empty()), type, options -> {}))) {
+      assertThat(onlyFailureOf(tests, OTHER_FIELDS_ARE_KEPT))
+          .hasMessageContainingAll(
+              "rejected your first patch", "returned no patch", "do not remember a patch")
+          .hasMessageNotContaining("Put the object's metadata.resourceVersion");
+    }
+  }
+
+  @Test
+  void aRetryWithAWrongPatchIsExplained() {
+    Writer writer = retryingWith(patch -> Optional.of(new HealthPatch(patch.path(), "{}")));
+
+    assertThat(onlyFailureOf(onPods(writer, options -> {}), OTHER_FIELDS_ARE_KEPT))
+        .hasMessageContaining("the patch of the second call")
+        .hasMessageNotContaining("Put the object's metadata.resourceVersion");
+  }
+
+  /** Returns a writer that is correct, except for an object that has changed since the last call. */
+  private static Writer retryingWith(Function<HealthPatch, Optional<HealthPatch>> retry) {
+    Writer correct = new PlainWriter(Bug.NONE, false)::patch;
+    var lastVersion = new AtomicLong(Long.MAX_VALUE);
+    return (json, name, report, now) -> {
+      long version = Long.parseLong(Json.metadata(Json.parse(json), "resourceVersion"));
+      Optional<HealthPatch> patch = correct.patch(json, name, report, now);
+      if (version > lastVersion.getAndSet(version)) {
+        return patch.flatMap(retry);
+      }
+      return patch;
+    };
   }
 
   @Test

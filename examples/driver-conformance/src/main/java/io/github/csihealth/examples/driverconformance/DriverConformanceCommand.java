@@ -50,7 +50,8 @@ import picocli.CommandLine.Spec;
       "  recover-storage       repair it",
       "  disconnect-backend    with --inject-outages: make the backend unreachable",
       "  reconnect-backend     with --inject-outages: make it reachable again",
-      "It must exit with 0 once the driver can see the change."
+      "It must exit with 0 once the driver can see the change.",
+      "During an outage, it must exit as soon as the storage has changed."
     })
 final class DriverConformanceCommand implements Callable<Integer> {
 

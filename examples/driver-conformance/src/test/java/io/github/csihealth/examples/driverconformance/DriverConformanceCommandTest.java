@@ -69,7 +69,7 @@ class DriverConformanceCommandTest {
         .contains(
             "NOT ENABLED   NodeGetStorageHealth hides no fault",
             "add --inject-outages",
-            ", 1 not enabled.");
+            ", 2 not enabled.");
     assertThat(log).content().doesNotContain("backend");
 
     assertThat(console.run(endpoint, inject, "--inject-outages")).isZero();

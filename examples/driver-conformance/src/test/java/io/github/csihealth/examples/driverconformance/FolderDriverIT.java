@@ -24,7 +24,7 @@ class FolderDriverIT {
   @Test
   void theExampleDriverPasses() throws Exception {
     Matcher script =
-        Pattern.compile("(?s)```sh\n(case .*?)```")
+        Pattern.compile("(?s)```sh\n(volumes=.*?)```")
             .matcher(Files.readString(Path.of("../../docs/driver-conformance.md")));
     assertThat(script.find()).isTrue();
     Path faults = Files.writeString(temp.resolve("faults.sh"), script.group(1));

@@ -35,10 +35,12 @@ class FolderDriverTest extends DriverConformanceTest {
 
   @Override
   protected DriverConformance driver() {
-    Path volumes = temp.resolve("volumes");
     return DriverConformance.of(channel.channel())
         .faults(
             new FaultInjector() {
+              // An outage moves the folder, and faults are injected wherever it is.
+              private Path volumes = temp.resolve("volumes");
+
               @Override
               public void degradeVolume(String volumeId) throws IOException {
                 Files.writeString(
@@ -62,12 +64,12 @@ class FolderDriverTest extends DriverConformanceTest {
 
               @Override
               public void disconnectBackend() throws IOException {
-                Files.move(volumes, temp.resolve("away"));
+                volumes = Files.move(volumes, temp.resolve("away"));
               }
 
               @Override
               public void reconnectBackend() throws IOException {
-                Files.move(temp.resolve("away"), volumes);
+                volumes = Files.move(volumes, temp.resolve("volumes"));
               }
             });
   }
