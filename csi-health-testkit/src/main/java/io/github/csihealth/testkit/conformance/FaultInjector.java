@@ -6,8 +6,8 @@ package io.github.csihealth.testkit.conformance;
  * backends or both. By default, each method throws {@link UnsupportedOperationException}.
  *
  * <p>A method must not return until the driver's next response will reflect the change. If a method
- * throws, the rule is {@link Verdict#INCONCLUSIVE}. Neither applies to a change during a {@linkplain
- * #disconnectBackend backend outage}.
+ * throws, the rule is {@link Verdict#INCONCLUSIVE}. Neither applies to a change during a
+ * {@linkplain #disconnectBackend backend outage}.
  *
  * <p>{@link #disconnectBackend} and {@link #reconnectBackend} are optional. Without them, the rules
  * about backend outages are {@link Verdict#SKIPPED}.

@@ -6,21 +6,20 @@ import static io.github.csihealth.testkit.driver.FakeDriver.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterators;
-import io.github.csihealth.csi.v1.ControllerGrpc;
-import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
-import io.github.csihealth.csi.v1.CreateVolumeResponse;
-import io.github.csihealth.csi.v1.NodeGrpc;
-import io.github.csihealth.csi.v1.NodePublishVolumeResponse;
-import io.github.csihealth.csi.v1.Volume;
-import java.util.Iterator;
 import com.google.protobuf.UnknownFieldSet;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerGetVolumeResponse;
+import io.github.csihealth.csi.v1.ControllerGrpc;
+import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.csi.v1.CreateVolumeResponse;
 import io.github.csihealth.csi.v1.ListVolumesResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetVolumeStatsResponse;
+import io.github.csihealth.csi.v1.NodeGrpc;
+import io.github.csihealth.csi.v1.NodePublishVolumeResponse;
+import io.github.csihealth.csi.v1.Volume;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
@@ -32,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -273,7 +273,8 @@ class LyingDriversTest {
 
   @Test
   void aColdCacheIsNotHealthyDuringAnOutage() {
-    Source assumesHealthy = (b, id) -> b.isAway ? b.cache.getOrDefault(id, false) : b.readAndCache(id);
+    Source assumesHealthy =
+        (b, id) -> b.isAway ? b.cache.getOrDefault(id, false) : b.readAndCache(id);
     Source failsIfCold =
         (b, id) -> b.isAway && b.cache.containsKey(id) ? b.cache.get(id) : b.readAndCache(id);
     Source snapshot = (b, id) -> b.alerts.contains(id);

@@ -28,9 +28,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -196,7 +196,9 @@ class BrokenWritersTest {
         .hasMessageNotContaining("Put the object's metadata.resourceVersion");
   }
 
-  /** Returns a writer that is correct, except for an object that has changed since the last call. */
+  /**
+   * Returns a writer that is correct, except for an object that has changed since the last call.
+   */
   private static Writer retryingWith(Function<HealthPatch, Optional<HealthPatch>> retry) {
     Writer correct = new PlainWriter(Bug.NONE, false)::patch;
     var lastVersion = new AtomicLong(Long.MAX_VALUE);
