@@ -101,7 +101,7 @@ public class DatabaseReconciler implements Reconciler<Database> {
   private void report(Database database, ReplacementStep step) {
     if (step.kind() == ReplacementStep.Kind.RETAINING_VOLUME) {
       warn(database, "ReplacingVolume", step.message());
-    } else if (step.kind() == ReplacementStep.Kind.BLOCKED) {
+    } else if (step.needsAttention()) {
       warn(database, "ReplacementBlocked", step.message());
     }
     if (step.reason() != Decision.Reason.NOT_FAILED) {

@@ -1,5 +1,9 @@
 package example;
 
+import java.time.Clock;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.concurrent.atomic.AtomicLong;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.testkit.assertions.HealthAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,7 +48,7 @@ class DatabaseReconcilerTest {
     watcher =
         HealthWatcher.builder(Fabric8.api(client))
             .trustHeartbeatsIn(FakeCluster.MONITOR_NAMESPACE)
-            .clock(clock)
+            .clock(ticking(clock))
             .start();
     operator = new Operator(options -> options.withKubernetesClient(client));
     operator.register(
@@ -56,6 +60,13 @@ class DatabaseReconcilerTest {
          "metadata": {"namespace": "shop", "name": "db", "generation": 1}, "spec": {"image": "db"}}
         """);
     awaitCondition("True", "Healthy");
+  }
+
+  /** The replacer skips its wait before the deletion if the time has not changed at all. */
+  private static Clock ticking(ManualClock clock) {
+    var reads = new AtomicLong();
+    InstantSource source = () -> clock.instant().plusNanos(reads.incrementAndGet());
+    return source.withZone(ZoneOffset.UTC);
   }
 
   @AfterEach
@@ -87,15 +98,40 @@ class DatabaseReconcilerTest {
     awaitReconciliations(server);
     assertThat(server).hasClaim("shop", "data-db").hasDeletedNothing();
 
-    clock.advance(Duration.ofMinutes(1));
+    clock.advance(Duration.ofMinutes(2));
+    assertThat(server).eventually().hasEvent("shop", "db", "ReplacingVolume");
+
+    // The replacer waits 30 seconds to see that the PV stays Retain.
+    clock.advance(Duration.ofSeconds(29));
+    awaitReconciliations(server);
+    assertThat(server).hasDeletedNothing();
+
+    clock.advance(Duration.ofSeconds(1));
     assertThat(server)
         .eventually()
-        .hasEvent("shop", "db", "ReplacingVolume")
         .hasDeleted("persistentvolumeclaims", "shop", "data-db")
         .hasDeleted("pods", "shop", "db");
     awaitCondition("True", "Healthy");
     assertThat(server.claim("shop", "data-db").uid()).isNotEqualTo(failed);
     assertThat(cluster).hasDestroyedNoVolume();
+    assertThat(server).hasNoEvent("shop", "db", "ReplacementBlocked");
+  }
+
+  @Test
+  void anUnfinishedSnapshotIsReported(InMemoryApiServer server, FakeCluster cluster, ManualClock clock) throws Exception {
+    server.patch(
+        "persistentvolumeclaims",
+        "shop",
+        "data-db",
+        """
+        {"metadata": {"finalizers": ["snapshot.storage.kubernetes.io/pvc-as-source-protection"]}}
+        """);
+    cluster.monitor().report("shop", "data-db", INACCESSIBLE, "DiskFailure");
+    awaitCondition("False", "DiskFailure");
+    clock.advance(Duration.ofMinutes(6));
+
+    assertThat(server).eventually().hasEvent("shop", "db", "ReplacementBlocked");
+    assertThat(server).hasDeletedNothing();
   }
 
   @Test
@@ -107,7 +143,9 @@ class DatabaseReconcilerTest {
         Fault.status(403, "Forbidden").withMessage("exceeded quota: storage"));
     cluster.monitor().report("shop", "data-db", INACCESSIBLE, "DiskFailure");
     awaitCondition("False", "DiskFailure");
-    clock.advance(Duration.ofMinutes(5));
+    clock.advance(Duration.ofMinutes(6));
+    assertThat(server).eventually().hasEvent("shop", "db", "ReplacingVolume");
+    clock.advance(Duration.ofSeconds(30));
 
     assertThat(server).eventually().hasEvent("shop", "db", "ReplacementBlocked");
     while (server.requestCount("create", "persistentvolumeclaims", "") < 20) {

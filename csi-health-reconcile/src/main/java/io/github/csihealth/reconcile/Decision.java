@@ -128,8 +128,8 @@ public record Decision(
     NOT_REVERSIBLE,
 
     /**
-     * The PVC could not be deleted, or no equal one could follow it, so it is left alone. Only a
-     * {@link ReplacementStep} has this reason.
+     * The PVC could not be deleted, or the next one would not fit or get no volume, so it is left
+     * alone. Only a {@link ReplacementStep} has this reason.
      */
     CANNOT_FINISH,
 

@@ -114,7 +114,7 @@ final class HeartbeatEvidence {
     Freshness freshness = freshness(claim);
     if (freshness == Freshness.STALE) {
       return Optional.of(
-          Decisions.soon(
+          Decisions.of(
               Reason.STALE,
               "The health is stale. If this lasts, check the health monitor of %s and the Leases with the label %s"
                   .formatted(claims.driverOf(claim), Heartbeat.LABEL)));

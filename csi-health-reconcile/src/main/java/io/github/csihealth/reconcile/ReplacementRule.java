@@ -228,7 +228,7 @@ final class ReplacementRule {
     String option =
         resource == CSI_NODES ? ", or set ReplacementPolicy.allowingForbiddenCsiNodes" : "";
     String message = "RBAC does not allow listing the %s. Allow it%s".formatted(resource, option);
-    return new Objection(Decisions.soon(Reason.INCOMPLETE_VIEW, message), Optional.empty());
+    return new Objection(Decisions.of(Reason.INCOMPLETE_VIEW, message), Optional.empty());
   }
 
   private List<JsonNode> list(Resource resource) {

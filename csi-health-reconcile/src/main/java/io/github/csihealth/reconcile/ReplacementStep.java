@@ -63,13 +63,38 @@ public record ReplacementStep(
   }
 
   /**
+   * Returns whether the replacement may stay stuck until a person does what the {@link #message}
+   * says. Report such a step in an Event or an alert.
+   *
+   * <p>It is true if the step is {@code BLOCKED}. It is also true if the replacement of a failed
+   * volume cannot begin, and time alone will not change that. Examples are {@code CANNOT_FINISH},
+   * an outage, a stopped monitor and a missing permission. Some of these causes can still end by
+   * themselves, as when another replica becomes Ready.
+   *
+   * <p>It is false for a healthy PVC, and for the waits of an ordinary replacement, such as the
+   * minimum age, the settle time and the monitor's next poll.
+   */
+  public boolean needsAttention() {
+    if (kind != Kind.WAITING && kind != Kind.FAILED) {
+      return kind == Kind.BLOCKED;
+    }
+    return switch (reason) {
+      case SAFE, NOT_FAILED, TOO_EARLY, SETTLING, NO_CLAIM -> false;
+      // Ordinary waits have these reasons too, and say when to check again.
+      case STALE, INCOMPLETE_VIEW, OTHER_REPLACEMENT -> checkAgain.isEmpty();
+      default -> true;
+    };
+  }
+
+  /**
    * The kinds of step. Those up to {@link #FINISHED} are in the order in which a replacement takes
    * them. Later versions may add more.
    */
   public enum Kind {
     /**
      * Nothing is changed, because a replacement is not safe or not needed. For a healthy PVC, the
-     * reason is {@code NOT_FAILED}.
+     * reason is {@code NOT_FAILED}. Some of these waits do not end by themselves; see {@link
+     * ReplacementStep#needsAttention}.
      */
     WAITING,
 

@@ -22,6 +22,9 @@ import java.util.function.Supplier;
  * var policy = ReplacementPolicy.after(Duration.ofMinutes(10), Set.of(INACCESSIBLE));
  * // In each reconciliation, also while the PVC is Terminating or missing:
  * ReplacementStep step = replacer.reconcile("shop", "data-db-0", policy);
+ * if (step.needsAttention()) {
+ *   emitWarning(step.message());
+ * }
  * requeueAfter(step.checkAgain().orElse(resync));
  * }</pre>
  *
@@ -31,8 +34,8 @@ import java.util.function.Supplier;
  * <p>A replacement has these steps:
  *
  * <ol>
- *   <li>Check that the PVC can be deleted, that an equal one can follow, and with a dry run, that
- *       its pods can be evicted.
+ *   <li>Check for known reasons why the PVC could not be deleted or no usable one could follow, and
+ *       with a dry run, that its pods can be evicted.
  *   <li>Set the reclaim policy of the PersistentVolume (PV) to {@code Retain}, and wait 5 to 30
  *       seconds to see that no other controller undoes that.
  *   <li>Delete the PVC.
@@ -71,8 +74,9 @@ import java.util.function.Supplier;
  * <p>Before the deletion, the replacer works out the next PVC: from the StatefulSet's template,
  * else its own copy with {@link #recreatingClaims}, else the manifest that {@code kubectl apply}
  * stored. It objects if that PVC names the old PV, or if it has neither a provisioner nor a pool of
- * free PVs while the old PV was chosen by hand or had a provisioner. It proceeds once another PV is
- * reserved for the PVC.
+ * free PVs while the old PV was chosen by hand or had a provisioner, or if its StorageClass or data
+ * source no longer exists. It proceeds once another PV is reserved for the PVC. These checks do not
+ * predict Kubernetes' binder, which may bind the next PVC to any free PV of its class.
  *
  * <p>In addition to the permissions of the {@link HealthWatcher}, the replacer needs {@code get}
  * and {@code update} on PVs, {@code get} and {@code delete} on PVCs, and {@code create} on {@code

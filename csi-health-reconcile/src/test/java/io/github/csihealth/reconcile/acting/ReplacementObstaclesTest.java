@@ -6,6 +6,7 @@ import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementEngine;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
@@ -18,13 +19,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is checked before a PVC is deleted: whether it can go, and an equal one can come. */
+/** What is checked before a PVC is deleted: whether it can go, and a usable one can come. */
 class ReplacementObstaclesTest extends ReplacementEngineFixture {
   private static final String BOUND = "'pv.kubernetes.io/bind-completed': 'yes'";
   private static final String BY_CONTROLLER = "'pv.kubernetes.io/bound-by-controller': 'yes'";
 
   private void expectRefusal(String message) {
     expect(DATA, Kind.WAITING, Reason.CANNOT_FINISH, message);
+    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isTrue();
     assertThat(api.writes).isEmpty();
   }
 
@@ -385,8 +387,70 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
     shop.set(CLAIMS, DATA, "/metadata/annotations", "{%s}", BY_CONTROLLER);
     addFreeVolume("local");
     expectRefusal("chosen by hand");
-    shop.set(VOLUMES, volume, "/spec", "{'nodeAffinity': {}}");
+    pinVolumeBy("topology.kubernetes.io/zone");
+    expectRefusal("chosen by hand");
+    pinVolumeBy("kubernetes.io/hostname");
     replace();
+  }
+
+  private void pinVolumeBy(String key) {
+    shop.set(
+        VOLUMES,
+        volume,
+        "/spec/nodeAffinity/required",
+        "{'nodeSelectorTerms': [{'matchExpressions': [{'key': '%s', 'operator': 'In', 'values': ['a']}]}]}",
+        key);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"class", "free PV", "no permission"})
+  void aDeletedStorageClassIsAnObstacleUntilVolumesCanCome(String remedy) {
+    markProvisioned();
+    bindInStatefulSet("{'storageClassName': 'gp2'}");
+    expectRefusal("StorageClass \"gp2\", which does not exist");
+    switch (remedy) {
+      case "class" -> addStorageClass("gp2", "disk");
+      case "free PV" -> addFreeVolume("gp2");
+      default -> api.forbidden.add("storageclasses");
+    }
+    replace();
+  }
+
+  @Test
+  void aMissingStorageClassIsNoObstacleWhereNothingShowsThatClassesAreUsed() {
+    engine = engine.beforeEachStep(step -> false);
+    String name = "pvc-" + shop.get(CLAIMS, DATA).at("/metadata/uid").asText();
+    ObjectNode provisioned = shop.get(VOLUMES, volume).deepCopy();
+    provisioned.withObject("/metadata").put("name", name);
+    shop.put(VOLUMES, provisioned);
+    shop.set(CLAIMS, DATA, "/spec", "{'volumeName': '%s'}", name);
+    bindInStatefulSet("{'storageClassName': 'gp2'}");
+    expect(Kind.DECLINED);
+    addStorageClass("gp3", "disk");
+    expectRefusal("does not exist");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"dataSource, VolumeSnapshot", "dataSourceRef, PersistentVolumeClaim"})
+  void aTemplateNeedsItsDataSource(String field, String kind) {
+    setTemplate("{'%s': {'kind': '%s', 'name': 'expired'}}".formatted(field, kind));
+    expectRefusal("the data source " + kind + " expired, which would not exist");
+    api.others.put("volumesnapshots/expired", Shop.json("{'metadata': {}}"));
+    shop.claim("shop", "expired");
+    replace();
+  }
+
+  @Test
+  void aTemplateCannotCloneThePvcThatIsReplaced() {
+    setTemplate("{'dataSource': {'kind': 'PersistentVolumeClaim', 'name': '%s'}}".formatted(DATA));
+    expectRefusal("the data source PersistentVolumeClaim " + DATA);
+  }
+
+  @Test
+  void aDataSourceThatMayNotBeReadIsNotChecked() {
+    setTemplate("{'dataSource': {'kind': 'VolumeSnapshot', 'name': 'expired'}}");
+    api.forbidden.add("volumesnapshots");
+    expect(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "allow get on volumesnapshots");
   }
 
   private void bindInStatefulSet(String spec) {

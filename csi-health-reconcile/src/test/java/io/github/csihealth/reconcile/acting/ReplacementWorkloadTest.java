@@ -135,7 +135,20 @@ class ReplacementWorkloadTest extends ReplacementFixture {
       shop.remove(CLAIMS, "data-db-2");
       shop.remove(CLAIMS, "data-db-3");
     }
-    expect(Reason.REPLICA_UNAVAILABLE, "OrderedReady", "scale it down");
+    expect(
+        Reason.REPLICA_UNAVAILABLE,
+        "OrderedReady",
+        "scale it down",
+        how.equals("has a PVC") ? "keep 3 replicas" : "keep 2 replicas");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void scalingDownIsNotAdvisedIfNoReadyReplicaWouldRemain(int replicas) {
+    failDatabase("StatefulSet", replicas);
+    shop.podStatus("db-0", "Running");
+    shop.remove(PODS, "db-1");
+    expect(Reason.REPLICA_UNAVAILABLE, "OrderedReady", "podManagementPolicy: Parallel");
   }
 
   @Test

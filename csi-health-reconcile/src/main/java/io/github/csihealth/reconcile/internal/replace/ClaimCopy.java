@@ -72,16 +72,16 @@ record ClaimCopy(JsonNode json, String remarks) {
       spec.remove("selector");
       remarks += ". Its selector is left out, because it was for the old volume";
     }
-    JsonNode source = spec.path(spec.hasNonNull("dataSourceRef") ? "dataSourceRef" : "dataSource");
+    JsonNode source = ClaimFields.dataSource(claim);
     if (!source.isObject()) {
       return new ClaimCopy(claim, remarks);
     }
 
     var reads = new OptionalReads();
-    String name = source.path("kind").asText() + " " + source.path("name").asText();
+    String name = ClaimFields.describeSource(source);
     if (claim.at("/metadata/labels").has(VELERO + "restore-name")
         || reads.ifAllowed(() -> isGone(source, api)).orElse(false)) {
-      spec.remove(List.of("dataSource", "dataSourceRef"));
+      spec.remove(ClaimFields.DATA_SOURCES);
       remarks +=
           ". It starts empty, because its data source, %s, is gone or was for a restore"
               .formatted(name);
@@ -131,7 +131,7 @@ record ClaimCopy(JsonNode json, String remarks) {
    * Whether a data source is known to be deleted. Only a PVC or a VolumeSnapshot in the same
    * namespace can be checked.
    */
-  private static boolean isGone(JsonNode source, ClusterRequests api) {
+  static boolean isGone(JsonNode source, ClusterRequests api) {
     if (!source.path("namespace").asText(api.namespace()).equals(api.namespace())) {
       return false;
     }

@@ -20,7 +20,19 @@ final class ClaimFields {
           Set.of("ReadOnlyMany", "ReadWriteMany"),
           Set.of("ReadWriteMany"));
 
+  static final List<String> DATA_SOURCES = List.of("dataSource", "dataSourceRef");
+
   private ClaimFields() {}
+
+  /** The snapshot, PVC or other object that fills the volume; not an object if there is none. */
+  static JsonNode dataSource(JsonNode claim) {
+    JsonNode spec = claim.path("spec");
+    return spec.path(spec.hasNonNull("dataSourceRef") ? "dataSourceRef" : "dataSource");
+  }
+
+  static String describeSource(JsonNode source) {
+    return source.path("kind").asText() + " " + source.path("name").asText();
+  }
 
   /** Whether the PVC was created with a {@code volumeName}. */
   static boolean namedItsVolume(JsonNode claim) {

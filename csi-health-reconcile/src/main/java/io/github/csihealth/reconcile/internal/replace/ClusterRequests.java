@@ -139,6 +139,10 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
     return get(STORAGE_CLASSES + "/" + escape(name), "get on storageclasses");
   }
 
+  boolean hasStorageClasses() {
+    return !list(STORAGE_CLASSES, "list on storageclasses", any -> true).isEmpty();
+  }
+
   /** The name of the default StorageClass, or of the newest of several; empty if there is none. */
   String defaultStorageClass() {
     return list(STORAGE_CLASSES, "list on storageclasses", ClusterRequests::isDefault).stream()

@@ -123,8 +123,12 @@ public record OldVolume(JsonNode json) {
     return !claimName().isEmpty() && claimUid().isEmpty();
   }
 
+  boolean namesItsProvisioner() {
+    return annotations().has("pv.kubernetes.io/provisioned-by");
+  }
+
   boolean wasProvisioned() {
-    return annotations().has("pv.kubernetes.io/provisioned-by")
+    return namesItsProvisioner()
         || name().equals("pvc-" + claimUid())
         || name().matches("pvc-[-0-9a-f]{36}"); // For an earlier PVC, as after going back.
   }

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks, before a PVC is deleted, that the deletion can finish and that a usable PVC can follow.
- * This class objects only to what is certain to fail; the {@link Deadline} catches the rest.
+ * Checks, before a PVC is deleted, for known reasons why the deletion could not finish or no usable
+ * PVC could follow. The {@link Deadline} catches the rest.
  */
 record PreflightChecks(
     StepContext context,
@@ -86,16 +86,6 @@ record PreflightChecks(
           "%s would create the PVC with %s. %s"
               .formatted(successor.creator(), shortfall.get(), successor.howToChange()));
     }
-    Optional<String> missing = successor.missingVolume(claim, volume, context.api(), reads);
-    if (missing.isEmpty() || context.api().hasVolume(this::isReservedForTheClaim)) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        missing.get()
-            + ". Create the next PV with a claimRef that has this PVC's namespace and name, and no uid");
-  }
-
-  private boolean isReservedForTheClaim(OldVolume other) {
-    return other.isReserved() && other.isAbout(context.api().namespace(), context.claimName());
+    return new VolumeSupply(successor, claim, volume, context.api(), reads).objection();
   }
 }

@@ -3,7 +3,6 @@ package io.github.csihealth.reconcile.internal.replace;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.internal.replace.OldVolume.Stage;
-import io.github.csihealth.reconcile.internal.safety.Decisions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -22,7 +21,10 @@ final class ReplacementOrder {
   private static final Comparator<OldVolume> OLDEST_FIRST =
       Comparator.comparing(OldVolume::since).thenComparing(OldVolume::name);
 
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
+
   private final OldVolume own;
+  private final Instant now;
   private final List<OldVolume> conflicting;
 
   /**
@@ -39,6 +41,7 @@ final class ReplacementOrder {
       boolean isOneAtATime,
       Instant now) {
     this.own = own;
+    this.now = now;
     conflicting =
         unfinished.stream()
             .filter(other -> !other.name().equals(own.name()))
@@ -70,15 +73,12 @@ final class ReplacementOrder {
 
   /** Why a new replacement must wait. */
   Optional<Decision> objectionToBegin() {
-    return conflicting.stream().findFirst().map(ReplacementOrder::waitFor);
+    return conflicting.stream().findFirst().map(this::waitFor);
   }
 
   /** Why a replacement that has begun must give way. */
   Optional<Decision> objectionToDelete() {
-    return conflicting.stream()
-        .filter(other -> !outranks(other))
-        .findFirst()
-        .map(ReplacementOrder::waitFor);
+    return conflicting.stream().filter(other -> !outranks(other)).findFirst().map(this::waitFor);
   }
 
   /**
@@ -94,7 +94,7 @@ final class ReplacementOrder {
         && (own.stage() == Stage.DELETING || OLDEST_FIRST.compare(own, other) < 0);
   }
 
-  private static Decision waitFor(OldVolume other) {
+  private Decision waitFor(OldVolume other) {
     String message =
         other.isInProgress()
             ? "PV %1$s is being replaced. If that cannot finish, remove its annotation "
@@ -102,7 +102,11 @@ final class ReplacementOrder {
             : "PVC %2$s was replaced and has no Ready pod yet. To proceed anyway, remove the annotation "
                 + OldVolume.AWAITING_READY
                 + " from PV %1$s";
-    return Decisions.of(
-        Reason.OTHER_REPLACEMENT, message.formatted(other.name(), other.claimName()));
+    // Waiting helps only while the other replacement makes progress.
+    Instant deadline = other.waitingSince().orElse(other.since()).plus(Deadline.PROGRESS_DEADLINE);
+    return new Decision(
+        Reason.OTHER_REPLACEMENT,
+        message.formatted(other.name(), other.claimName()),
+        now.isBefore(deadline) ? Optional.of(CHECK_INTERVAL) : Optional.empty());
   }
 }

@@ -4,6 +4,7 @@ import static io.github.csihealth.reconcile.internal.objects.ObjectFields.elemen
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -55,6 +56,20 @@ record StatefulSet(
                 claim ->
                     claimTemplates.stream().map(template -> ordinal(claim, template + "-" + name)))
             .noneMatch(ordinal -> ordinal >= firstMissing && ordinal < firstOrdinal + replicas);
+  }
+
+  /** Returns the pods that remain if the StatefulSet is scaled down until none is missing. */
+  List<WorkloadPod> podsBeforeFirstMissing(List<WorkloadPod> wantedPods) {
+    List<WorkloadPod> sorted =
+        wantedPods.stream()
+            .sorted(Comparator.comparingLong(pod -> ordinal(pod.name(), name)))
+            .toList();
+    int count = 0;
+    while (count < sorted.size()
+        && ordinal(sorted.get(count).name(), name) == firstOrdinal + count) {
+      count++;
+    }
+    return sorted.subList(0, count);
   }
 
   boolean mayHaveCreated(String claim) {

@@ -150,8 +150,19 @@ public record Workload(
     }
     return blocked(
         Reason.REPLICA_UNAVAILABLE,
-        "StatefulSet %s lacks the pod of a replica. With OrderedReady, it creates none after the unready pod %s. If that is the cause, scale it down to proceed. %s"
-            .formatted(set.name(), user.name(), DataLossWarnings.SCALING_DOWN));
+        "StatefulSet %s lacks the pod of a replica. With OrderedReady, it creates none after the unready pod %s. %s"
+            .formatted(set.name(), user.name(), adviceOnMissingPod(set, replicas, user)));
+  }
+
+  /** Scaling down must leave a Ready replica, or the failed volume would be the only copy. */
+  private static String adviceOnMissingPod(
+      StatefulSet set, List<WorkloadPod> replicas, WorkloadPod user) {
+    List<WorkloadPod> remaining = set.podsBeforeFirstMissing(replicas);
+    if (remaining.contains(user) && remaining.stream().anyMatch(WorkloadPod::isReady)) {
+      return "If that is the cause, scale it down to proceed, but keep %d replicas. %s"
+          .formatted(remaining.size(), DataLossWarnings.SCALING_DOWN);
+    }
+    return "If that is the cause, delete the StatefulSet with --cascade=orphan, which keeps its pods and PVCs, and create it with the same replicas and podManagementPolicy: Parallel";
   }
 
   private static Workload running(WorkloadPod user, List<WorkloadPod> siblings, String claim) {

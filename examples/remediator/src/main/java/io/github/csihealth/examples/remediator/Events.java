@@ -46,19 +46,23 @@ record Events(KubernetesClient client, boolean isDryRun) {
 
   /** Reports why no step was taken. */
   void explain(String namespace, String claim, ReplacementStep step) {
-    if (step.kind() == Kind.FAILED) {
-      LOG.warn("{}/{}: {}", namespace, claim, step.message());
-    } else if (step.kind() == Kind.BLOCKED) {
+    if (step.kind() == Kind.BLOCKED) {
       String reason = step.reason() == Reason.STALLED ? "ReplacementBlocked" : "EvictionBlocked";
       publish(namespace, claim, step.claimUid(), reason, step.message());
-    } else if (step.kind() == Kind.WAITING && isWorthAnEvent(step)) {
+    } else if (step.kind() == Kind.FAILED || (step.needsAttention() && step.claimUid().isEmpty())) {
+      LOG.warn("{}/{}: {}", namespace, claim, step.message()); // An Event needs the PVC's UID.
+    } else if (step.needsAttention() || isWaitWorthAnEvent(step)) {
       publish(namespace, claim, step.claimUid(), "NotReplacingVolume", step.message() + hint(step));
     }
   }
 
-  private static boolean isWorthAnEvent(ReplacementStep step) {
+  /** Whether it is a wait that ends by itself, but delays the replacement of a failed volume. */
+  private static boolean isWaitWorthAnEvent(ReplacementStep step) {
     boolean endsAtOnce = step.checkAgain().filter(delay -> delay.toSeconds() <= 1).isPresent();
-    return !NOTHING_TO_DO.contains(step.reason()) && !step.claimUid().isEmpty() && !endsAtOnce;
+    return step.kind() == Kind.WAITING
+        && !NOTHING_TO_DO.contains(step.reason())
+        && !step.claimUid().isEmpty()
+        && !endsAtOnce;
   }
 
   private static String hint(ReplacementStep step) {

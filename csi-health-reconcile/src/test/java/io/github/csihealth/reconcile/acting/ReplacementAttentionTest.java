@@ -1,0 +1,78 @@
+package io.github.csihealth.reconcile.acting;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.fixtures.Shop;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Which steps need a person. */
+class ReplacementAttentionTest extends ReplacementEngineFixture {
+
+  @Test
+  void noStepOfAnOrdinaryReplacementDoes() {
+    for (Kind kind :
+        List.of(
+            Kind.RETAINING_VOLUME,
+            Kind.DELETING_CLAIM,
+            Kind.EVICTING_POD,
+            Kind.CREATING_CLAIM,
+            Kind.REPLACED,
+            Kind.IN_PROGRESS)) {
+      assertThat(expect(DATA, kind).needsAttention()).as("%s", kind).isFalse();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SAFE")
+  void aWaitWithoutAnEndDoesUnlessThereIsNothingToDoYet(Reason reason) {
+    decision = decision(reason);
+    boolean isOrdinary =
+        List.of(Reason.NOT_FAILED, Reason.TOO_EARLY, Reason.SETTLING, Reason.NO_CLAIM)
+            .contains(reason);
+    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isEqualTo(!isOrdinary);
+  }
+
+  @Test
+  void aStoppedMonitorDoesButItsNextHeartbeatDoesNot() {
+    var evidence = new ReplacementFixture() {};
+    evidence.shop.database(Shop.STATEFUL_SET, 2, "data");
+    evidence.fail();
+    evidence.shop.poll();
+    decision = evidence.shop.check(DATA, evidence.policy);
+    assertThat(decision.reason()).isEqualTo(Reason.STALE);
+    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isFalse();
+
+    evidence.shop.isMonitoring = false;
+    evidence.shop.pass(5);
+    decision = evidence.shop.check(DATA, evidence.policy);
+    assertThat(decision.reason()).isEqualTo(Reason.STALE);
+    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isTrue();
+  }
+
+  @Test
+  void aMissingPermissionDoesButAServerErrorDoesNot() {
+    assertThat(reconcile(DATA, request -> new ApiAnswer(403, Map.of(), "")).needsAttention())
+        .isTrue();
+    assertThat(reconcile(DATA, request -> new ApiAnswer(503, Map.of(), "")).needsAttention())
+        .isFalse();
+  }
+
+  @Test
+  void anotherReplacementDoesOnceItMakesNoProgress() {
+    replace();
+    shop.pod("db-0", Shop.STATEFUL_SET, DATA, "log-db-0");
+    shop.podStatus("db-0", "Running");
+    assertThat(expect("data-db-1", Kind.WAITING).needsAttention()).isFalse();
+
+    pass(600);
+    assertThat(expect("data-db-1", Kind.WAITING).needsAttention()).isTrue();
+    assertThat(expect(DATA, Kind.BLOCKED).needsAttention()).isTrue();
+  }
+}
