@@ -58,9 +58,10 @@ groups:
         annotations:
           summary: '{{ with $labels.persistentvolumeclaim }}PVC {{ $labels.exported_namespace }}/{{ . }}{{ else }}Volume {{ $labels.volume }} of pod {{ $labels.exported_namespace }}/{{ $labels.pod }}{{ end }} has lost data'
           description: >-
-            Set the PV to Retain, stop the workload, and take a snapshot before you repair or restore anything.
-            For the reason and the affected pods, run "kubectl volume-health -n {{ $labels.exported_namespace }}".
-            If the pod is gone, run "kubectl get events -n {{ $labels.exported_namespace }} --field-selector reason=VolumeHealthAbnormal".
+            {{ if $labels.persistentvolumeclaim }}Set the PV to Retain, stop the workload, and take a snapshot{{ else }}Copy out what you can{{ end }} before you repair or restore anything.
+            For the reason, even if the pod is gone, run
+            "kubectl get events -n {{ $labels.exported_namespace }} --field-selector type=Warning | grep -e {{ or $labels.persistentvolumeclaim $labels.pod }} -e FailedMount -e FailedAttach".
+            With the plugin, "kubectl volume-health -n {{ $labels.exported_namespace }}" also lists the affected pods.
           runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/docs/alerts.md#csivolumedataloss
       # The volume was Inaccessible in 5 of the last 10 minutes.
       - alert: CsiVolumeInaccessible
@@ -71,8 +72,9 @@ groups:
           summary: '{{ with $labels.persistentvolumeclaim }}PVC {{ $labels.exported_namespace }}/{{ . }}{{ else }}Volume {{ $labels.volume }} of pod {{ $labels.exported_namespace }}/{{ $labels.pod }}{{ end }} is inaccessible'
           description: >-
             If many volumes are inaccessible, check the storage backend first.
-            For the reason and the affected pods, run "kubectl volume-health -n {{ $labels.exported_namespace }}".
-            If the pod is gone, run "kubectl get events -n {{ $labels.exported_namespace }} --field-selector reason=VolumeHealthAbnormal".
+            For the reason, even if the pod is gone, run
+            "kubectl get events -n {{ $labels.exported_namespace }} --field-selector type=Warning | grep -e {{ or $labels.persistentvolumeclaim $labels.pod }} -e FailedMount -e FailedAttach".
+            With the plugin, "kubectl volume-health -n {{ $labels.exported_namespace }}" also lists the affected pods.
           runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/docs/alerts.md#csivolumeinaccessible
       # The volume was Degraded in 15 of the last 30 minutes.
       - alert: CsiVolumeDegraded
@@ -83,8 +85,9 @@ groups:
           summary: '{{ with $labels.persistentvolumeclaim }}PVC {{ $labels.exported_namespace }}/{{ . }}{{ else }}Volume {{ $labels.volume }} of pod {{ $labels.exported_namespace }}/{{ $labels.pod }}{{ end }} is degraded'
           description: >-
             The volume is full, slower or less redundant. Repair it before another fault occurs.
-            For the reason and the affected pods, run "kubectl volume-health -n {{ $labels.exported_namespace }}".
-            If the pod is gone, run "kubectl get events -n {{ $labels.exported_namespace }} --field-selector reason=VolumeHealthAbnormal".
+            For the reason, even if the pod is gone, run
+            "kubectl get events -n {{ $labels.exported_namespace }} --field-selector type=Warning | grep -e {{ or $labels.persistentvolumeclaim $labels.pod }} -e FailedMount -e FailedAttach".
+            With the plugin, "kubectl volume-health -n {{ $labels.exported_namespace }}" also lists the affected pods.
           runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/docs/alerts.md#csivolumedegraded
       # The volume was Unknown in 15 of the last 30 minutes.
       - alert: CsiVolumeUnknown
@@ -95,7 +98,7 @@ groups:
           summary: '{{ with $labels.persistentvolumeclaim }}PVC {{ $labels.exported_namespace }}/{{ . }}{{ else }}Volume {{ $labels.volume }} of pod {{ $labels.exported_namespace }}/{{ $labels.pod }}{{ end }} cannot be checked'
           description: >-
             A fault of this volume would go unnoticed. This query shows the reason, and the node whose agent has logged the cause:
-            last_over_time(csi_health_node_volume_status{status="Unknown", persistentvolumeclaim="{{ $labels.persistentvolumeclaim }}"}[1h])
+            last_over_time(csi_health_node_volume_status{status="Unknown", {{ with $labels.persistentvolumeclaim }}persistentvolumeclaim="{{ . }}"{{ else }}volume="{{ $labels.volume }}"{{ end }}}[1h])
           runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/docs/alerts.md#csivolumeunknown
       # The agent or the kubelet reported StorageUnreachable in 5 of the last 10 minutes.
       - alert: NodeStorageUnreachable
@@ -170,14 +173,14 @@ groups:
           description: "{{ $value | humanizePercentage }} of {{ $labels.method }} calls fail, so health changes may be missed. Read the driver's log."
           runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/docs/alerts.md#volumehealthprobesfailing
       - alert: VolumeHealthNoProbes
-        # A driver's sidecars stand by, wait for it or are gone, or neither a sidecar nor an agent is scraped.
+        # A driver's sidecars stand by, wait for it or are gone, or no sidecar is scraped in a cluster without agents.
         expr: >-
           max by (driver_name) (csi_health_monitor_leader) == 0
           or (
             count by (driver_name) (last_over_time(csi_volume_health_probe_total[3d]))
             unless on (driver_name) csi_volume_health_probe_total
           )
-          or (absent(csi_health_monitor_build_info) and absent(csi_health_node_ready))
+          or (absent(csi_health_monitor_build_info) and absent_over_time(csi_health_node_ready[3d]))
         for: 15m
         labels:
           severity: warning
@@ -245,7 +248,7 @@ groups:
           runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/docs/alerts.md#nodehealthdriverdown
       - alert: NodeHealthAgentDown
         # An agent is not ready, is stuck, never started or no longer responds. Or all agents are gone,
-        # or neither an agent nor a sidecar is scraped.
+        # or none is scraped in a cluster without sidecars.
         expr: >-
           max by (node) (
             csi_health_node_ready == 0
@@ -256,7 +259,7 @@ groups:
           )
           or (
             absent(csi_health_node_ready)
-            and (group(last_over_time(csi_health_node_ready[3d])) or absent(csi_health_monitor_build_info))
+            and (group(last_over_time(csi_health_node_ready[3d])) or absent_over_time(csi_health_monitor_build_info[3d]))
           )
         for: 15m
         labels:

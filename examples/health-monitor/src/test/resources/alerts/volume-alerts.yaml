@@ -59,16 +59,42 @@ tests:
       - {expr: ALERTS, eval_time: 30m, exp_samples: []}
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 50m
+        exp_samples: [{labels: '{alertname="NodeHealthAgentDown"}', value: 1}]
+
+  - name: a sidecar without agents raises nothing, until it is gone
+    interval: 1m
+    input_series:
+      - {series: csi_health_monitor_build_info, values: 1x30 stale}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 30m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 50m
+        exp_samples: [{labels: '{alertname="VolumeHealthNoProbes"}', value: 1}]
+
+  - name: nothing is scraped
+    interval: 1m
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 15m
         exp_samples:
           - {labels: '{alertname="NodeHealthAgentDown"}', value: 1}
           - {labels: '{alertname="VolumeHealthNoProbes"}', value: 1}
 
-  - name: a sidecar without agents raises nothing
+  - name: the texts name an inline volume by its pod
     interval: 1m
     input_series:
-      - {series: csi_health_monitor_build_info, values: 1x30}
-    promql_expr_test:
-      - {expr: ALERTS, eval_time: 30m, exp_samples: []}
+      - {series: 'csi_health_node_volume_status{namespace="shop", pod="web", volume="keys", status="Unknown"}', values: 1x20}
+    alert_rule_test:
+      - alertname: CsiVolumeUnknown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, exported_namespace: shop, pod: web, volume: keys, status: Unknown}
+            exp_annotations:
+              summary: Volume keys of pod shop/web cannot be checked
+              description: >-
+                A fault of this volume would go unnoticed. This query shows the reason, and the node whose agent has logged the cause:
+                last_over_time(csi_health_node_volume_status{status="Unknown", volume="keys"}[1h])
+              runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/docs/alerts.md#csivolumeunknown
 
   - name: all agents disappear beside a sidecar
     interval: 1m
