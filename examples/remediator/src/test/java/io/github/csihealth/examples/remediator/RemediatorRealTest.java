@@ -1,6 +1,5 @@
 package io.github.csihealth.examples.remediator;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,24 +9,14 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
-import io.github.csihealth.reconcile.Decision;
-import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.Heartbeat;
-import io.github.csihealth.reconcile.ReplacementStep.Kind;
-import io.github.csihealth.runtime.Fabric8;
-import io.github.csihealth.runtime.HealthWatcher;
-import io.github.csihealth.runtime.VolumeReplacer;
 import io.github.csihealth.testkit.apiserver.ControlPlane;
-import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.support.NeedsTools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -150,58 +139,6 @@ class RemediatorRealTest {
     goBackAsTheGuideSays(second, folder);
   }
 
-  /** The clock stands still, so that no replacement waits to see that Retain lasts. */
-  @Test
-  void theGuideGoesBackFromEveryStage(@TempDir Path folder) throws Exception {
-    setMinAvailable(1);
-    Instant now = Instant.now();
-    try (var client = client(kubeconfig);
-        var health =
-            HealthWatcher.builder(Fabric8.api(client)).withoutPods().clock(() -> now).start()) {
-      VolumeReplacer replacer = VolumeReplacer.on(health).recreatingClaims();
-      goBackAfter(Kind.RETAINING_VOLUME, () -> true, replacer, folder);
-      goBackAfter(Kind.DELETING_CLAIM, () -> true, replacer, folder);
-      goBackAfter(Kind.EVICTING_POD, () -> hasClaimThatIs("Pending"), replacer, folder);
-      goBackAfter(Kind.REPLACED, () -> hasClaimThatIs("Pending"), replacer, folder);
-      goBackAfter(Kind.REPLACED, this::provisionClaim, replacer, folder);
-    }
-  }
-
-  private boolean hasClaimThatIs(String phase) {
-    var claim = database.claim("db-1");
-    return claim != null && phase.equals(claim.getStatus().getPhase());
-  }
-
-  private boolean provisionClaim() {
-    cluster.setProvisioning(true);
-    return hasClaimThatIs("Bound");
-  }
-
-  /**
-   * Replaces the volume of db-1 up to this step, and goes back once the cluster is at the stage.
-   */
-  private void goBackAfter(
-      Kind step, BooleanSupplier isAtStage, VolumeReplacer replacer, Path folder) throws Exception {
-    String guide = Files.readString(Path.of("../../docs/acting-on-health.md"));
-    String old = database.claim("db-1").getSpec().getVolumeName();
-    var safe = new Decision(Reason.SAFE, "", Optional.empty());
-    var works = new Decision(Reason.NOT_FAILED, "", Optional.empty());
-    cluster.setProvisioning(false);
-    cluster.await(() -> replacer.reconcile("shop", "data-db-1", () -> safe).kind() == step);
-    cluster.await(isAtStage);
-
-    run(guide, "### Go back", old, folder);
-    cluster.await(
-        () ->
-            replacer.reconcile("shop", "data-db-1", () -> works).kind() == Kind.WAITING
-                && isRunningOn(old));
-    assertThat(database.volume(old).getMetadata().getAnnotations())
-        .as("after %s", step)
-        .doesNotContainKeys(Remediator.CLAIM, "csihealth.github.io/awaiting-ready");
-    assertThat(run(guide, "### Find", old, folder)).as("after %s", step).doesNotContain(old);
-    awaitReadyPods(3);
-  }
-
   private boolean isRunningOn(String volume) {
     var claim = database.claim("db-1");
     var pod = admin.pods().inNamespace("shop").withName("db-1");
@@ -242,36 +179,14 @@ class RemediatorRealTest {
         .isEqualTo("Delete");
   }
 
-  /** Runs the first commands after a heading, without the line that sets their variables. */
+  /** Runs the first commands after a heading, with this PV in place of the example's. */
   private String run(String guide, String heading, String volume, Path folder) throws Exception {
     int start = guide.indexOf("```sh\n", guide.indexOf(heading)) + "```sh\n".length();
     String script =
-        guide
-            .substring(start, guide.indexOf("```", start))
-            .replaceFirst("(?m)^(old|unused)=.*", "");
-    var command = new ProcessBuilder("bash", "-euc", script).redirectErrorStream(true);
-    Map<String, String> environment = command.environment();
-    environment.putAll(
-        Map.of(
-            "old",
-            volume,
-            "unused",
-            volume,
-            "ns",
-            "shop",
-            "pvc",
-            "data-db-1",
-            "pod",
-            "db-1",
-            "HOME",
-            folder.toString()));
-    environment.put(
-        "KUBECONFIG",
-        Files.writeString(folder.resolve("kubeconfig"), cluster.kubeconfig()).toString());
-    environment.put("PATH", System.getenv(KubeApiServer.ASSETS) + ":" + System.getenv("PATH"));
-    Process process = command.start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
-    return output;
+        guide.substring(start, guide.indexOf("```", start)).replaceAll("pvc-\\d+", volume);
+    List<String> arguments = List.of("-euc", "cd ../..\n" + script);
+    Shell.Result result = Shell.DASH.run(cluster, cluster.kubeconfig(), folder, "", arguments);
+    assertThat(result.exitCode()).as(result.output()).isZero();
+    return result.output();
   }
 }

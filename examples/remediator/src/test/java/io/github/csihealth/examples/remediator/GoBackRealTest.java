@@ -1,0 +1,488 @@
+package io.github.csihealth.examples.remediator;
+
+import static io.github.csihealth.examples.remediator.Replica.ONE_GI;
+import static io.github.csihealth.examples.remediator.Replica.request;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.authorization.v1.SelfSubjectAccessReviewBuilder;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.github.csihealth.examples.remediator.Shell.Result;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.runtime.Fabric8;
+import io.github.csihealth.runtime.HealthWatcher;
+import io.github.csihealth.runtime.VolumeReplacer;
+import io.github.csihealth.testkit.apiserver.ControlPlane;
+import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.support.NeedsTools;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.ThrowingConsumer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The script {@code go-back} on one real control plane. The tests take turns between dash and
+ * BusyBox, unless {@code -Dcsihealth.shell} names a {@link Shell} for all.
+ */
+@NeedsTools({"etcd", "kube-apiserver", "kube-controller-manager", "kubectl"})
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(600)
+class GoBackRealTest {
+  private static final String LABEL = "csihealth.github.io/replaced";
+  private static final String ANY_WRITE = " ";
+  private static final int KILLED = 137;
+  private static final Decision SAFE = new Decision(Reason.SAFE, "", Optional.empty());
+  private static final Decision WORKS = new Decision(Reason.NOT_FAILED, "", Optional.empty());
+
+  private Path folder;
+  private ControlPlane cluster;
+  private KubernetesClient admin;
+  private HealthWatcher health;
+  private VolumeReplacer replacer;
+  private Shell shell;
+  private int tests;
+  private int replicas;
+
+  @BeforeAll
+  void start(@TempDir Path folder) throws Exception {
+    Shell.installed("dash");
+    Shell.installed("busybox");
+    this.folder = folder;
+    cluster = new ControlPlane();
+    admin = client(cluster.kubeconfig());
+    // The clock stands still, so that no replacement waits to see that Retain lasts.
+    Instant now = Instant.now();
+    health = HealthWatcher.builder(Fabric8.api(admin)).withoutPods().clock(() -> now).start();
+    replacer = VolumeReplacer.on(health).recreatingClaims();
+  }
+
+  private static KubernetesClient client(String kubeconfig) {
+    return new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(kubeconfig)).build();
+  }
+
+  @BeforeEach
+  void takeTheNextShell() {
+    String next = List.of(Shell.DASH, Shell.BUSYBOX).get(tests++ % 2).name();
+    shell = Shell.valueOf(System.getProperty("csihealth.shell", next));
+    cluster.setProvisioning(true);
+  }
+
+  /** Each pod that stayed would slow down the simulated kubelet. */
+  @AfterEach
+  void removeWorkloads() {
+    admin.apps().statefulSets().inAnyNamespace().delete();
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    if (cluster != null) {
+      health.close();
+      admin.close();
+      cluster.stop();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RETAINING_VOLUME, Bound",
+    "DELETING_CLAIM,",
+    "EVICTING_POD, Pending",
+    "REPLACED, Pending",
+    "REPLACED, Bound"
+  })
+  void goesBackFromEveryStageWhileTheReplacerRuns(Kind step, String phase) throws Exception {
+    Replica db = running("data");
+    String old = db.volumeNames("data").get(0);
+    cluster.setProvisioning("Bound".equals(phase));
+    cluster.await(() -> reconcile(db, SAFE) == step);
+    cluster.await(() -> phase == null || db.hasClaimThatIs("data", phase));
+
+    // The script sees this stage, because the replacer continues only after its first change.
+    assertThat(isInterrupted(List.of(old))).isTrue();
+    var operator = Executors.newSingleThreadScheduledExecutor();
+    Future<?> running =
+        operator.scheduleWithFixedDelay(
+            () -> reconcile(db, WORKS), 0, 200, TimeUnit.MILLISECONDS);
+    try {
+      succeeds("--act", old);
+      assertThat(running).isNotDone();
+    } finally {
+      operator.shutdown();
+    }
+
+    awaitBack(db, List.of(old), "data");
+    cluster.await(() -> reconcile(db, WORKS) == Kind.WAITING);
+    assertThat(db.volumeNames("data")).containsExactly(old);
+  }
+
+  @Test
+  void printsItsPlanThenActsThenHasNothingToDo() throws Exception {
+    Replica db = running("data");
+    String present = db.volumeNames("data").get(0);
+    String old = db.createOldVolume("data");
+
+    Result plan = succeeds(old);
+    assertThat(plan.writes()).isEmpty();
+    assertThat(plan.output())
+        .containsSubsequence("keep PV " + present, "delete PVC", "reserve", "delete pod", "--act");
+
+    succeeds("--act", old);
+    awaitBack(db, List.of(old), "data");
+    assertIsKept(db.volume(present));
+
+    assertThat(succeeds("--act", old).writes()).isEmpty();
+    assertThat(succeeds(old).output()).contains("nothing to change", "is bound to PV " + old);
+    assertThat(succeeds(present).output()).contains("keep PV " + old);
+  }
+
+  @Test
+  void aPodDoesNotRestartBetweenTheDeletionsOfItsPvcs() throws Exception {
+    Replica db = running("data", "wal");
+    List<String> old = List.of(db.createOldVolume("data"), db.createOldVolume("wal"));
+    assertThat(goBack(cluster.kubeconfig(), "delete --raw", withAct(old)).exitCode())
+        .isEqualTo(KILLED);
+
+    db.pod().withGracePeriod(0).delete();
+    cluster.await(
+        () ->
+            !db.claim("data").get().getFinalizers().contains("kubernetes.io/pvc-protection"));
+    assertThat(db.isRunning("data", "wal")).isFalse();
+
+    succeeds("--act", old.get(0), old.get(1));
+    awaitBack(db, old, "data", "wal");
+  }
+
+  @Test
+  void aVolumeInUseOnlyLosesItsLabel() throws Exception {
+    Replica db = running("data");
+    String volume = db.volumeNames("data").get(0);
+    patch(volume, "{\"metadata\": {\"labels\": {\"%s\": \"true\"}}}".formatted(LABEL));
+    assertThat(succeeds("--act", volume).writes()).hasLineCount(1).contains("patch pv " + volume);
+    assertThat(db.volume(volume).getMetadata().getLabels()).doesNotContainKey(LABEL);
+  }
+
+  @Test
+  @Tag("nightly")
+  void saysWhatItWaitsForIfThePodDoesNotEnd() throws Exception {
+    Replica db = running("data");
+    String old = db.createOldVolume("data");
+    // The simulated kubelet removes each pod, so a finalizer stands in for a lost node.
+    db.claim("data").patch("{\"metadata\": {\"finalizers\": [\"example.com/hold\"]}}");
+    Result result = goBack(cluster.kubeconfig(), "", withAct(List.of(old)));
+    assertThat(result.exitCode()).isEqualTo(1);
+    assertThat(result.output()).contains("is not yet bound", "Run this again: go-back --act " + old);
+  }
+
+  /** After each change, the script is killed and the pod restarts if it can. */
+  @Test
+  @Tag("nightly")
+  void anInterruptionNeverMixesVolumes() throws Exception {
+    Replica db = running("data", "wal");
+    List<String> present = db.volumeNames("data", "wal");
+    List<String> old = List.of(db.createOldVolume("data"), db.createOldVolume("wal"));
+
+    int interruptions = 0;
+    while (isInterrupted(old)) {
+      interruptions++;
+      db.pod().withGracePeriod(0).delete();
+      // The cluster runs during this call too.
+      succeeds("--help");
+      if (db.isRunning("data", "wal")) {
+        assertThat(db.volumeNames("data", "wal")).isIn(present, old);
+      }
+    }
+
+    assertThat(interruptions).isGreaterThan(8);
+    awaitBack(db, old, "data", "wal");
+    present.forEach(name -> assertIsKept(db.volume(name)));
+    assertThat(admin.persistentVolumes().list().getItems())
+        .as("no third volume had to be kept")
+        .filteredOn(volume -> volume.getSpec().getClaimRef().getNamespace().equals(db.name()))
+        .filteredOn(volume -> volume.getMetadata().getLabels().containsKey(LABEL))
+        .hasSize(2);
+  }
+
+  @Test
+  void createsAPvcWithoutAnOwnerAgain() throws Exception {
+    goBackWithoutAnOwner(old -> succeeds("--act", old));
+  }
+
+  @Test
+  @Tag("nightly")
+  void createsAPvcWithoutAnOwnerAgainDespiteInterruptions() throws Exception {
+    goBackWithoutAnOwner(
+        old -> {
+          int interruptions = 0;
+          while (isInterrupted(List.of(old))) {
+            interruptions++;
+          }
+          assertThat(interruptions).isGreaterThan(8);
+        });
+  }
+
+  /** The pod also has a generic ephemeral volume, which must survive. */
+  private void goBackWithoutAnOwner(ThrowingConsumer<String> goBack) throws Exception {
+    Replica db = replica();
+    db.createClaim(db.claimName("data"), "labels: {a: b}, annotations: {c: 'd \"$e\"'}", ONE_GI);
+    db.startWith(
+        "%s, {name: tmp, ephemeral: {volumeClaimTemplate: {spec: {%s}}}}"
+            .formatted(db.mount("data"), ONE_GI));
+    cluster.await(() -> db.isRunning("data"));
+    db.createEphemeralClaim(db.name() + "-0-tmp");
+    var ephemeral =
+        admin.persistentVolumeClaims().inNamespace(db.name()).withName(db.name() + "-0-tmp");
+    cluster.await(() -> ephemeral.get().getStatus().getPhase().equals("Bound"));
+    String scratch = ephemeral.get().getSpec().getVolumeName();
+    List<String> old = List.of(db.createOldVolume("data"));
+
+    goBack.accept(old.get(0));
+
+    awaitBack(db, old, "data");
+    assertThat(db.claim("data").get().getMetadata().getLabels()).containsEntry("a", "b");
+    assertThat(db.claim("data").get().getMetadata().getAnnotations()).containsEntry("c", "d \"$e\"");
+    assertIsKept(db.volume(scratch));
+  }
+
+  @Test
+  void createsAMissingPvcFromTheRecordOfItsReplacement() throws Exception {
+    Replica db = replica();
+    db.createClaim(db.claimName("data"), "labels: {a: b}", ONE_GI);
+    cluster.await(() -> db.hasClaimThatIs("data", "Bound"));
+    String old = db.volumeNames("data").get(0);
+    cluster.await(() -> reconcile(db, SAFE) == Kind.DELETING_CLAIM);
+    cluster.await(() -> db.claim("data").get() == null);
+
+    succeeds("--act", old);
+    assertThat(db.volumeNames("data")).containsExactly(old);
+    assertThat(db.claim("data").get().getMetadata().getLabels()).containsEntry("a", "b");
+  }
+
+  @Test
+  void reservesTheVolumeOfAStoppedStatefulSet() throws Exception {
+    Replica db = replica().withStatefulSet(0, ONE_GI, "data");
+    String old = db.createOldVolume("data");
+    String other = db.createOldVolume("data", "older", "1Gi");
+    assertThat(succeeds("--act", old).output()).contains("when StatefulSet");
+    refuses("PV " + old + " is reserved", other);
+
+    admin.apps().statefulSets().inNamespace(db.name()).withName(db.name()).scale(1);
+    awaitBack(db, List.of(old), "data");
+  }
+
+  @Test
+  void refusesTheWrongVolumes() throws Exception {
+    Replica db = running("data", "wal");
+    String data = db.createOldVolume("data");
+    refuses("PV pvc-1234 does not exist", data, "pvc-1234");
+    refuses("is not the old volume of a replacement", db.volumeNames("data").get(0));
+    refuses("Two of the PVs", data, db.createOldVolume("data", "older", "1Gi"));
+    refuses("different namespaces", data, replica().createOldVolume("data"));
+    refuses("Go back for one pod at a time", data, db.createOldVolume("other"));
+
+    db.claim("wal").delete();
+    refuses("of the same pod is being deleted", data);
+    String wal = db.createOldVolume("wal");
+    refuses("Also name one of its old PVs (%s)".formatted(wal), data);
+
+    patch(wal, "{\"spec\": {\"persistentVolumeReclaimPolicy\": \"Delete\"}}");
+    refuses("has the reclaim policy Delete", data, wal);
+    patch(wal, "{\"metadata\": {\"finalizers\": [\"example.com/hold\"]}}");
+    admin.persistentVolumes().withName(wal).delete();
+    refuses("PV %s is being deleted".formatted(wal), data, wal);
+  }
+
+  @Test
+  void refusesHalfOfAStoppedReplica() throws Exception {
+    Replica db = replica().withStatefulSet(0, ONE_GI, "data", "wal");
+    refuses(db.createOldVolume("wal"), db.createOldVolume("data"));
+  }
+
+  @Test
+  void refusesWhatNothingWouldCreateAgain() throws Exception {
+    Replica db = replica();
+    String data = db.createOldVolume("data");
+    refuses("Create it first", data);
+    db.createClaim(db.claimName("data"), "labels: {}", request("2Gi"));
+    refuses("the next PVC needs 2Gi", data);
+    db.createBarePod(db.mount("data"));
+    refuses("no controller would create it again", data);
+    db.createEphemeralClaim(db.claimName("tmp"));
+    refuses("is a generic ephemeral volume", db.createOldVolume("tmp"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1Gi, 1G, false",
+    "1.5Gi, 1536Mi, true",
+    "1e9, 999999999, false",
+    "500M, 1e9, true",
+    "1.1Gi, 1181116007, true",
+    "2Ei, 2E, false"
+  })
+  void comparesSizes(String request, String capacity, boolean fits) throws Exception {
+    Replica db = replica().withStatefulSet(0, request(request), "data");
+    String old = db.createOldVolume("data", "old", capacity);
+    if (fits) {
+      succeeds(old);
+    } else {
+      refuses("does not fit", old);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          accessModes: [ReadWriteOnce], volumeMode: Block               | the volume mode Block
+          accessModes: [ReadWriteOnce, ReadOnlyMany]                    | the access mode ReadOnlyMany
+          accessModes: [ReadWriteOnce], volumeAttributesClassName: gold | the VolumeAttributesClass "gold"
+          """)
+  void refusesATemplateThatDoesNotFit(String spec, String need) throws Exception {
+    Replica db =
+        replica().withStatefulSet(0, spec + ", resources: {requests: {storage: 1Gi}}", "data");
+    refuses("the next PVC needs " + need, db.createOldVolume("data"));
+  }
+
+  @Test
+  void changesNothingIfKubectlFails() throws Exception {
+    String old = running("data").createOldVolume("data");
+    String volumes = "{apiGroups: [''], resources: [persistentvolumes], verbs: ['*']}";
+    String allButDeletingPods =
+        volumes
+            + ", {apiGroups: [''], resources: [persistentvolumeclaims], verbs: ['*']}"
+            + ", {apiGroups: ['', apps], resources: [pods, statefulsets], verbs: [list]}";
+    refusesAs(user("volumes", volumes), "cannot list the StatefulSets, pods and PVCs", old);
+    refusesAs(user("claims", allButDeletingPods), "Cannot delete pod", old);
+    try (var closedPort = new Socket()) {
+      closedPort.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0));
+      String url = "https://127.0.0.1:" + closedPort.getLocalPort();
+      refusesAs(KubeApiServer.kubeconfig(url, "none"), "cannot list the PVs", old);
+    }
+  }
+
+  @Test
+  void takesOnlyNamesAndItsOptions() throws Exception {
+    assertThat(succeeds("--act", "--help").output()).startsWith("Usage: go-back");
+    for (String argument : List.of("--act", "--force", "-n", "", "a b", "pv/a", "*")) {
+      Result result = goBack(cluster.kubeconfig(), "", List.of("--act", argument));
+      assertThat(result.exitCode()).as(argument).isEqualTo(2);
+      assertThat(result.output()).contains("Usage: go-back");
+    }
+  }
+
+  private Replica replica() {
+    return new Replica(admin, "db" + replicas++);
+  }
+
+  private Replica running(String... volumes) throws InterruptedException {
+    Replica db = replica().withStatefulSet(1, ONE_GI, volumes);
+    cluster.await(() -> db.isRunning(volumes));
+    return db;
+  }
+
+  private Kind reconcile(Replica db, Decision decision) {
+    return replacer.reconcile(db.name(), db.claimName("data"), () -> decision).kind();
+  }
+
+  private void patch(String volume, String patch) {
+    admin.persistentVolumes().withName(volume).patch(patch);
+  }
+
+  /** Returns a kubeconfig with only these RBAC rules. */
+  private String user(String name, String rules) throws Exception {
+    String role = "metadata: {name: %s}\nrules: [%s]".formatted(name, rules);
+    String kubeconfig = cluster.kubeconfig(name, Files.writeString(folder.resolve(name), role));
+    try (var client = client(kubeconfig)) {
+      var review =
+          new SelfSubjectAccessReviewBuilder()
+              .withNewSpec()
+              .withNewResourceAttributes()
+              .withVerb("list")
+              .withResource("persistentvolumes")
+              .endResourceAttributes()
+              .endSpec()
+              .build();
+      var reviews = client.authorization().v1().selfSubjectAccessReview();
+      cluster.await(() -> reviews.create(review).getStatus().getAllowed());
+    }
+    return kubeconfig;
+  }
+
+  private void awaitBack(Replica db, List<String> old, String... volumes) throws Exception {
+    cluster.await(() -> db.isRunning(volumes));
+    assertThat(db.volumeNames(volumes)).isEqualTo(old);
+    for (String name : old) {
+      assertThat(db.volume(name).getMetadata().getLabels()).doesNotContainKey(LABEL);
+      assertThat(db.volume(name).getMetadata().getAnnotations().keySet())
+          .filteredOn(key -> key.startsWith("csihealth"))
+          .containsExactly("csihealth.github.io/replaced-since");
+    }
+  }
+
+  private static void assertIsKept(PersistentVolume volume) {
+    assertThat(volume.getSpec().getPersistentVolumeReclaimPolicy()).isEqualTo("Retain");
+    assertThat(volume.getMetadata().getLabels()).containsEntry(LABEL, "true");
+  }
+
+  /** Lets the script make one change. Returns false once it has finished instead. */
+  private boolean isInterrupted(List<String> volumes) throws Exception {
+    Result result = goBack(cluster.kubeconfig(), ANY_WRITE, withAct(volumes));
+    assertThat(result.exitCode()).as("%s: %s", shell, result).isIn(0, KILLED);
+    return result.exitCode() == KILLED;
+  }
+
+  private Result succeeds(String... arguments) throws Exception {
+    Result result = goBack(cluster.kubeconfig(), "", List.of(arguments));
+    assertThat(result.exitCode()).as("%s: %s", shell, result).isZero();
+    return result;
+  }
+
+  private void refuses(String reason, String... volumes) throws Exception {
+    refusesAs(cluster.kubeconfig(), reason, volumes);
+  }
+
+  private void refusesAs(String kubeconfig, String reason, String... volumes) throws Exception {
+    Result result = goBack(kubeconfig, "", withAct(List.of(volumes)));
+    assertThat(result.output()).as(shell.name()).contains(reason, "Nothing was changed.");
+    assertThat(result.writes()).isEmpty();
+    assertThat(result.exitCode()).isEqualTo(1);
+  }
+
+  private static List<String> withAct(List<String> volumes) {
+    var arguments = new ArrayList<>(volumes);
+    arguments.add("--act");
+    return arguments;
+  }
+
+  private Result goBack(String kubeconfig, String interrupt, List<String> arguments)
+      throws Exception {
+    var command = new ArrayList<>(List.of("go-back"));
+    command.addAll(arguments);
+    return shell.run(cluster, kubeconfig, folder, interrupt, command);
+  }
+}
