@@ -77,7 +77,7 @@ enum Shell {
       environment.put(
           "KUBECONFIG", Files.writeString(folder.resolve("kubeconfig"), kubeconfig).toString());
       environment.put("INTERRUPT", interrupt);
-      environment.put("GOGC", "off"); // Each kubectl is short-lived, and starts faster this way.
+      environment.put("GOGC", "400"); // Each kubectl is short-lived, and starts faster this way.
     Path output = folder.resolve("output");
     Process process = builder.redirectOutput(output.toFile()).start();
     try {
