@@ -125,8 +125,7 @@ class GoBackRealTest {
     assertThat(isInterrupted(List.of(old))).isTrue();
     var operator = Executors.newSingleThreadScheduledExecutor();
     Future<?> running =
-        operator.scheduleWithFixedDelay(
-            () -> reconcile(db, WORKS), 0, 200, TimeUnit.MILLISECONDS);
+        operator.scheduleWithFixedDelay(() -> reconcile(db, WORKS), 0, 200, TimeUnit.MILLISECONDS);
     try {
       succeeds("--act", old);
       assertThat(running).isNotDone();
@@ -168,8 +167,7 @@ class GoBackRealTest {
 
     db.pod().withGracePeriod(0).delete();
     cluster.await(
-        () ->
-            !db.claim("data").get().getFinalizers().contains("kubernetes.io/pvc-protection"));
+        () -> !db.claim("data").get().getFinalizers().contains("kubernetes.io/pvc-protection"));
     assertThat(db.isRunning("data", "wal")).isFalse();
 
     succeeds("--act", old.get(0), old.get(1));
@@ -194,7 +192,8 @@ class GoBackRealTest {
     db.claim("data").patch("{\"metadata\": {\"finalizers\": [\"example.com/hold\"]}}");
     Result result = goBack(cluster.kubeconfig(), "", withAct(List.of(old)));
     assertThat(result.exitCode()).isEqualTo(1);
-    assertThat(result.output()).contains("is not yet bound", "Run this again: go-back --act " + old);
+    assertThat(result.output())
+        .contains("is not yet bound", "Run this again: go-back --act " + old);
   }
 
   /** After each change, the script is killed and the pod restarts if it can. */
@@ -263,7 +262,8 @@ class GoBackRealTest {
 
     awaitBack(db, old, "data");
     assertThat(db.claim("data").get().getMetadata().getLabels()).containsEntry("a", "b");
-    assertThat(db.claim("data").get().getMetadata().getAnnotations()).containsEntry("c", "d \"$e\"");
+    assertThat(db.claim("data").get().getMetadata().getAnnotations())
+        .containsEntry("c", "d \"$e\"");
     assertIsKept(db.volume(scratch));
   }
 

@@ -60,24 +60,28 @@ enum Shell {
    *     unless it is empty
    */
   Result run(
-      ControlPlane cluster, String kubeconfig, Path folder, String interrupt, List<String> arguments)
+      ControlPlane cluster,
+      String kubeconfig,
+      Path folder,
+      String interrupt,
+      List<String> arguments)
       throws IOException, InterruptedException {
-      Path bin = tools(folder.resolve(name()));
-      Path writes = Files.writeString(folder.resolve("writes"), "");
-      var command = new ArrayList<>(List.of(bin.resolve("sh").toString(), "-c"));
-      command.addAll(List.of("export SCRIPT_PID=$$; exec sh \"$@\"", "sh"));
-      command.addAll(arguments);
-      var builder = new ProcessBuilder(command).redirectErrorStream(true);
-      Map<String, String> environment = builder.environment();
-      environment.clear();
-      environment.put("PATH", bin.toString());
-      environment.put("HOME", folder.toString());
-      environment.put("WRITES", writes.toString());
-      environment.put("REAL_KUBECTL", System.getenv(KubeApiServer.ASSETS) + "/kubectl");
-      environment.put(
-          "KUBECONFIG", Files.writeString(folder.resolve("kubeconfig"), kubeconfig).toString());
-      environment.put("INTERRUPT", interrupt);
-      environment.put("GOGC", "400"); // Each kubectl is short-lived, and starts faster this way.
+    Path bin = tools(folder.resolve(name()));
+    Path writes = Files.writeString(folder.resolve("writes"), "");
+    var command = new ArrayList<>(List.of(bin.resolve("sh").toString(), "-c"));
+    command.addAll(List.of("export SCRIPT_PID=$$; exec sh \"$@\"", "sh"));
+    command.addAll(arguments);
+    var builder = new ProcessBuilder(command).redirectErrorStream(true);
+    Map<String, String> environment = builder.environment();
+    environment.clear();
+    environment.put("PATH", bin.toString());
+    environment.put("HOME", folder.toString());
+    environment.put("WRITES", writes.toString());
+    environment.put("REAL_KUBECTL", System.getenv(KubeApiServer.ASSETS) + "/kubectl");
+    environment.put(
+        "KUBECONFIG", Files.writeString(folder.resolve("kubeconfig"), kubeconfig).toString());
+    environment.put("INTERRUPT", interrupt);
+    environment.put("GOGC", "400"); // Each kubectl is short-lived, and starts faster this way.
     Path output = folder.resolve("output");
     Process process = builder.redirectOutput(output.toFile()).start();
     try {
