@@ -164,6 +164,7 @@ class GoBackRealTest {
     List<String> old = List.of(db.createOldVolume("data"), db.createOldVolume("wal"));
     assertThat(goBack(cluster.kubeconfig(), "delete --raw", withAct(old)).exitCode())
         .isEqualTo(KILLED);
+    assertThat(db.claim("data").get().getFinalizers()).contains("csihealth.github.io/going-back");
 
     db.pod().withGracePeriod(0).delete();
     cluster.await(
