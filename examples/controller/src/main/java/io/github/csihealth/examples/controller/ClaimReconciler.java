@@ -31,10 +31,14 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A Java Operator SDK reconciler that writes health to PVCs. It emits no Events. */
-@ControllerConfiguration(
-    generationAwareEventProcessing = false, // Health is in the status.
-    triggerReconcilerOnAllEvents = true) // A Terminating PVC is still in use.
+/**
+ * A Java Operator SDK reconciler that writes health to PVCs. It emits no Events.
+ *
+ * <p>The Operator SDK does not reconcile a Terminating PVC, so that PVC keeps its last health
+ * although a pod may still use it. {@link Fabric8Controller} has no such gap. Do not close it with
+ * {@code triggerReconcilerOnAllEvents}: version 5.3 then loses a PVC that is recreated at once.
+ */
+@ControllerConfiguration(generationAwareEventProcessing = false) // Health is in the status.
 @GradualRetry(maxAttempts = -1, maxInterval = 30_000) // By default, it gives up after five retries.
 final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
 
@@ -94,9 +98,6 @@ final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
   @Override
   public UpdateControl<PersistentVolumeClaim> reconcile(
       PersistentVolumeClaim claim, Context<PersistentVolumeClaim> context) {
-    if (context.isPrimaryResourceDeleted()) {
-      return UpdateControl.noUpdate();
-    }
     // A PV that was retained after a PVC of the same name was deleted also references this PVC.
     Duration next =
         context.getSecondaryResources(PersistentVolume.class).stream()

@@ -33,5 +33,10 @@ class ContractIT extends ControllerContract {
   @Override
   protected void configure(ContractOptions options) {
     options.enable(ContractRule.values()).timeout(Duration.ofSeconds(30));
+    // These take a minute, and RuntimeContractTest has them too, so the process meets them nightly.
+    if (!Boolean.getBoolean("csihealth.allRules")) {
+      options.disable(
+          ContractRule.DRIVER_OUTAGES_ARE_SURVIVED, ContractRule.API_OUTAGES_ARE_SURVIVED);
+    }
   }
 }
