@@ -11,6 +11,7 @@ import io.github.csihealth.reconcile.internal.claims.HeartbeatLease;
 import io.github.csihealth.reconcile.internal.claims.LastPoll;
 import io.github.csihealth.reconcile.internal.claims.UncheckedVolumes;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
+import io.github.csihealth.reconcile.internal.safety.LastingCauses;
 import io.github.csihealth.reconcile.internal.safety.Period;
 import io.github.csihealth.reconcile.internal.view.ObservedClaims;
 import io.github.csihealth.reconcile.internal.view.PollStarts;
@@ -114,10 +115,10 @@ final class HeartbeatEvidence {
     Freshness freshness = freshness(claim);
     if (freshness == Freshness.STALE) {
       return Optional.of(
-          Decisions.of(
+          Decisions.soon(
               Reason.STALE,
-              "The health is stale. If this lasts, check the health monitor of %s and the Leases with the label %s"
-                  .formatted(claims.driverOf(claim), Heartbeat.LABEL)));
+              "%s. If this lasts, check the health monitor of %s and the Leases with the label %s"
+                  .formatted(LastingCauses.STALE_HEALTH, claims.driverOf(claim), Heartbeat.LABEL)));
     }
     if (freshness == Freshness.FRESH || mayLackHeartbeat.test(claim)) {
       return Optional.empty();

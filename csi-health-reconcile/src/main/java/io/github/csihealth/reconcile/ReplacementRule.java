@@ -23,6 +23,7 @@ import io.github.csihealth.reconcile.internal.safety.Copies;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.DisruptionBudgets;
 import io.github.csihealth.reconcile.internal.safety.FailureDomains;
+import io.github.csihealth.reconcile.internal.safety.LastingCauses;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.OutageRule;
 import io.github.csihealth.reconcile.internal.safety.Workload;
@@ -227,8 +228,9 @@ final class ReplacementRule {
     }
     String option =
         resource == CSI_NODES ? ", or set ReplacementPolicy.allowingForbiddenCsiNodes" : "";
-    String message = "RBAC does not allow listing the %s. Allow it%s".formatted(resource, option);
-    return new Objection(Decisions.of(Reason.INCOMPLETE_VIEW, message), Optional.empty());
+    String message =
+        "%s listing the %s. Allow it%s".formatted(LastingCauses.FORBIDDEN_READ, resource, option);
+    return new Objection(Decisions.soon(Reason.INCOMPLETE_VIEW, message), Optional.empty());
   }
 
   private List<JsonNode> list(Resource resource) {

@@ -4,6 +4,7 @@ import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.github.csihealth.reconcile.internal.safety.LastingCauses;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -80,8 +81,8 @@ public record ReplacementStep(
     }
     return switch (reason) {
       case SAFE, NOT_FAILED, TOO_EARLY, SETTLING, NO_CLAIM -> false;
-      // Ordinary waits have these reasons too, and say when to check again.
-      case STALE, INCOMPLETE_VIEW, OTHER_REPLACEMENT -> checkAgain.isEmpty();
+      // Ordinary waits have these reasons too.
+      case STALE, INCOMPLETE_VIEW, OTHER_REPLACEMENT -> LastingCauses.isNamedIn(message);
       default -> true;
     };
   }

@@ -3,6 +3,7 @@ package io.github.csihealth.reconcile.acting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.fixtures.Shop;
@@ -30,13 +31,38 @@ class ReplacementAttentionTest extends ReplacementEngineFixture {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SAFE")
-  void aWaitWithoutAnEndDoesUnlessThereIsNothingToDoYet(Reason reason) {
+  @EnumSource(
+      names = {
+        "UNPROVEN",
+        "OUTAGE",
+        "DISRUPTION_BUDGET",
+        "REPLICA_UNAVAILABLE",
+        "NO_HEARTBEAT",
+        "UNKNOWN_WORKLOAD",
+        "WORKLOAD_STOPPED",
+        "ONLY_COPY"
+      })
+  void aWaitThatTimeDoesNotEndDoes(Reason reason) {
     decision = decision(reason);
-    boolean isOrdinary =
-        List.of(Reason.NOT_FAILED, Reason.TOO_EARLY, Reason.SETTLING, Reason.NO_CLAIM)
-            .contains(reason);
-    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isEqualTo(!isOrdinary);
+    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NOT_FAILED", "TOO_EARLY", "SETTLING", "NO_CLAIM", "INCOMPLETE_VIEW"})
+  void anOrdinaryWaitDoesNot(Reason reason) {
+    decision = decision(reason);
+    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isFalse();
+  }
+
+  @Test
+  void aListThatIsForbiddenDoes() {
+    var evidence = new ReplacementFixture() {};
+    evidence.shop.database(Shop.STATEFUL_SET, 2, "data");
+    evidence.fail();
+    evidence.shop.forbidden.add(Resource.STATEFUL_SETS);
+    decision = evidence.shop.decide(DATA, evidence.policy);
+    assertThat(decision.reason()).isEqualTo(Reason.INCOMPLETE_VIEW);
+    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isTrue();
   }
 
   @Test

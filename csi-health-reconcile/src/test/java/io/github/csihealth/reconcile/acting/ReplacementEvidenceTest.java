@@ -246,9 +246,6 @@ class ReplacementEvidenceTest extends ReplacementFixture {
     expect(
         resource == HEARTBEATS ? Reason.NO_HEARTBEAT : Reason.INCOMPLETE_VIEW,
         "RBAC does not allow listing the " + resource);
-    if (resource != HEARTBEATS) {
-      assertThat(shop.decide(DATA, policy).checkAgain()).as("waiting does not help").isEmpty();
-    }
   }
 
   /** The lists that the view names, one after the other, until it needs no more. */

@@ -3,6 +3,8 @@ package io.github.csihealth.reconcile.internal.replace;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.internal.replace.OldVolume.Stage;
+import io.github.csihealth.reconcile.internal.safety.Decisions;
+import io.github.csihealth.reconcile.internal.safety.LastingCauses;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -20,8 +22,6 @@ final class ReplacementOrder {
 
   private static final Comparator<OldVolume> OLDEST_FIRST =
       Comparator.comparing(OldVolume::since).thenComparing(OldVolume::name);
-
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
 
   private final OldVolume own;
   private final Instant now;
@@ -102,11 +102,11 @@ final class ReplacementOrder {
             : "PVC %2$s was replaced and has no Ready pod yet. To proceed anyway, remove the annotation "
                 + OldVolume.AWAITING_READY
                 + " from PV %1$s";
-    // Waiting helps only while the other replacement makes progress.
-    Instant deadline = other.waitingSince().orElse(other.since()).plus(Deadline.PROGRESS_DEADLINE);
-    return new Decision(
-        Reason.OTHER_REPLACEMENT,
-        message.formatted(other.name(), other.claimName()),
-        now.isBefore(deadline) ? Optional.of(CHECK_INTERVAL) : Optional.empty());
+    Instant lastProgress = other.waitingSince().orElse(Instant.MIN); // Old records lack the time.
+    if (!lastProgress.isAfter(now.minus(Deadline.PROGRESS_DEADLINE))) {
+      message += ". " + LastingCauses.STALLED_OTHER;
+    }
+    return Decisions.of(
+        Reason.OTHER_REPLACEMENT, message.formatted(other.name(), other.claimName()));
   }
 }

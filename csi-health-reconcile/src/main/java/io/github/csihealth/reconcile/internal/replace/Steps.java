@@ -90,23 +90,15 @@ final class Steps {
         step.volumeName());
   }
 
-  /** Returns a failure before a replacement has begun. Waiting does not grant a permission. */
   static ReplacementStep failed(ClusterRequests.Failure failure) {
-    Optional<Duration> delay = failure.status == 403 ? Optional.empty() : delayAfter(failure);
-    return new ReplacementStep(
-        Kind.FAILED, Reason.INCOMPLETE_VIEW, describe(failure), delay, "", "");
+    String message = "A request failed, and is retried: " + failure.getMessage();
+    Optional<Duration> delay = failure.status == 409 ? Optional.of(Duration.ofSeconds(1)) : SOON;
+    return new ReplacementStep(Kind.FAILED, Reason.INCOMPLETE_VIEW, message, delay, "", "");
   }
 
   static ReplacementStep failed(ClusterRequests.Failure failure, OldVolume volume) {
-    return of(volume, Kind.FAILED, Reason.INCOMPLETE_VIEW, describe(failure), delayAfter(failure));
-  }
-
-  private static String describe(ClusterRequests.Failure failure) {
-    return "A request failed, and is retried: " + failure.getMessage();
-  }
-
-  private static Optional<Duration> delayAfter(ClusterRequests.Failure failure) {
-    return failure.status == 409 ? Optional.of(Duration.ofSeconds(1)) : SOON;
+    ReplacementStep failed = failed(failure);
+    return of(volume, failed.kind(), failed.reason(), failed.message(), failed.checkAgain());
   }
 
   private static ReplacementStep of(
