@@ -142,18 +142,22 @@ public final class DriverConformance {
   }
 
   /**
-   * Checks all rules sequentially, and returns one result for each. A violation is returned as a
-   * result, not thrown. If a clean-up failed, one {@link Verdict#WARN} about it follows.
+   * Checks all rules sequentially, and returns one result for each that is enabled. A violation is
+   * returned as a result, not thrown. If a clean-up failed, one {@link Verdict#WARN} about it
+   * follows.
    */
   public List<RuleResult> run() {
     return run(result -> {});
   }
 
   /**
-   * Checks all rules sequentially, and returns one result for each. A violation is returned as a
-   * result, not thrown. If a clean-up failed, one {@link Verdict#WARN} about it follows.
+   * Checks all rules sequentially, and returns one result for each that is enabled. A violation is
+   * returned as a result, not thrown. If a clean-up failed, one {@link Verdict#WARN} about it
+   * follows.
    *
-   * @param progress receives each result as soon as its rule has been checked
+   * @param progress receives each result as soon as its rule has been checked. It also receives a
+   *     {@link Verdict#SKIPPED} result for each rule that is not enabled, which says how to enable
+   *     it
    */
   public List<RuleResult> run(Consumer<RuleResult> progress) {
     var run = new RunState();
@@ -161,6 +165,8 @@ public final class DriverConformance {
     Consumer<RuleResult> publish = progress.andThen(results::add);
     selectedRules().forEachOrdered(rule -> publish.accept(Trial.of(rule, this, run).result()));
     run.cleanUpWarning().ifPresent(publish);
+    // Callers may require that every result is a pass, so a new optional rule must not add one.
+    results.removeIf(RuleResult::isNotEnabled);
     return List.copyOf(results);
   }
 

@@ -46,7 +46,7 @@ final class RuleEndedException extends Exception {
 
   /** The rule needs a part of the setup that a run can pass without. */
   static RuleEndedException notEnabled(String howToEnable) {
-    return skipped("not enabled: " + howToEnable);
+    return skipped(RuleResult.NOT_ENABLED + howToEnable);
   }
 
   Verdict verdict() {

@@ -14,10 +14,24 @@ import java.time.Duration;
 public record RuleResult(
     String rule, String source, Verdict verdict, String detail, Duration time) {
 
+  static final String NOT_ENABLED = "not enabled: ";
+
+  /** Whether the rule was left out, because it needs an optional part of the setup. */
+  boolean isNotEnabled() {
+    return verdict == Verdict.SKIPPED && detail.startsWith(NOT_ENABLED);
+  }
+
   /** Returns the verdict and the rule, followed by any detail on a second line. */
   @Override
   public String toString() {
-    String line = "%-12s  %s".formatted(verdict, rule);
-    return detail.isEmpty() ? line : line + "\n" + " ".repeat(14) + detail;
+    if (isNotEnabled()) {
+      return format("NOT ENABLED", detail.substring(NOT_ENABLED.length()));
+    }
+    return format(verdict.name(), detail);
+  }
+
+  private String format(String outcome, String explanation) {
+    String line = "%-12s  %s".formatted(outcome, rule);
+    return explanation.isEmpty() ? line : line + "\n" + " ".repeat(14) + explanation;
   }
 }

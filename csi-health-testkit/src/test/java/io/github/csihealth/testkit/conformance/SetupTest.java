@@ -21,6 +21,7 @@ import io.grpc.Status;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +41,9 @@ class SetupTest {
   @TempDir Path temp;
 
   private static List<RuleResult> notPassed(DriverConformance conformance) {
-    return conformance.run().stream().filter(result -> result.verdict() != Verdict.PASS).toList();
+    var progress = new ArrayList<RuleResult>();
+    assertThat(conformance.run(progress::add)).noneMatch(RuleResult::isNotEnabled);
+    return progress.stream().filter(result -> result.verdict() != Verdict.PASS).toList();
   }
 
   @Test

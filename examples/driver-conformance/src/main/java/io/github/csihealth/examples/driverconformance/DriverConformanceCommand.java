@@ -55,8 +55,6 @@ import picocli.CommandLine.Spec;
     })
 final class DriverConformanceCommand implements Callable<Integer> {
 
-  private static final String NOT_ENABLED = "not enabled: ";
-
   @Option(
       names = "--endpoint",
       scope = ScopeType.INHERIT,
@@ -158,17 +156,17 @@ final class DriverConformanceCommand implements Callable<Integer> {
                       ? "It is checked against CSI v1.12."
                       : "It is not checked here. Add --volume-conditions to check it.",
                   "most rules will be skipped."));
+      var printed = new ArrayList<RuleResult>();
       var results =
           conformance.run(
               result -> {
-                out.println(describe(result));
+                printed.add(result);
+                out.println(result);
                 out.flush();
               });
       Map<Verdict, Long> counts =
-          results.stream()
-              .filter(result -> !isNotEnabled(result))
-              .collect(groupingBy(RuleResult::verdict, TreeMap::new, counting()));
-      out.println(summary(counts, results.stream().filter(result -> isNotEnabled(result)).count()));
+          results.stream().collect(groupingBy(RuleResult::verdict, TreeMap::new, counting()));
+      out.println(summary(counts, /* notEnabled= */ printed.size() - results.size()));
       return counts.containsKey(Verdict.FAIL)
           ? 1
           : counts.containsKey(Verdict.INCONCLUSIVE) ? 3 : 0;
@@ -178,19 +176,6 @@ final class DriverConformanceCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new CommandLine.ParameterException(spec.commandLine(), e.getMessage(), e);
     }
-  }
-
-  /** In this command's output, SKIPPED means only that the driver lacks a capability. */
-  private static String describe(RuleResult result) {
-    if (isNotEnabled(result)) {
-      return "NOT ENABLED   %s%n%14s%s"
-          .formatted(result.rule(), "", result.detail().substring(NOT_ENABLED.length()));
-    }
-    return result.toString();
-  }
-
-  private static boolean isNotEnabled(RuleResult result) {
-    return result.verdict() == Verdict.SKIPPED && result.detail().startsWith(NOT_ENABLED);
   }
 
   private static String summary(Map<Verdict, Long> counts, long notEnabled) {
