@@ -20,7 +20,6 @@ import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.replace.ObservedRecords;
 import io.github.csihealth.reconcile.internal.replace.ObservedRecords.ViewOfClaim;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
-import io.github.csihealth.reconcile.internal.safety.LastingCauses;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.Owner;
 import io.github.csihealth.reconcile.internal.view.ClaimFreshness;
@@ -532,7 +531,7 @@ public final class ClusterView {
     if (options.areVolumesForbidden) {
       return Decisions.of(
           Reason.INCOMPLETE_VIEW,
-          LastingCauses.FORBIDDEN_READ + " watching the PersistentVolumes. Allow it, and restart");
+          "RBAC does not allow watching the PersistentVolumes. Allow it, and restart");
     }
     return Decisions.soon(
         Reason.INCOMPLETE_VIEW, "The PVCs and PersistentVolumes are being listed");

@@ -11,8 +11,8 @@ import io.github.csihealth.reconcile.internal.claims.HeartbeatLease;
 import io.github.csihealth.reconcile.internal.claims.LastPoll;
 import io.github.csihealth.reconcile.internal.claims.UncheckedVolumes;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
-import io.github.csihealth.reconcile.internal.safety.LastingCauses;
 import io.github.csihealth.reconcile.internal.safety.Period;
+import io.github.csihealth.reconcile.internal.safety.WaitPhrases;
 import io.github.csihealth.reconcile.internal.view.ObservedClaims;
 import io.github.csihealth.reconcile.internal.view.PollStarts;
 import io.github.csihealth.reconcile.internal.view.ViewOptions;
@@ -31,11 +31,13 @@ import java.util.function.Predicate;
 final class HeartbeatEvidence {
   private static final Decision AWAITS_POLL =
       Decisions.soon(
-          Reason.STALE, "Waiting for the next poll of the health monitor to confirm the failure");
+          Reason.STALE,
+          WaitPhrases.AWAITS_MONITOR + " poll of the health monitor to confirm the failure");
 
   private static final Decision AWAITS_RENEWAL =
       Decisions.soon(
-          Reason.STALE, "Waiting for the next heartbeat, which shows that the monitor still runs");
+          Reason.STALE,
+          WaitPhrases.AWAITS_MONITOR + " heartbeat, which shows that the monitor still runs");
 
   private static final Decision WITHOUT_POLL_TIME =
       Decisions.soon(
@@ -117,8 +119,8 @@ final class HeartbeatEvidence {
       return Optional.of(
           Decisions.soon(
               Reason.STALE,
-              "%s. If this lasts, check the health monitor of %s and the Leases with the label %s"
-                  .formatted(LastingCauses.STALE_HEALTH, claims.driverOf(claim), Heartbeat.LABEL)));
+              "The health is stale. If this lasts, check the health monitor of %s and the Leases with the label %s"
+                  .formatted(claims.driverOf(claim), Heartbeat.LABEL)));
     }
     if (freshness == Freshness.FRESH || mayLackHeartbeat.test(claim)) {
       return Optional.empty();

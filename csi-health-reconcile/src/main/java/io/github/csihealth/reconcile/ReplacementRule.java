@@ -23,9 +23,9 @@ import io.github.csihealth.reconcile.internal.safety.Copies;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.DisruptionBudgets;
 import io.github.csihealth.reconcile.internal.safety.FailureDomains;
-import io.github.csihealth.reconcile.internal.safety.LastingCauses;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.OutageRule;
+import io.github.csihealth.reconcile.internal.safety.WaitPhrases;
 import io.github.csihealth.reconcile.internal.safety.Workload;
 import io.github.csihealth.reconcile.internal.safety.WorkloadPod;
 import io.github.csihealth.reconcile.internal.view.ObservedClaims;
@@ -179,8 +179,7 @@ final class ReplacementRule {
     return unless(
         claims.areAsNewAs(list(CLAIMS)),
         Decisions.soon(
-            Reason.INCOMPLETE_VIEW,
-            "Waiting for the watch of PVCs to catch up with the API server"));
+            Reason.INCOMPLETE_VIEW, WaitPhrases.AWAITS_WATCH + " to catch up with the API server"));
   }
 
   /**
@@ -228,8 +227,7 @@ final class ReplacementRule {
     }
     String option =
         resource == CSI_NODES ? ", or set ReplacementPolicy.allowingForbiddenCsiNodes" : "";
-    String message =
-        "%s listing the %s. Allow it%s".formatted(LastingCauses.FORBIDDEN_READ, resource, option);
+    String message = "RBAC does not allow listing the %s. Allow it%s".formatted(resource, option);
     return new Objection(Decisions.soon(Reason.INCOMPLETE_VIEW, message), Optional.empty());
   }
 

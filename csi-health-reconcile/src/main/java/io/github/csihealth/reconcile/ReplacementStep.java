@@ -4,7 +4,7 @@ import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.github.csihealth.reconcile.internal.safety.LastingCauses;
+import io.github.csihealth.reconcile.internal.safety.WaitPhrases;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -67,24 +67,32 @@ public record ReplacementStep(
    * Returns whether the replacement may stay stuck until a person does what the {@link #message}
    * says. Report such a step in an Event or an alert.
    *
-   * <p>It is true if the step is {@code BLOCKED}. It is also true if the replacement of a failed
-   * volume cannot begin, and time alone will not change that. Examples are {@code CANNOT_FINISH},
-   * an outage, a stopped monitor and a missing permission. Some of these causes can still end by
-   * themselves, as when another replica becomes Ready.
+   * <p>A replacement that has begun needs attention once it is {@code BLOCKED}. Before it begins,
+   * anything that holds it up does, such as {@code CANNOT_FINISH}, an outage, a stopped monitor or
+   * a failed request. Some of these causes can still end by themselves, as when another replica
+   * becomes Ready.
    *
-   * <p>It is false for a healthy PVC, and for the waits of an ordinary replacement, such as the
-   * minimum age, the settle time and the monitor's next poll.
+   * <p>It is false for a PVC that is not known to have failed, and for the waits of an ordinary
+   * replacement: the minimum age, the settle time, the monitor's next poll, and another replacement
+   * that makes progress.
    */
   public boolean needsAttention() {
-    if (kind != Kind.WAITING && kind != Kind.FAILED) {
+    boolean hasBegun = since.isPresent();
+    if (hasBegun || (kind != Kind.WAITING && kind != Kind.FAILED)) {
       return kind == Kind.BLOCKED;
     }
     return switch (reason) {
       case SAFE, NOT_FAILED, TOO_EARLY, SETTLING, NO_CLAIM -> false;
-      // Ordinary waits have these reasons too.
-      case STALE, INCOMPLETE_VIEW, OTHER_REPLACEMENT -> LastingCauses.isNamedIn(message);
+      case STALE -> !message.contains(WaitPhrases.AWAITS_MONITOR);
+      case INCOMPLETE_VIEW -> !message.contains(WaitPhrases.AWAITS_WATCH) && !isRetriedAtOnce();
+      case OTHER_REPLACEMENT -> message.contains(WaitPhrases.OTHER_IS_STALLED);
       default -> true;
     };
+  }
+
+  /** Whether an object has merely changed since it was read. */
+  private boolean isRetriedAtOnce() {
+    return checkAgain.filter(delay -> delay.toSeconds() <= 1).isPresent();
   }
 
   /**

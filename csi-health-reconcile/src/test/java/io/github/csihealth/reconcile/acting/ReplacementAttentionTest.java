@@ -6,11 +6,13 @@ import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Which steps need a person. */
@@ -34,6 +36,8 @@ class ReplacementAttentionTest extends ReplacementEngineFixture {
   @EnumSource(
       names = {
         "UNPROVEN",
+        "STALE",
+        "INCOMPLETE_VIEW",
         "OUTAGE",
         "DISRUPTION_BUDGET",
         "REPLICA_UNAVAILABLE",
@@ -48,7 +52,7 @@ class ReplacementAttentionTest extends ReplacementEngineFixture {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"NOT_FAILED", "TOO_EARLY", "SETTLING", "NO_CLAIM", "INCOMPLETE_VIEW"})
+  @EnumSource(names = {"NOT_FAILED", "TOO_EARLY", "SETTLING", "NO_CLAIM"})
   void anOrdinaryWaitDoesNot(Reason reason) {
     decision = decision(reason);
     assertThat(expect(DATA, Kind.WAITING).needsAttention()).isFalse();
@@ -82,12 +86,20 @@ class ReplacementAttentionTest extends ReplacementEngineFixture {
     assertThat(expect(DATA, Kind.WAITING).needsAttention()).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({"403, true", "500, true", "409, false"})
+  void aFailedRequestDoesUnlessItIsAConflict(int code, boolean needsAttention) {
+    assertThat(reconcile(DATA, request -> new ApiAnswer(code, Map.of(), "")).needsAttention())
+        .isEqualTo(needsAttention);
+  }
+
   @Test
-  void aMissingPermissionDoesButAServerErrorDoesNot() {
-    assertThat(reconcile(DATA, request -> new ApiAnswer(403, Map.of(), "")).needsAttention())
-        .isTrue();
-    assertThat(reconcile(DATA, request -> new ApiAnswer(503, Map.of(), "")).needsAttention())
-        .isFalse();
+  void aReplacementThatHasBegunDoesOnlyAfterItsDeadline() {
+    expect(Kind.RETAINING_VOLUME);
+    RequestSender failing = request -> new ApiAnswer(500, Map.of(), "");
+    assertThat(reconcile(DATA, failing).needsAttention()).isFalse();
+    pass(600);
+    assertThat(reconcile(DATA, failing).needsAttention()).isTrue();
   }
 
   @Test

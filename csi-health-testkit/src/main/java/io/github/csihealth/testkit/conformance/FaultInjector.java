@@ -10,7 +10,7 @@ package io.github.csihealth.testkit.conformance;
  * {@linkplain #disconnectBackend backend outage}.
  *
  * <p>{@link #disconnectBackend} and {@link #reconnectBackend} are optional. Without them, the rules
- * about backend outages are {@link Verdict#SKIPPED}.
+ * about backend outages are not enabled.
  */
 public interface FaultInjector {
 
@@ -51,8 +51,8 @@ public interface FaultInjector {
    *
    * <p>One rule injects and removes a fault during the outage. The driver cannot see that yet, so
    * those methods must return as soon as the storage has changed. If they cannot change it, they
-   * must throw, and that rule is {@link Verdict#SKIPPED}. The fault is then removed after the
-   * outage, in case it exists.
+   * must throw, and that rule is not enabled. The fault is then removed after the outage, in case
+   * it exists.
    */
   default void disconnectBackend() throws Exception {
     throw new UnsupportedOperationException("disconnectBackend is not implemented");

@@ -4,7 +4,7 @@ import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.internal.replace.OldVolume.Stage;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
-import io.github.csihealth.reconcile.internal.safety.LastingCauses;
+import io.github.csihealth.reconcile.internal.safety.WaitPhrases;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -104,7 +104,7 @@ final class ReplacementOrder {
                 + " from PV %1$s";
     Instant lastProgress = other.waitingSince().orElse(Instant.MIN); // Old records lack the time.
     if (!lastProgress.isAfter(now.minus(Deadline.PROGRESS_DEADLINE))) {
-      message += ". " + LastingCauses.STALLED_OTHER;
+      message += ". " + WaitPhrases.OTHER_IS_STALLED;
     }
     return Decisions.of(
         Reason.OTHER_REPLACEMENT, message.formatted(other.name(), other.claimName()));

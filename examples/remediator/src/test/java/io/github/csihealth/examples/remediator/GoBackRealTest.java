@@ -378,7 +378,7 @@ class GoBackRealTest {
             + ", {apiGroups: [''], resources: [persistentvolumeclaims], verbs: ['*']}"
             + ", {apiGroups: ['', apps], resources: [pods, statefulsets], verbs: [list]}";
     refusesAs(user("volumes", volumes), "cannot list the StatefulSets, pods and PVCs", old);
-    refusesAs(user("claims", allButDeletingPods), "Cannot delete pod", old);
+    refusesAs(user("claims", allButDeletingPods), "Cannot delete pod", "persistentvolume/" + old);
     try (var closedPort = new Socket()) {
       closedPort.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0));
       String url = "https://127.0.0.1:" + closedPort.getLocalPort();
@@ -389,7 +389,7 @@ class GoBackRealTest {
   @Test
   void takesOnlyNamesAndItsOptions() throws Exception {
     assertThat(succeeds("--act", "--help").output()).startsWith("Usage: go-back");
-    for (String argument : List.of("--act", "--force", "-n", "", "a b", "pv/a", "*")) {
+    for (String argument : List.of("--act", "--force", "-n", "", "a b", "pvc/a", "*")) {
       Result result = goBack(cluster.kubeconfig(), "", List.of("--act", argument));
       assertThat(result.exitCode()).as(argument).isEqualTo(2);
       assertThat(result.output()).contains("Usage: go-back");
