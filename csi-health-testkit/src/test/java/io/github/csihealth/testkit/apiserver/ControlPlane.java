@@ -111,12 +111,17 @@ public final class ControlPlane {
     }
   }
 
-  /** The controller manager binds such a volume, instead of asking a provisioner. */
+  /**
+   * The controller manager binds such a volume, instead of asking a provisioner. It writes the
+   * PVC's UID to the PV a moment before the PVC gets its volumeName.
+   */
   private boolean hasReservedVolume(JsonNode claim) {
     return rest.get("/api/v1/persistentvolumes").json().findValues("claimRef").stream()
         .anyMatch(
             reference ->
-                !reference.has("uid") && reference.path("name").equals(claim.at("/metadata/name")));
+                reference.path("uid").equals(claim.at("/metadata/uid"))
+                    || (!reference.has("uid")
+                        && reference.path("name").equals(claim.at("/metadata/name"))));
   }
 
   private void run(JsonNode pod) {
