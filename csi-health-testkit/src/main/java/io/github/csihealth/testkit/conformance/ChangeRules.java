@@ -6,6 +6,7 @@ import static io.github.csihealth.testkit.conformance.RuleEndedException.notEnab
 import static io.github.csihealth.testkit.conformance.RuleEndedException.seenOnlyBy;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.unseen;
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Stopwatch;
 import io.github.csihealth.testkit.conformance.HealthView.Sighting;
@@ -261,7 +262,7 @@ final class ChangeRules {
       } else {
         polls++;
       }
-    } while (polls < OUTAGE_POLLS && time.elapsed().compareTo(trial.lag(view)) < 0);
+    } while (polls < OUTAGE_POLLS && time.elapsed(NANOSECONDS) < trial.lag(view).toNanos());
     outage.end();
     expect("after the backend has returned", trial.recoveryTime(view));
   }
@@ -319,7 +320,7 @@ final class ChangeRules {
           find(view.poll(trial, volumeIds), (id, state) -> state != actual(id));
       if (wrong.isEmpty()) {
         rightPolls++;
-      } else if (time.elapsed().compareTo(limit) < 0) {
+      } else if (time.elapsed(NANOSECONDS) < limit.toNanos()) {
         rightPolls = 0;
         pause();
       } else {
