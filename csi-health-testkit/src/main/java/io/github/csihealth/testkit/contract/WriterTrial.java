@@ -85,7 +85,7 @@ final class WriterTrial<C extends HealthCondition<C>> {
   }
 
   Stream<DynamicTest> tests() {
-    Supplier<Optional<Finding>> run = Suppliers.memoize(this::run);
+    var run = Suppliers.memoize(this::run);
     return rules.stream()
         .map(
             rule ->
