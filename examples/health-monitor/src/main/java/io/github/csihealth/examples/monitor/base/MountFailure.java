@@ -1,15 +1,20 @@
 package io.github.csihealth.examples.monitor.base;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Splitter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** An Event in which the kubelet or the attach controller could not provide a volume of a pod. */
 public record MountFailure(String namespace, String pod, String uid, String message, long version) {
   private static final Set<String> REASONS =
       Set.of("FailedMount", "FailedAttachVolume", "FailedMapVolume");
+  private static final Pattern NAMED_USERS =
+      Pattern.compile("\" Volume is already used by pod\\(s\\) ([^ ,]+(?:, [^ ,]+)*+)");
 
   /** Reads a mount failure; empty for any other Event. */
   public static Optional<MountFailure> fromEvent(JsonNode event) {
@@ -51,6 +56,17 @@ public record MountFailure(String namespace, String pod, String uid, String mess
   /** Whether the volume is attached to another node, but for no pod of this namespace. */
   public boolean isAwaitingDetach() {
     return message.contains("\" Volume is already exclusively attached")
-        || message.endsWith(" pod(s) in different namespaces");
+        || isUsedInAnotherNamespace();
+  }
+
+  /** Whether a pod of another namespace has the volume. Kubernetes does not name that pod. */
+  public boolean isUsedInAnotherNamespace() {
+    return message.endsWith(" pod(s) in different namespaces");
+  }
+
+  /** Whether Kubernetes names this pod of the same namespace as a user of the volume. */
+  public boolean isUsedBy(String podName) {
+    Matcher users = NAMED_USERS.matcher(message);
+    return users.find() && Splitter.on(", ").splitToList(users.group(1)).contains(podName);
   }
 }

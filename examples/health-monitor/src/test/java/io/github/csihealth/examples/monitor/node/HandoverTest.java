@@ -34,7 +34,10 @@ class HandoverTest extends WaitingPodFixture {
       true  | other | 9000 | SetUp failed for volume "config" : the Event about the wait has expired
       true  | node  | 600  | SetUp failed for volume "PV" : volume uses the ReadWriteOncePod access mode and is already in use by another pod
       false |       | 200  | Waiting for detach for volume "PV" Volume is already exclusively attached to one node
-      false |       | 600  | Waiting for detach for volume "PV" Volume is already used by 1 pod(s) in different namespaces
+      false |       | 600  | Waiting for detach for volume "PV" Volume is already exclusively attached to one node
+      false |       | 1000 | Waiting for detach for volume "PV" Volume is already exclusively attached to one node
+      true  |       | 600  | Waiting for detach for volume "PV" Volume is already used by 1 pod(s) in different namespaces
+      false |       | 1100 | Waiting for detach for volume "PV" Volume is already used by 1 pod(s) in different namespaces
       false |       | 600  | Waiting for detach for volume "PV" Volume is already used by pod(s) old
       false | node  | 600  | SetUp failed for volume "config" : not found
       false | other | 600  | SetUp failed for volume "PV" : connection refused
@@ -76,8 +79,9 @@ class HandoverTest extends WaitingPodFixture {
     assertThat(status.code()).isEqualTo(13);
   }
 
-  @Test
-  void aPodThatWaitsItselfExcusesNoOther() {
+  @ParameterizedTest
+  @CsvSource({"twin, true", "'old, twin', true", "old, false", "twin-2, false"})
+  void aPodThatWaitsItselfHoldsTheVolumeOnlyIfTheEventNamesIt(String users, boolean isExcused) {
     String volume = createClaim("plain");
     server.create(
         """
@@ -88,9 +92,12 @@ class HandoverTest extends WaitingPodFixture {
         """);
     emit(
         createPod("db", false, 600, MOUNTS_DATA, ""),
-        "Multi-Attach error for volume \"" + volume + "\" Volume is already used by pod(s) twin");
+        "Multi-Attach error for volume \""
+            + volume
+            + "\" Volume is already used by pod(s) "
+            + users);
     startAgent(Duration.ofMillis(100));
-    assertThat(series()).isEqualTo(FAILED);
+    assertThat(series()).isEqualTo(isExcused ? IN_USE : FAILED);
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Excuses a pod's wait for a volume that another pod holds, as in a rolling update.
@@ -27,10 +28,13 @@ import java.util.stream.Collectors;
 public final class Handovers {
   private static final int PAGE_SIZE = 50;
 
+  /** The agent cannot find a holder in another namespace, and so assumes this grace period. */
+  private static final Duration OTHER_NAMESPACE_GRACE = Duration.ofMinutes(15);
+
   /** What is known about the wait of one pod for one volume. */
   private static final class Wait {
-    /** The pod that excused the wait at the last lookup; empty if there was none. */
-    String holder = "";
+    /** The pods that had the volume at the last lookup that succeeded. */
+    List<Holder> holders = List.of();
 
     Instant lastHeld = Instant.MIN;
 
@@ -40,7 +44,12 @@ public final class Handovers {
     boolean hasOtherCause;
   }
 
-  /** Another pod that has the volume, and the end of its grace period if it is terminating. */
+  /**
+   * Another pod that has the volume.
+   *
+   * @param name empty if the pod is in another namespace
+   * @param allowedUntil the end of its grace period; {@link Instant#MAX} if it is not terminating
+   */
   private record Holder(String name, Instant allowedUntil) {}
 
   private final ApiReads api;
@@ -61,45 +70,53 @@ public final class Handovers {
     return volume.pod().uid() + "/" + volume.name();
   }
 
-  /** Whether the wait for this volume is excused. */
+  /** Whether the wait is excused. While the API server fails, the last known holders decide. */
   public boolean isInProgress(AwaitedVolume volume, Instant now) throws InterruptedException {
     Wait wait = waits.computeIfAbsent(keyOf(volume), key -> new Wait());
     if (!volume.isForOneNode() || wait.hasOtherCause) {
       return false;
     }
     try {
-      lookUp(wait, volume, now);
-      return !wait.hasOtherCause;
+      MountFailure event = latestFailure(volume).orElse(null);
+      if (event != null && !event.isUsedByAnotherPod() && !event.isAwaitingDetach()) {
+        wait.hasOtherCause = true;
+        return false;
+      }
+      wait.holders = findHolders(volume, event, nameOfActiveHolder(wait, now));
     } catch (IOException e) {
-      return wasHeldRecently(wait, now); // The next round tries again.
+      return isExcused(wait, now);
     }
+    wait.hasOtherCause = !isExcused(wait, now);
+    return !wait.hasOtherCause;
   }
 
-  private boolean wasHeldRecently(Wait wait, Instant now) {
+  private boolean isExcused(Wait wait, Instant now) {
+    for (Holder holder : wait.holders) {
+      wait.lastHeld = Comparators.max(wait.lastHeld, Comparators.min(now, holder.allowedUntil()));
+    }
     return wait.lastHeld.plus(mountTimeout).isAfter(now);
   }
 
-  private void lookUp(Wait wait, AwaitedVolume volume, Instant now)
+  /** Returns a known holder that is not past its grace period; empty if there is none. */
+  private static String nameOfActiveHolder(Wait wait, Instant now) {
+    return wait.holders.stream()
+        .filter(holder -> holder.allowedUntil().isAfter(now))
+        .map(Holder::name)
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Reads only the known holder if there is one, and otherwise all pods of the namespace. */
+  private List<Holder> findHolders(AwaitedVolume volume, @Nullable MountFailure event, String known)
       throws IOException, InterruptedException {
-    MountFailure event = latestFailure(volume).orElse(null);
-    if (event != null && !event.isUsedByAnotherPod() && !event.isAwaitingDetach()) {
-      wait.hasOtherCause = true;
-      return;
+    String selector = known.isEmpty() ? "" : "metadata.name=" + known;
+    var holders =
+        new ArrayList<>(list("pods", volume.pod(), selector, pod -> asHolder(pod, volume, event)));
+    if (event != null && event.isUsedInAnotherNamespace()) {
+      Instant waitingSince = volume.mounts().waitingSince().orElseThrow();
+      holders.add(new Holder("", waitingSince.plus(OTHER_NAMESPACE_GRACE)));
     }
-    // Pods of one node share a volume, unless Kubernetes reports a conflict, as for
-    // ReadWriteOncePod.
-    boolean includesOwnNode = event != null && event.isUsedByAnotherPod();
-    String selector = wait.holder.isEmpty() ? "" : "metadata.name=" + wait.holder;
-    List<Holder> holders =
-        list("pods", volume.pod(), selector, pod -> asHolder(pod, volume, includesOwnNode));
-    wait.holder = "";
-    for (Holder holder : holders) {
-      wait.lastHeld = Comparators.max(wait.lastHeld, Comparators.min(now, holder.allowedUntil()));
-      if (holder.allowedUntil().isAfter(now)) {
-        wait.holder = holder.name();
-      }
-    }
-    wait.hasOtherCause = !wasHeldRecently(wait, now);
+    return holders;
   }
 
   private Optional<MountFailure> latestFailure(AwaitedVolume volume)
@@ -116,9 +133,9 @@ public final class Handovers {
     }
   }
 
-  /** Returns empty unless the pod has the volume mounted, or may still be unmounting it. */
+  /** Returns empty unless the pod has the volume mounted or attached, or is still releasing it. */
   private static Optional<Holder> asHolder(
-      JsonNode json, AwaitedVolume volume, boolean includesOwnNode) {
+      JsonNode json, AwaitedVolume volume, @Nullable MountFailure event) {
     Pod pod = Pod.fromTree(json);
     boolean hasClaim =
         pod.volumes().stream()
@@ -127,14 +144,19 @@ public final class Handovers {
     if (!hasClaim || pod.nodeName().isEmpty()) {
       return Optional.empty();
     }
-    if (pod.nodeName().equals(volume.pod().nodeName()) && !includesOwnNode) {
+    // Pods of one node share a volume, unless an Event reports a conflict, as for ReadWriteOncePod.
+    boolean hasConflict = event != null && event.isUsedByAnotherPod();
+    if (pod.nodeName().equals(volume.pod().nodeName()) && !hasConflict) {
       return Optional.empty();
     }
-    Optional<Instant> gracePeriodEnd = PodMounts.of(json).gracePeriodEnd();
-    if (gracePeriodEnd.isEmpty() && !Pod.hasMountedVolumes(json)) {
+    PodMounts mounts = PodMounts.of(json);
+    // A pod that has not started counts only if the Event names it, or two would excuse each other.
+    boolean isAttached =
+        mounts.waitingSince().isPresent() && event != null && event.isUsedBy(pod.name());
+    if (!isAttached && !mounts.isTerminating() && !Pod.hasMountedVolumes(json)) {
       return Optional.empty();
     }
-    return Optional.of(new Holder(pod.name(), gracePeriodEnd.orElse(Instant.MAX)));
+    return Optional.of(new Holder(pod.name(), mounts.gracePeriodEnd().orElse(Instant.MAX)));
   }
 
   /** Lists a resource in the namespace of a pod, and keeps only what the reader returns. */
