@@ -52,7 +52,7 @@ import net.jqwik.api.Tuple;
  *   <li>Storage health: {@link StorageHealthCondition}, {@link StorageHealthReport}, {@link
  *       StorageHealthStatus} and {@link StorageUpdate}.
  *   <li>Kubernetes objects: {@link Claim}, {@link PersistentVolume}, {@link Pod} and {@link
- *       CsiNode}. A pod may be {@linkplain #podsInAnyPhase in any phase}.
+ *       CsiNode}. A pod is running; {@link #podsInAnyPhase} gives the other phases too.
  *   <li>CSI messages: {@link VolumeHealth}, {@link ControllerGetVolumeHealthResponse}, {@link
  *       ControllerListVolumeHealthResponse}, {@link NodeGetVolumeHealthResponse} and {@link
  *       NodeGetStorageHealthResponse}.

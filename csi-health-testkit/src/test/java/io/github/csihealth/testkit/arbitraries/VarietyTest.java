@@ -22,6 +22,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
 import net.jqwik.api.Shrinkable;
 import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
@@ -136,8 +137,20 @@ class VarietyTest {
   }
 
   @Property(tries = 200, seed = "1")
-  void forAllGivesPodsAndPvsOfEachKind(
-      @ForAll Pod pod, @ForAll PersistentVolume volume, @ForAll @Invalid PersistentVolume invalid) {
+  void forAllGivesOnlyRunningPods(@ForAll Pod pod, @ForAll @Invalid Pod invalid) {
+    assertThat(List.of(pod, invalid)).allMatch(Pod::isRunning);
+  }
+
+  @Provide
+  Arbitrary<Pod> anyPhase() {
+    return HealthArbitraries.podsInAnyPhase(HealthArbitraries.volumeStatuses());
+  }
+
+  @Property(tries = 200, seed = "1")
+  void podsAndPvsAreOfEachKind(
+      @ForAll("anyPhase") Pod pod,
+      @ForAll PersistentVolume volume,
+      @ForAll @Invalid PersistentVolume invalid) {
     assertThat(pod.problems()).isEmpty();
     assertThat(volume.problems()).isEmpty();
     assertThat(invalid.problems()).isNotEmpty();
