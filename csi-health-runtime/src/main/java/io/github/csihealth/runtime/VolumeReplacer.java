@@ -73,10 +73,17 @@ import java.util.function.Supplier;
  *
  * <p>Before the deletion, the replacer works out the next PVC: from the StatefulSet's template,
  * else its own copy with {@link #recreatingClaims}, else the manifest that {@code kubectl apply}
- * stored. It objects if that PVC names the old PV, or if it has neither a provisioner nor a pool of
- * free PVs while the old PV was chosen by hand or had a provisioner, or if its StorageClass or data
- * source no longer exists. It proceeds once another PV is reserved for the PVC. These checks do not
- * predict Kubernetes' binder, which may bind the next PVC to any free PV of its class.
+ * stored. It objects in these cases, unless another PV is reserved for the PVC:
+ *
+ * <ul>
+ *   <li>The next PVC names the old PV.
+ *   <li>Its StorageClass or its data source no longer exists.
+ *   <li>Its StorageClass has neither a provisioner nor a pool of free PVs, although the old PV was
+ *       chosen by hand or had a provisioner.
+ * </ul>
+ *
+ * <p>These checks do not predict Kubernetes' binder, which may bind the next PVC to any free PV of
+ * its class.
  *
  * <p>In addition to the permissions of the {@link HealthWatcher}, the replacer needs {@code get}
  * and {@code update} on PVs, {@code get} and {@code delete} on PVCs, and {@code create} on {@code

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -100,25 +101,19 @@ final class WriterTrial<C extends HealthCondition<C>> {
 
   /** The simplest calls and objects come first. */
   private Optional<Finding> run() {
-    return checkEachTrait()
-        .or(this::checkConcurrentWrites)
+    return checkEachTrait(this::judge)
+        .or(() -> checkEachTrait(this::judgeRaces))
         .or(this::checkEachEdit)
         .or(this::checkHistories);
   }
 
-  private Optional<Finding> checkEachTrait() {
-    return firstFinding(
-        plain.withEachTrait(),
-        situation ->
-            firstFinding(inputs.basics(), call -> check(situation, each -> judge(each, call))));
-  }
-
-  private Optional<Finding> checkConcurrentWrites() {
+  private Optional<Finding> checkEachTrait(
+      BiFunction<Situation, Reconciliation<C>, Optional<Finding>> judge) {
     return firstFinding(
         plain.withEachTrait(),
         situation ->
             firstFinding(
-                inputs.basics(), call -> check(situation, each -> judgeRaces(each, call))));
+                inputs.basics(), call -> check(situation, each -> judge.apply(each, call))));
   }
 
   /** Each pair of traits gets a first fault, and the pairs take turns with all other calls. */

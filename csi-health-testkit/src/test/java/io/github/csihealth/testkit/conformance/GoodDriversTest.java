@@ -9,7 +9,6 @@ import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerServiceCapability;
 import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.NodePublishVolumeResponse;
-import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
@@ -83,22 +82,7 @@ class GoodDriversTest {
 
   @Test
   void aFaultInjectorNeedsOnlyTheMethodsForWhatTheDriverOffers() {
-    driver
-        .fake
-        .controllerCapabilities()
-        .nodeCapabilities(NodeServiceCapability.RPC.Type.GET_STORAGE_HEALTH);
-    var faults =
-        new FaultInjector() {
-          @Override
-          public void degradeStorage() {
-            driver.degradeStorage();
-          }
-
-          @Override
-          public void recoverStorage() {
-            driver.recoverStorage();
-          }
-        };
+    FaultInjector faults = driver.limitToStorage();
     var results = run(DriverConformance.of(driver.fake.channel()).faults(faults));
     assertThat(results).containsOnlyKeys(Verdict.PASS, Verdict.SKIPPED);
     assertThat(results.get(Verdict.PASS)).contains("NodeGetStorageHealth reports a fault");

@@ -12,7 +12,6 @@ import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.NodePublishVolumeResponse;
-import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.csi.v1.NodeUnpublishVolumeResponse;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.testkit.driver.CsiMethods;
@@ -48,22 +47,7 @@ class SetupTest {
 
   @Test
   void withoutOutagesTheirRulesAreSkippedAndSayHowToEnableThem() {
-    driver
-        .fake
-        .controllerCapabilities()
-        .nodeCapabilities(NodeServiceCapability.RPC.Type.GET_STORAGE_HEALTH);
-    conformance.faults(
-        new FaultInjector() {
-          @Override
-          public void degradeStorage() {
-            driver.degradeStorage();
-          }
-
-          @Override
-          public void recoverStorage() {
-            driver.recoverStorage();
-          }
-        });
+    conformance.faults(driver.limitToStorage());
     assertThat(notPassed(conformance))
         .allMatch(result -> result.verdict() == Verdict.SKIPPED)
         .filteredOn(result -> result.rule().startsWith("NodeGetStorageHealth"))

@@ -144,6 +144,25 @@ final class VolumeDriver implements FaultInjector, AutoCloseable {
     isDisconnected = false;
   }
 
+  /**
+   * Leaves the driver only storage health, and returns an injector with only the methods for it.
+   */
+  FaultInjector limitToStorage() {
+    fake.controllerCapabilities()
+        .nodeCapabilities(NodeServiceCapability.RPC.Type.GET_STORAGE_HEALTH);
+    return new FaultInjector() {
+      @Override
+      public void degradeStorage() {
+        VolumeDriver.this.degradeStorage();
+      }
+
+      @Override
+      public void recoverStorage() {
+        VolumeDriver.this.recoverStorage();
+      }
+    };
+  }
+
   /** Returns a check of a driver that never lags, so that its failures take no time. */
   DriverConformance conformance(Channel channel) {
     var conformance = DriverConformance.of(channel).faults(this);
