@@ -57,7 +57,7 @@ public record Claim(
   /** The API server drops the status of a new object, but Velero can write it back. */
   private static final String RESTORE_LABEL = "velero.io/restore-name";
 
-  /** Creates a PVC. A null string becomes empty. */
+  /** Creates a PVC. A null string becomes empty. To read a PVC from JSON, use {@link #parse}. */
   public Claim(
       @Nullable String namespace,
       @Nullable String name,
@@ -87,7 +87,10 @@ public record Claim(
     this.ownerPodUid = nullToEmpty(ownerPodUid);
   }
 
-  /** Creates a PVC whose health was not copied from another object, and that no pod owns. */
+  /**
+   * Creates a PVC whose health was not copied from another object, and that no pod owns. To read a
+   * PVC from JSON, use {@link #parse}.
+   */
   public Claim(
       @Nullable String namespace,
       @Nullable String name,
@@ -116,7 +119,10 @@ public record Claim(
         "");
   }
 
-  /** Creates a PVC without annotations, whose health, if it has any, is in its status. */
+  /**
+   * Creates a PVC without annotations, whose health, if it has any, is in its status. To read a PVC
+   * from JSON, use {@link #parse}.
+   */
   public Claim(
       @Nullable String namespace,
       @Nullable String name,

@@ -74,7 +74,7 @@ public record Pod(
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("Pod");
 
-  /** Creates a pod. A null string becomes empty. */
+  /** Creates a pod. A null string becomes empty. To read a pod from JSON, use {@link #parse}. */
   public Pod(
       @Nullable String namespace,
       @Nullable String name,
@@ -98,7 +98,10 @@ public record Pod(
     this.isRunning = isRunning;
   }
 
-  /** Creates a pod that is not running, and has no labels or annotated health. */
+  /**
+   * Creates a pod that is not running, and has no labels or annotated health. To read a pod from
+   * JSON, use {@link #parse}.
+   */
   public Pod(
       @Nullable String namespace,
       @Nullable String name,
@@ -111,7 +114,10 @@ public record Pod(
         namespace, name, uid, volumeHealth, problems, nodeName, volumes, Map.of(), Map.of(), false);
   }
 
-  /** Creates a pod that is not running, and has no node, volumes, labels or annotated health. */
+  /**
+   * Creates a pod that is not running, and has no node, volumes, labels or annotated health. To
+   * read a pod from JSON, use {@link #parse}.
+   */
   public Pod(
       @Nullable String namespace,
       @Nullable String name,

@@ -35,24 +35,32 @@ public record ClaimEntry(
         .properties()
         .forEach(label -> labels.put(label.getKey(), label.getValue().asText().intern()));
     return new ClaimEntry(
-        new Claim(
-            whole.namespace().intern(),
-            whole.name(),
-            whole.uid(),
-            whole.resourceVersion(),
-            whole.volumeName(),
-            whole.isBound(),
-            whole.health(),
-            whole.problems(),
-            whole.healthByPlace(),
-            whole.nodeHealth(),
-            Map.of(),
-            whole.healthNotBefore(),
-            whole.ownerPodUid()),
+        compact(whole),
         LABELS.intern(labels.buildOrThrow()),
         whole.annotations().getOrDefault("volume.kubernetes.io/storage-provisioner", "").intern(),
         json.at("/status/phase").asText().equals("Lost"),
         UpstreamSidecar.hasWritten(json));
+  }
+
+  /**
+   * Drops the annotations and interns the namespace, to save memory. This must follow parsing,
+   * because annotations can hold health.
+   */
+  private static Claim compact(Claim whole) {
+    return new Claim(
+        whole.namespace().intern(),
+        whole.name(),
+        whole.uid(),
+        whole.resourceVersion(),
+        whole.volumeName(),
+        whole.isBound(),
+        whole.health(),
+        whole.problems(),
+        whole.healthByPlace(),
+        whole.nodeHealth(),
+        Map.of(),
+        whole.healthNotBefore(),
+        whole.ownerPodUid());
   }
 
   /**
