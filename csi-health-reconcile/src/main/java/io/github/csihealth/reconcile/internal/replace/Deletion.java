@@ -28,7 +28,7 @@ import java.util.Set;
 record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
 
   /** No further replacement of a PVC begins after this many that did not lead to a Ready pod. */
-  private static final int MAX_FRUITLESS = 2;
+  private static final int MAX_FAILED_REPLACEMENTS = 2;
 
   /**
    * The objections that usually end by themselves. A replacement that has begun waits for them,
@@ -54,12 +54,12 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
     }
     ClaimPods pods = context.pods();
     List<OldVolume> unfinished = context.api().unfinished();
-    List<String> fruitless = fruitless(unfinished);
-    if (fruitless.size() >= MAX_FRUITLESS) {
+    List<String> neverReady = volumesAwaitingReady(unfinished);
+    if (neverReady.size() >= MAX_FAILED_REPLACEMENTS) {
       return stalled(
           "The PVC was replaced %d times without a Ready pod, and has failed again. Repair the cause, such as its node or storage pool. Then remove the annotation %s from the PVs %s"
               .formatted(
-                  fruitless.size(), OldVolume.AWAITING_READY, String.join(" and ", fruitless)),
+                  neverReady.size(), OldVolume.AWAITING_READY, String.join(" and ", neverReady)),
           volume);
     }
     String workload = context.options().isOneAtATime() ? "" : pods.workload();
@@ -78,7 +78,7 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
   }
 
   /** The names of the PVC's earlier PVs after which no pod became Ready. */
-  private List<String> fruitless(List<OldVolume> unfinished) {
+  private List<String> volumesAwaitingReady(List<OldVolume> unfinished) {
     return unfinished.stream()
         .filter(other -> other.isAbout(volume.namespace(), volume.claimName()))
         .filter(other -> other.stage() == Stage.AWAITING_READY)
