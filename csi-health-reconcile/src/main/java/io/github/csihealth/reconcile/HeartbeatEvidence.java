@@ -128,7 +128,11 @@ final class HeartbeatEvidence {
     return Optional.of(
         Decisions.soon(
             Reason.NO_HEARTBEAT,
-            "No trusted heartbeat covers the health: %s. If the driver's monitor has none, as upstream's sidecar, set trustWithoutHeartbeat on the watcher, or ReplacementPolicy.allowingMissingHeartbeat"
+            """
+            No trusted heartbeat covers the health: %s. If the driver's monitor has none, as \
+            upstream's sidecar, set trustWithoutHeartbeat on the watcher, or \
+            ReplacementPolicy.allowingMissingHeartbeat\
+            """
                 .formatted(whyThereIsNone())));
   }
 

@@ -294,7 +294,11 @@ final class ReplacementRule {
             || heartbeats.hasFoundWorkingVolumeSince(claim, failedSince().plus(policy.minAge())),
         Decisions.soon(
             Reason.OUTAGE,
-            "The other volumes of the driver are in namespaces that are not watched, and no heartbeat shows that one works, so this may be a backend outage. Waiting until one does. If the monitor has no heartbeat, watch those namespaces too"));
+            """
+            The other volumes of the driver are in namespaces that are not watched, and no \
+            heartbeat shows that one works, so this may be a backend outage. Waiting until one \
+            does. If the monitor has no heartbeat, watch those namespaces too\
+            """));
   }
 
   private Workload findWorkload() {

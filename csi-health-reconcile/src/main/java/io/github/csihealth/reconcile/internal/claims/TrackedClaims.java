@@ -288,9 +288,12 @@ public final class TrackedClaims {
     } else if (reason == Reason.GATE_CLOSED && !wasGateDisabled) {
       log.warnThrottled(
           "dropped",
-          "the API server dropped the health status of PVC "
-              + claim
-              + ", although it has stored the health of other PVCs. Look for a mutating admission webhook with older API types, and check that the API server still has its feature gate CSIVolumeHealth enabled");
+          """
+          the API server dropped the health status of PVC %s, although it has stored the health of \
+          other PVCs. Look for a mutating admission webhook with older API types, and check that \
+          the API server still has its feature gate CSIVolumeHealth enabled\
+          """
+              .formatted(claim));
     }
     refresh(claim);
   }
@@ -302,7 +305,12 @@ public final class TrackedClaims {
       log.info("the CSIVolumeHealth feature gate is disabled; storing health in PVC annotations");
     } else {
       log.warn(
-          "the API server does not store health in the PVC status, which needs Kubernetes v1.37 and its feature gate CSIVolumeHealth. Only Events, metrics and this log show health, unless you enable annotations (--annotate-claims in the health monitor). If the feature gate is enabled, look for a mutating admission webhook with older API types");
+          """
+          the API server does not store health in the PVC status, which needs Kubernetes v1.37 and \
+          its feature gate CSIVolumeHealth. Only Events, metrics and this log show health, unless \
+          you enable annotations (--annotate-claims in the health monitor). If the feature gate is \
+          enabled, look for a mutating admission webhook with older API types\
+          """);
     }
   }
 

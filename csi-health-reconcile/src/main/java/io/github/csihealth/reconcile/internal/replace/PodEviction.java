@@ -107,7 +107,11 @@ record PodEviction(StepContext context, JsonNode claim, OldVolume volume) {
     for (WorkloadPod pod : pods.holders()) {
       if (pod.isOverdue(context.now())) {
         String message =
-            "Pod %s does not terminate, and is never force-deleted. If node %s is lost, make sure that it is off, and delete its Node or taint it with node.kubernetes.io/out-of-service. That deletes its pods and their ephemeral volumes"
+            """
+            Pod %s does not terminate, and is never force-deleted. If node %s is lost, make sure \
+            that it is off, and delete its Node or taint it with \
+            node.kubernetes.io/out-of-service. That deletes its pods and their ephemeral volumes\
+            """
                 .formatted(pod.name(), pod.pod().nodeName());
         return blocked(Decisions.of(Reason.REPLICA_UNAVAILABLE, message), volume);
       }

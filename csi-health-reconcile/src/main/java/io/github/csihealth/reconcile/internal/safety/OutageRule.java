@@ -45,7 +45,11 @@ public final class OutageRule {
   private static final Decision HIDDEN_OUTAGE =
       Decisions.of(
           Reason.OUTAGE,
-          "Other volumes of the driver may have turned stale with this failure, so this may be a backend outage. Waiting until they are checked again or their PVCs are deleted. If they are stale for another reason, upgrade the health monitor, so that it reports since when");
+          """
+          Other volumes of the driver may have turned stale with this failure, so this may be a \
+          backend outage. Waiting until they are checked again or their PVCs are deleted. If they \
+          are stale for another reason, upgrade the health monitor, so that it reports since when\
+          """);
 
   /**
    * What is known about the other volumes, besides their stored health.
