@@ -90,7 +90,7 @@ public record AnnouncedHealth(
     return HealthEvent.parse(
             event.path("reason").asText(),
             message,
-            event.at("/metadata/annotations").path(HealthEvent.CONDITIONS).asText())
+            ObjectFields.annotations(event).path(HealthEvent.CONDITIONS).asText())
         .map(
             conditions ->
                 new AnnouncedHealth(

@@ -17,6 +17,7 @@ import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementRule.Objection;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import io.github.csihealth.reconcile.internal.objects.VolumeFields;
 import io.github.csihealth.reconcile.internal.replace.ObservedRecords;
 import io.github.csihealth.reconcile.internal.replace.ObservedRecords.ViewOfClaim;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
@@ -217,9 +218,8 @@ public final class ClusterView {
         claims.put(volume, object);
         records.observe(object, now);
         failures.observe(volume);
-        JsonNode claim = object.at("/spec/claimRef");
         pods.claimChanged(
-            ObservedClaims.key(claim.path("namespace").asText(), claim.path("name").asText()),
+            ObservedClaims.key(VolumeFields.claimNamespace(object), VolumeFields.claimName(object)),
             false,
             now);
       }

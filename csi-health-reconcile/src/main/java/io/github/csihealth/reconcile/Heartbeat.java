@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.internal.claims.HeartbeatLease;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,7 +62,7 @@ public final class Heartbeat {
 
   static Optional<Heartbeat> fromTree(JsonNode lease) {
     return Optional.of(lease)
-        .filter(json -> json.at("/metadata/annotations").has(HeartbeatLease.DRIVER))
+        .filter(json -> ObjectFields.annotations(json).has(HeartbeatLease.DRIVER))
         .map(Heartbeat::new);
   }
 

@@ -23,6 +23,7 @@ import io.github.csihealth.reconcile.internal.node.NodeObject;
 import io.github.csihealth.reconcile.internal.node.TrackedPod;
 import io.github.csihealth.reconcile.internal.node.TrackedStorage;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import io.github.csihealth.reconcile.internal.objects.PodFields;
 import io.github.csihealth.reconcile.internal.queue.RateLimit;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 import java.lang.System.Logger.Level;
@@ -119,7 +120,7 @@ public final class NodeHealthController extends HealthController {
     if (!predecessor.equals(uid)) {
       forgetPod(predecessor);
     }
-    if (pod.at("/spec/nodeName").asText().equals(node)) {
+    if (PodFields.nodeName(pod).equals(node)) {
       hasHadPods = true;
       uidByName.put(name, uid);
       pods.computeIfAbsent(uid, key -> new TrackedPod(uid, context)).observe(pod);
@@ -153,8 +154,7 @@ public final class NodeHealthController extends HealthController {
 
   private static void requireStored(JsonNode object) {
     checkArgument(
-        object.at("/metadata/uid").isTextual()
-            && object.at("/metadata/resourceVersion").isTextual(),
+        ObjectFields.isStored(object),
         "metadata.uid or metadata.resourceVersion is missing; pass the object as the API server sent it");
   }
 

@@ -26,7 +26,7 @@ public record BackendContact(Instant last, Instant gapEnd) {
   }
 
   private static Instant time(JsonNode lease, String annotation, Instant otherwise) {
-    String text = lease.at("/metadata/annotations").path(annotation).asText();
+    String text = ObjectFields.annotations(lease).path(annotation).asText();
     return ObjectFields.parseTime(text).orElse(otherwise);
   }
 

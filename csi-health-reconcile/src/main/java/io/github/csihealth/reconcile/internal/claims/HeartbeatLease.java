@@ -61,7 +61,7 @@ public record HeartbeatLease(
   }
 
   public static HeartbeatLease read(JsonNode lease) {
-    JsonNode annotations = lease.at("/metadata/annotations");
+    JsonNode annotations = ObjectFields.annotations(lease);
     String namespace = ObjectFields.namespace(lease);
     String name = ObjectFields.name(lease);
     String driver = annotations.path(DRIVER).asText();

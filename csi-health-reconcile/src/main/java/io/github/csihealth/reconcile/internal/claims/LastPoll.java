@@ -19,7 +19,7 @@ public record LastPoll(Instant start, UncheckedVolumes unchecked) {
    * Reads the last poll from a Lease; empty if an older monitor wrote the Lease, or it is damaged.
    */
   static Optional<LastPoll> read(JsonNode lease) {
-    JsonNode annotations = lease.at("/metadata/annotations");
+    JsonNode annotations = ObjectFields.annotations(lease);
     Optional<Instant> start = ObjectFields.parseTime(annotations.path(START).asText());
     if (start.isEmpty()) {
       return Optional.empty();

@@ -144,7 +144,7 @@ public final class EventHistory implements RequestQueue.Task {
       return;
     }
     page.path("items").forEach(this::add);
-    continueToken = page.at("/metadata/continue").asText();
+    continueToken = ObjectFields.continueToken(page);
     if (continueToken.isEmpty()) {
       namespaces.remove();
     }
@@ -177,7 +177,6 @@ public final class EventHistory implements RequestQueue.Task {
   }
 
   private void add(JsonNode json) {
-    JsonNode metadata = json.path("metadata");
     var event =
         new HealthEvent(
             json.path("reason").asText(), "", json.path("message").asText(), Priority.ROUTINE);
@@ -191,7 +190,7 @@ public final class EventHistory implements RequestQueue.Task {
         EventSubject.ofEvent(json),
         new Listed(
             occurrence,
-            metadata.path("annotations").path(HealthEvent.CONDITIONS).asText(),
+            ObjectFields.annotations(json).path(HealthEvent.CONDITIONS).asText(),
             ObjectFields.resourceVersion(json)),
         (one, other) ->
             ResourceVersions.isOlder(one.resourceVersion, other.resourceVersion) ? other : one);

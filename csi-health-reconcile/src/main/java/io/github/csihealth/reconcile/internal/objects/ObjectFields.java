@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Reads the identity, owner, creation, deletion and phase from the JSON of a Kubernetes object. */
+/** Reads the metadata and phase from the JSON of a Kubernetes object of any kind. */
 public final class ObjectFields {
   private static final Set<String> FINAL_POD_PHASES = Set.of("Succeeded", "Failed");
 
@@ -29,9 +29,35 @@ public final class ObjectFields {
     return object.path("metadata").path("uid").asText();
   }
 
+  /** Returns {@code metadata.uid}, or the fallback if it is missing or null. */
+  public static String uidOr(JsonNode object, String fallback) {
+    return object.path("metadata").path("uid").asText(fallback);
+  }
+
   /** Returns {@code metadata.resourceVersion}; empty if it is missing. */
   public static String resourceVersion(JsonNode object) {
     return object.path("metadata").path("resourceVersion").asText();
+  }
+
+  /** Whether the object has the UID and the resource version that the API server assigns. */
+  public static boolean isStored(JsonNode object) {
+    JsonNode metadata = object.path("metadata");
+    return metadata.path("uid").isTextual() && metadata.path("resourceVersion").isTextual();
+  }
+
+  /** Returns {@code metadata.annotations}; a missing node if there are none. */
+  public static JsonNode annotations(JsonNode object) {
+    return object.at("/metadata/annotations");
+  }
+
+  /** Returns {@code metadata.labels}; a missing node if there are none. */
+  public static JsonNode labels(JsonNode object) {
+    return object.at("/metadata/labels");
+  }
+
+  /** Returns {@code metadata.continue} of a page of a list; empty for the last page. */
+  public static String continueToken(JsonNode page) {
+    return page.at("/metadata/continue").asText();
   }
 
   /**

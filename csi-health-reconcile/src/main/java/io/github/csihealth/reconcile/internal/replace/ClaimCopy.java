@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import io.github.csihealth.reconcile.internal.objects.TemplateFields;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests.OptionalReads;
 import java.util.List;
 import java.util.Optional;
@@ -79,7 +80,7 @@ record ClaimCopy(JsonNode json, String remarks) {
 
     var reads = new OptionalReads();
     String name = ClaimFields.describeSource(source);
-    if (claim.at("/metadata/labels").has(VELERO + "restore-name")
+    if (ObjectFields.labels(claim).has(VELERO + "restore-name")
         || reads.ifAllowed(() -> isGone(source, api)).orElse(false)) {
       spec.remove(ClaimFields.DATA_SOURCES);
       remarks +=
@@ -117,7 +118,7 @@ record ClaimCopy(JsonNode json, String remarks) {
   private static Optional<JsonNode> templateOf(JsonNode claim, List<JsonNode> statefulSets) {
     String withoutOrdinal = ObjectFields.name(claim).replaceFirst("[0-9]+$", "");
     for (JsonNode set : statefulSets) {
-      for (JsonNode template : set.at("/spec/volumeClaimTemplates")) {
+      for (JsonNode template : TemplateFields.volumeClaimTemplates(set)) {
         String prefix = ObjectFields.name(template) + "-" + ObjectFields.name(set) + "-";
         if (prefix.equals(withoutOrdinal)) {
           return Optional.of(template);
@@ -132,11 +133,11 @@ record ClaimCopy(JsonNode json, String remarks) {
    * namespace can be checked.
    */
   static boolean isGone(JsonNode source, ClusterRequests api) {
-    if (!source.path("namespace").asText(api.namespace()).equals(api.namespace())) {
+    if (!ClaimFields.sourceNamespace(source, api.namespace()).equals(api.namespace())) {
       return false;
     }
-    String name = source.path("name").asText();
-    return switch (source.path("kind").asText()) {
+    String name = ClaimFields.sourceName(source);
+    return switch (ClaimFields.sourceKind(source)) {
       case "PersistentVolumeClaim" -> isDeleted(api.claim(name));
       case "VolumeSnapshot" -> isDeleted(api.snapshot(name));
       default -> false;

@@ -3,6 +3,7 @@ package io.github.csihealth.reconcile.internal.replace;
 import static io.github.csihealth.reconcile.internal.objects.ObjectFields.elements;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.Quantities;
 import io.github.csihealth.reconcile.internal.safety.Owner;
 import java.util.ArrayList;
@@ -31,12 +32,29 @@ final class ClaimFields {
   }
 
   static String describeSource(JsonNode source) {
-    return source.path("kind").asText() + " " + source.path("name").asText();
+    return sourceKind(source) + " " + sourceName(source);
+  }
+
+  static String sourceKind(JsonNode source) {
+    return source.path("kind").asText();
+  }
+
+  static String sourceName(JsonNode source) {
+    return source.path("name").asText();
+  }
+
+  /** The namespace of a data source, which defaults to that of its PVC. */
+  static String sourceNamespace(JsonNode source, String claimNamespace) {
+    return source.path("namespace").asText(claimNamespace);
+  }
+
+  static String volumeName(JsonNode claim) {
+    return claim.at("/spec/volumeName").asText();
   }
 
   /** Whether the PVC was created with a {@code volumeName}. */
   static boolean namedItsVolume(JsonNode claim) {
-    return !claim.at("/metadata/annotations").has(ClaimCopy.BOUND_BY_CONTROLLER);
+    return !ObjectFields.annotations(claim).has(ClaimCopy.BOUND_BY_CONTROLLER);
   }
 
   static List<String> finalizers(JsonNode claim) {
@@ -54,7 +72,7 @@ final class ClaimFields {
   /** The name of the PVC's StorageClass; empty if the PVC leaves that to the cluster's default. */
   static Optional<String> storageClass(JsonNode claim) {
     JsonNode annotation =
-        claim.at("/metadata/annotations").path("volume.beta.kubernetes.io/storage-class");
+        ObjectFields.annotations(claim).path("volume.beta.kubernetes.io/storage-class");
     JsonNode name = annotation.isTextual() ? annotation : claim.at("/spec/storageClassName");
     return Optional.ofNullable(name.textValue());
   }

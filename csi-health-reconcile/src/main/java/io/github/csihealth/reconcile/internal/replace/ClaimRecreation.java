@@ -48,7 +48,7 @@ record ClaimRecreation(StepContext context, OldVolume volume) {
 
   /** Accepts a new PVC from any client, unless it cannot take the place of the old one. */
   ReplacementStep accept(JsonNode claim) {
-    if (claim.at("/spec/volumeName").asText().equals(volume.name())) {
+    if (ClaimFields.volumeName(claim).equals(volume.name())) {
       return rejected(claim, "names the old PV, and cannot be bound. Create it with another PV");
     }
     Optional<String> shortfall = ClaimFields.shortfall(volume.recordedClaim(), claim);

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.net.UrlEscapers;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import io.github.csihealth.reconcile.internal.objects.StorageClassFields;
 import io.github.csihealth.reconcile.internal.queue.Request;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.reconcile.internal.safety.Owner;
@@ -145,16 +146,10 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
 
   /** The name of the default StorageClass, or of the newest of several; empty if there is none. */
   String defaultStorageClass() {
-    return list(STORAGE_CLASSES, "list on storageclasses", ClusterRequests::isDefault).stream()
+    return list(STORAGE_CLASSES, "list on storageclasses", StorageClassFields::isDefault).stream()
         .max(Comparator.comparing(ObjectFields::creationTime))
         .map(ObjectFields::name)
         .orElse("");
-  }
-
-  private static boolean isDefault(JsonNode storageClass) {
-    JsonNode annotations = storageClass.at("/metadata/annotations");
-    return annotations.path("storageclass.kubernetes.io/is-default-class").asBoolean()
-        || annotations.path("storageclass.beta.kubernetes.io/is-default-class").asBoolean();
   }
 
   /** Reads a VolumeSnapshot, and returns a missing node if it does not exist. */
@@ -247,7 +242,7 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
           objects.add(item);
         }
       }
-      String token = page.at("/metadata/continue").asText();
+      String token = ObjectFields.continueToken(page);
       if (token.isEmpty()) {
         return objects;
       }

@@ -1,11 +1,11 @@
 package io.github.csihealth.reconcile.internal.replace;
 
 import static io.github.csihealth.reconcile.internal.objects.JsonTrees.objectAt;
-import static io.github.csihealth.reconcile.internal.objects.ObjectFields.elements;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import io.github.csihealth.reconcile.internal.objects.TemplateFields;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests.OptionalReads;
 import io.github.csihealth.reconcile.internal.safety.Owner;
@@ -41,8 +41,7 @@ record NextClaim(JsonNode json, String creator, String howToChange) {
       objectAt(copy, "/spec").remove(ClaimFields.DATA_SOURCES);
       return Optional.of(new NextClaim(copy, "The replacer", "Edit the PVC"));
     }
-    JsonNode manifest =
-        Response.parse(claim.at("/metadata/annotations").path(LAST_APPLIED).asText());
+    JsonNode manifest = Response.parse(ObjectFields.annotations(claim).path(LAST_APPLIED).asText());
     if (!manifest.has("spec")) {
       return Optional.empty();
     }
@@ -57,7 +56,7 @@ record NextClaim(JsonNode json, String creator, String howToChange) {
     }
     return reads.ifAllowed(api::statefulSets).orElse(List.of()).stream()
         .filter(set -> ObjectFields.uid(set).equals(owner.uid()))
-        .flatMap(set -> elements(set.at("/spec/volumeClaimTemplates")))
+        .flatMap(set -> TemplateFields.volumeClaimTemplates(set).stream())
         .filter(template -> pods.isClaimOfTemplate(ObjectFields.name(template)))
         .findFirst();
   }

@@ -8,6 +8,7 @@ import com.google.common.primitives.Ints;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import io.github.csihealth.reconcile.internal.objects.VolumeFields;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import java.time.Instant;
@@ -102,15 +103,15 @@ public record OldVolume(JsonNode json) {
   }
 
   String namespace() {
-    return json.at("/spec/claimRef/namespace").asText();
+    return VolumeFields.claimNamespace(json);
   }
 
   String claimName() {
-    return json.at("/spec/claimRef/name").asText();
+    return VolumeFields.claimName(json);
   }
 
   String claimUid() {
-    return json.at("/spec/claimRef/uid").asText("");
+    return VolumeFields.claimUid(json);
   }
 
   /** Whether this PV is or was bound to a PVC of this name, or is reserved for one. */
@@ -136,7 +137,7 @@ public record OldVolume(JsonNode json) {
   /** Whether a user paired this PV with the PVC, and no provisioner or pool supplied it. */
   boolean wasHandPickedFor(JsonNode claim) {
     boolean showsItsBinding =
-        claim.at("/metadata/annotations").has(ClaimCopy.BIND_COMPLETED)
+        ObjectFields.annotations(claim).has(ClaimCopy.BIND_COMPLETED)
             || ClaimFields.storageClass(claim).equals(Optional.of(""));
     return !wasProvisioned()
         && showsItsBinding
@@ -151,7 +152,7 @@ public record OldVolume(JsonNode json) {
 
   /** Whether this PV is or was bound to the given PVC, and not to another of the same name. */
   boolean belongsTo(JsonNode claim) {
-    return claim.at("/metadata/uid").asText("none").equals(claimUid());
+    return ObjectFields.uidOr(claim, "none").equals(claimUid());
   }
 
   boolean isBound() {
@@ -170,7 +171,7 @@ public record OldVolume(JsonNode json) {
   }
 
   String reclaimPolicy() {
-    return json.at("/spec/persistentVolumeReclaimPolicy").asText();
+    return VolumeFields.reclaimPolicy(json);
   }
 
   Optional<Decision> objectionUnlessKept() {
@@ -205,7 +206,7 @@ public record OldVolume(JsonNode json) {
   }
 
   private JsonNode annotations() {
-    return json.at("/metadata/annotations");
+    return ObjectFields.annotations(json);
   }
 
   OldVolume retained() {

@@ -7,10 +7,10 @@ import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.internal.objects.VolumeFields;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests.OptionalReads;
 import io.github.csihealth.reconcile.internal.replace.OldVolume.Stage;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
-import io.github.csihealth.reconcile.internal.safety.FailureDomains;
 import java.util.Optional;
 
 /** The other PVCs of the pods that a replacement evicts. */
@@ -84,7 +84,7 @@ record OtherClaims(ClusterRequests api, ClaimPods pods) {
   }
 
   private static boolean isPinned(OldVolume volume) {
-    return FailureDomains.pinnedNode(volume.json()).isPresent();
+    return VolumeFields.pinnedNode(volume.json()).isPresent();
   }
 
   private boolean isToBeReplaced(JsonNode other, JsonNode failed) {
@@ -105,7 +105,7 @@ record OtherClaims(ClusterRequests api, ClaimPods pods) {
   }
 
   private Optional<OldVolume> volumeOf(JsonNode claim) {
-    String name = claim.at("/spec/volumeName").asText();
+    String name = ClaimFields.volumeName(claim);
     if (name.isEmpty()) {
       return Optional.empty();
     }

@@ -3,6 +3,7 @@ package io.github.csihealth.reconcile.internal.replace;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.internal.objects.TemplateFields;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests.OptionalReads;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.Owner;
@@ -69,8 +70,7 @@ record PreflightChecks(
   private Optional<String> successorWithNode() {
     for (Owner owner : pods.owners()) {
       Optional<JsonNode> workload = reads.ifAllowed(() -> context.api().replicaSet(owner));
-      if (workload.isPresent()
-          && !workload.get().at("/spec/template/spec/nodeName").asText().isEmpty()) {
+      if (workload.isPresent() && !TemplateFields.nodeName(workload.get()).isEmpty()) {
         return Optional.of(
             "%s %s creates its pods with a nodeName, so each next pod would keep the PVC Terminating. Use a nodeSelector instead"
                 .formatted(owner.kind(), owner.name()));

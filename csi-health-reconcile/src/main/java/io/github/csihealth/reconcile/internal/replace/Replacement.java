@@ -94,7 +94,7 @@ public record Replacement(StepContext context) {
       return waiting(decision);
     }
     JsonNode claim = context.claim();
-    String volumeName = claim.at("/spec/volumeName").asText();
+    String volumeName = ClaimFields.volumeName(claim);
     if (volumeName.isEmpty() || isTerminating(claim)) {
       return waiting(
           Decisions.soon(Reason.NO_CLAIM, "The PVC is missing, unbound or being deleted"));

@@ -5,6 +5,7 @@ import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -72,7 +73,7 @@ final class Steps {
 
   /** Returns the step with the UID of this PVC, if it exists, instead of the old one's. */
   static ReplacementStep about(JsonNode claim, ReplacementStep step) {
-    return about(claim.at("/metadata/uid").asText(step.claimUid()), step);
+    return about(ObjectFields.uidOr(claim, step.claimUid()), step);
   }
 
   static ReplacementStep about(String claimUid, ReplacementStep step) {

@@ -2,8 +2,9 @@ package io.github.csihealth.reconcile.internal.replace;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import io.github.csihealth.reconcile.internal.objects.StorageClassFields;
+import io.github.csihealth.reconcile.internal.objects.VolumeFields;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests.OptionalReads;
-import io.github.csihealth.reconcile.internal.safety.FailureDomains;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -38,7 +39,7 @@ record VolumeSupply(
   }
 
   private Optional<String> namesTheOldVolume() {
-    if (!next.json().at("/spec/volumeName").asText().equals(volume.name())) {
+    if (!ClaimFields.volumeName(next.json()).equals(volume.name())) {
       return Optional.empty();
     }
     return adviseReserving(chosenByHand() + ", and its manifest must drop the volumeName");
@@ -112,7 +113,7 @@ record VolumeSupply(
   /** Beside a PV that was chosen by hand, free ones may hold other data, unless they are local. */
   private boolean isPool(String nextClass) {
     boolean isLocal =
-        FailureDomains.pinnedNode(volume.json()).isPresent() && !ClaimFields.namedItsVolume(old);
+        VolumeFields.pinnedNode(volume.json()).isPresent() && !ClaimFields.namedItsVolume(old);
     return !nextClass.isEmpty() && (!nextClass.equals(oldClass()) || isLocal);
   }
 
@@ -140,13 +141,13 @@ record VolumeSupply(
       return false;
     }
     Optional<JsonNode> found = reads.ifAllowed(() -> api.storageClass(storageClass));
-    return found.isEmpty() || !NO_PROVISIONER.contains(found.get().path("provisioner").asText());
+    return found.isEmpty() || !NO_PROVISIONER.contains(StorageClassFields.provisioner(found.get()));
   }
 
   private boolean hasFreeVolume(String storageClass) {
     return api.hasVolume(
         other ->
-            !other.json().path("spec").hasNonNull("claimRef")
+            !VolumeFields.hasClaimRef(other.json())
                 && !ObjectFields.isTerminating(other.json())
                 && ClaimFields.storageClass(other.json()).equals(Optional.of(storageClass)));
   }

@@ -1,9 +1,8 @@
 package io.github.csihealth.reconcile.internal.safety;
 
-import static io.github.csihealth.reconcile.internal.objects.ObjectFields.elements;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import io.github.csihealth.reconcile.internal.objects.TemplateFields;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -30,7 +29,7 @@ record StatefulSet(
         ObjectFields.uid(json),
         json.at("/spec/ordinals/start").asLong(0),
         ObjectFields.isTerminating(json) ? 0 : json.at("/spec/replicas").asLong(1),
-        elements(json.at("/spec/volumeClaimTemplates")).map(ObjectFields::name).toList(),
+        TemplateFields.volumeClaimTemplates(json).stream().map(ObjectFields::name).toList(),
         !json.at("/spec/podManagementPolicy").asText().equals("Parallel"));
   }
 

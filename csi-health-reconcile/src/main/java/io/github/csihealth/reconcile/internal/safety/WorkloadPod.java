@@ -3,12 +3,11 @@ package io.github.csihealth.reconcile.internal.safety;
 import static java.util.stream.Collectors.toSet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.collect.Comparators;
-import com.google.common.collect.Iterables;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import io.github.csihealth.reconcile.internal.objects.PodFields;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -42,7 +41,7 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
   }
 
   public boolean isReady() {
-    return isTrue("Ready") && !isTerminating() && !hasEnded();
+    return PodFields.hasCondition(json, "Ready") && !isTerminating() && !hasEnded();
   }
 
   public boolean isTerminating() {
@@ -59,13 +58,13 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
    * or the loss of its node.
    */
   boolean isDisruptedReplica() {
-    return owner.mayHaveReplicas() && (hasPhase("Failed") || isTrue("DisruptionTarget"));
+    return owner.mayHaveReplicas()
+        && (hasPhase("Failed") || PodFields.hasCondition(json, "DisruptionTarget"));
   }
 
   /** Whether the pod's StatefulSet was deleted with {@code --cascade=orphan}. */
   boolean isOrphanOfStatefulSet() {
-    return owner.kind().isEmpty()
-        && json.at("/metadata/labels").has("statefulset.kubernetes.io/pod-name");
+    return owner.kind().isEmpty() && PodFields.hasStatefulSetLabel(json);
   }
 
   /** The pods that use the PVC. One that was evicted counts only until another has started. */
@@ -80,10 +79,10 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
    * Instant#MAX} if neither.
    */
   public Instant troubleSince(String claim) {
-    Instant since =
-        isTrue("Ready")
-            ? Instant.MAX
-            : ObjectFields.time(condition("Ready").path("lastTransitionTime"));
+    Instant since = Instant.MAX;
+    if (!PodFields.hasCondition(json, "Ready")) {
+      since = PodFields.lastTransitionTime(json, "Ready");
+    }
     for (String volume : volumesOf(claim)) {
       for (var reports : List.of(pod.volumeHealth(), pod.annotatedHealth())) {
         VolumeHealthStatus health = reports.getOrDefault(volume, VolumeHealthStatus.ABSENT);
@@ -94,16 +93,6 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
       }
     }
     return since;
-  }
-
-  private boolean isTrue(String type) {
-    return condition(type).path("status").asText().equals("True");
-  }
-
-  private JsonNode condition(String type) {
-    return Iterables.tryFind(
-            json.at("/status/conditions"), each -> each.path("type").asText().equals(type))
-        .or(MissingNode.getInstance());
   }
 
   /** The names of the pod's volumes that use this PVC. */

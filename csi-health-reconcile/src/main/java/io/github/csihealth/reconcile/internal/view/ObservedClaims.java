@@ -14,7 +14,7 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.PodStorageHealth;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
-import io.github.csihealth.reconcile.internal.safety.FailureDomains;
+import io.github.csihealth.reconcile.internal.objects.VolumeFields;
 import io.github.csihealth.reconcile.internal.safety.Owner;
 import java.time.Instant;
 import java.util.Collection;
@@ -37,7 +37,7 @@ public final class ObservedClaims {
           ObjectFields.creationTime(claim),
           ObjectFields.isTerminating(claim),
           Owner.controllerOrFirst(claim),
-          properties(claim.at("/metadata/labels")).stream()
+          properties(ObjectFields.labels(claim)).stream()
               .collect(toUnmodifiableMap(Map.Entry::getKey, label -> label.getValue().asText())));
     }
   }
@@ -88,8 +88,8 @@ public final class ObservedClaims {
     volumesByName.put(volume.name(), volume);
     PersistentVolume.fromMigratedTree(json)
         .ifPresent(migrated -> migratedByName.put(volume.name(), migrated));
-    FailureDomains.pinnedNode(json).ifPresent(node -> nodeByVolume.put(volume.name(), node));
-    if (volume.isBound() && !options.covers(json.at("/spec/claimRef/namespace").asText())) {
+    VolumeFields.pinnedNode(json).ifPresent(node -> nodeByVolume.put(volume.name(), node));
+    if (volume.isBound() && !options.covers(VolumeFields.claimNamespace(json))) {
       driverByHiddenVolume.put(volume.name(), volume.driver());
     }
   }

@@ -1,0 +1,18 @@
+package io.github.csihealth.reconcile.internal.objects;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+/** Reads the fields of a StorageClass. */
+public final class StorageClassFields {
+  private StorageClassFields() {}
+
+  public static String provisioner(JsonNode storageClass) {
+    return storageClass.path("provisioner").asText();
+  }
+
+  public static boolean isDefault(JsonNode storageClass) {
+    JsonNode annotations = ObjectFields.annotations(storageClass);
+    return annotations.path("storageclass.kubernetes.io/is-default-class").asBoolean()
+        || annotations.path("storageclass.beta.kubernetes.io/is-default-class").asBoolean();
+  }
+}

@@ -1,0 +1,60 @@
+package io.github.csihealth.reconcile.internal.objects;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Iterables;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Reads the fields of a PersistentVolume (PV). */
+public final class VolumeFields {
+  /**
+   * Matches the keys of a node affinity that name a single node. Drivers have topology keys of
+   * their own, such as {@code topology.topolvm.io/node}.
+   */
+  private static final Pattern NODE_KEY =
+      Pattern.compile("(?i)metadata\\.name|(.*/)?(host|node)([-_.]?(name|id))?");
+
+  private VolumeFields() {}
+
+  /** Whether the PV is or was bound to a PVC, or is reserved for one. */
+  public static boolean hasClaimRef(JsonNode volume) {
+    return !claimRef(volume).isMissingNode() && !claimRef(volume).isNull();
+  }
+
+  public static String claimNamespace(JsonNode volume) {
+    return claimRef(volume).path("namespace").asText();
+  }
+
+  public static String claimName(JsonNode volume) {
+    return claimRef(volume).path("name").asText();
+  }
+
+  public static String claimUid(JsonNode volume) {
+    return claimRef(volume).path("uid").asText("");
+  }
+
+  private static JsonNode claimRef(JsonNode volume) {
+    return volume.at("/spec/claimRef");
+  }
+
+  public static String reclaimPolicy(JsonNode volume) {
+    return volume.at("/spec/persistentVolumeReclaimPolicy").asText();
+  }
+
+  /** The only node that the node affinity of this PV allows, if there is one. */
+  public static Optional<String> pinnedNode(JsonNode volume) {
+    JsonNode terms = volume.at("/spec/nodeAffinity/required/nodeSelectorTerms");
+    if (terms.size() != 1) {
+      return Optional.empty();
+    }
+    for (JsonNode term :
+        Iterables.concat(terms.at("/0/matchExpressions"), terms.at("/0/matchFields"))) {
+      if (NODE_KEY.matcher(term.path("key").asText()).matches()
+          && term.path("operator").asText().equals("In")
+          && term.path("values").size() == 1) {
+        return Optional.of(term.at("/values/0").asText());
+      }
+    }
+    return Optional.empty();
+  }
+}
