@@ -104,18 +104,37 @@ final class VolumeChecks implements AutoCloseable {
       failedMounts.rememberFault(
           volume, controller.health(volume.pod().uid(), volume.spec().name()), now);
     }
-    hostMountsFor(waiting.mounted()).ifPresent(waiting::retainMounted);
-    waiting.report(reports, failedMounts, now);
+    WaitingVolumes stillWaiting =
+        hostMountsFor(waiting.mounted()).map(waiting::withoutLostMounts).orElse(waiting);
+    updateRecentFaults(stillWaiting.mounted(), reports, now);
+    stillWaiting.findings(reports).forEach(results::awaited);
+    reportUnmounted(stillWaiting.unmounted(), now, results);
   }
 
   private WaitingVolumes findWaiting(RoundResults results) throws InterruptedException {
-    var waiting = new WaitingVolumes(discovery, results);
     List<AwaitedVolume> volumes = discovery.awaited();
     Optional<HostMounts> host = hostMountsFor(volumes);
-    if (host.isPresent()) {
-      waiting.addAll(volumes, host.get());
+    if (host.isEmpty()) {
+      return WaitingVolumes.NONE;
     }
-    return waiting;
+    return WaitingVolumes.find(volumes, host.get(), discovery, results);
+  }
+
+  private void updateRecentFaults(
+      List<NodeVolume> volumes, Map<Path, VolumeHealthReport> checks, Instant now) {
+    for (NodeVolume volume : volumes) {
+      VolumeHealthReport check = Objects.requireNonNull(checks.get(volume.path()));
+      failedMounts.forgetIfUsable(volume, check);
+      failedMounts.rememberFault(volume, new VolumeHealthStatus(check.conditions(), now), now);
+    }
+  }
+
+  private void reportUnmounted(List<AwaitedVolume> volumes, Instant now, RoundResults results)
+      throws InterruptedException {
+    failedMounts.startRound(volumes, now);
+    for (AwaitedVolume volume : volumes) {
+      failedMounts.judge(volume, now).ifPresent(results::awaited);
+    }
   }
 
   /**

@@ -7,11 +7,9 @@ import io.github.csihealth.examples.monitor.node.discovery.AwaitedVolume;
 import io.github.csihealth.examples.monitor.node.discovery.NodeVolume;
 import io.github.csihealth.examples.monitor.node.discovery.VolumeDiscovery;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.VolumeHealthStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,25 +20,36 @@ import java.util.Objects;
  * or left to {@link FailedMounts}. A dead mount can be why there is no sandbox: the kubelet first
  * applies the pod's {@code fsGroup} to it.
  */
-final class WaitingVolumes {
-  private final List<NodeVolume> mounted = new ArrayList<>();
-  private final List<AwaitedVolume> unmounted = new ArrayList<>();
-  private final VolumeDiscovery discovery;
-  private final RoundResults results;
+record WaitingVolumes(List<NodeVolume> mounted, List<AwaitedVolume> unmounted) {
+  static final WaitingVolumes NONE = new WaitingVolumes(List.of(), List.of());
 
-  WaitingVolumes(VolumeDiscovery discovery, RoundResults results) {
-    this.discovery = discovery;
-    this.results = results;
+  WaitingVolumes {
+    mounted = List.copyOf(mounted);
+    unmounted = List.copyOf(unmounted);
   }
 
-  void addAll(List<AwaitedVolume> volumes, HostMounts host) throws InterruptedException {
+  /** Looks up the volumes that are mounted, and reports failed lookups to the listener. */
+  static WaitingVolumes find(
+      List<AwaitedVolume> volumes,
+      HostMounts host,
+      VolumeDiscovery discovery,
+      VolumeDiscovery.Listener listener)
+      throws InterruptedException {
+    var mounted = new ArrayList<NodeVolume>();
+    var unmounted = new ArrayList<AwaitedVolume>();
     for (AwaitedVolume volume : volumes) {
-      if (volume.paths().stream().anyMatch(path -> isPublished(path, host))) {
-        addMounted(volume);
-      } else {
+      if (volume.paths().stream().noneMatch(path -> isPublished(path, host))) {
+        unmounted.add(volume);
+        continue;
+      }
+      try {
+        discovery.find(volume.pod(), volume.spec(), listener).ifPresent(mounted::add);
+      } catch (IOException e) {
+        // The kubelet removes its files when the driver has failed, even if a mount is left.
         unmounted.add(volume);
       }
     }
+    return new WaitingVolumes(mounted, unmounted);
   }
 
   /** Some drivers publish a link. The table comes first, because a stat on a mount can hang. */
@@ -48,42 +57,23 @@ final class WaitingVolumes {
     return host.topAt(path).isPresent() || Files.isSymbolicLink(path);
   }
 
-  private void addMounted(AwaitedVolume volume) throws InterruptedException {
-    try {
-      discovery.find(volume.pod(), volume.spec(), results).ifPresent(mounted::add);
-    } catch (IOException e) {
-      // The kubelet removes its files when the driver has failed, even if a mount is left.
-      unmounted.add(volume);
-    }
+  /** Returns a copy without the volumes that were unmounted since, as when a pod completes. */
+  WaitingVolumes withoutLostMounts(HostMounts host) {
+    return new WaitingVolumes(
+        mounted.stream().filter(volume -> isPublished(volume.path(), host)).toList(), unmounted);
   }
 
-  /** Returns the volumes to check. */
-  List<NodeVolume> mounted() {
-    return mounted;
-  }
-
-  /** Drops the volumes that were unmounted during their check, as when a pod completes. */
-  void retainMounted(HostMounts afterChecks) {
-    mounted.removeIf(volume -> !isPublished(volume.path(), afterChecks));
-  }
-
-  /** Adds the volumes that have a condition to the results, given the checks by path. */
-  void report(Map<Path, VolumeHealthReport> checks, FailedMounts failures, Instant now)
-      throws InterruptedException {
+  /** Returns the mounted volumes that have a condition, given the checks by path. */
+  List<NodeMetrics.Volume> findings(Map<Path, VolumeHealthReport> checks) {
+    var volumes = new ArrayList<NodeMetrics.Volume>();
     for (NodeVolume volume : mounted) {
       VolumeHealthReport check = Objects.requireNonNull(checks.get(volume.path()));
-      failures.forgetIfUsable(volume, check);
-      failures.rememberFault(volume, new VolumeHealthStatus(check.conditions(), now), now);
       var findings =
           ImmutableList.copyOf(Iterables.concat(check.conditions(), check.unknownConditions()));
       if (!findings.isEmpty()) {
-        results.awaited(
-            new NodeMetrics.Volume(volume.pod(), volume.spec(), volume.driver(), findings));
+        volumes.add(new NodeMetrics.Volume(volume.pod(), volume.spec(), volume.driver(), findings));
       }
     }
-    failures.startRound(unmounted, now);
-    for (AwaitedVolume volume : unmounted) {
-      failures.judge(volume, now).ifPresent(results::awaited);
-    }
+    return volumes;
   }
 }

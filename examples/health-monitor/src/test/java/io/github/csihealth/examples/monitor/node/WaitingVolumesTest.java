@@ -14,7 +14,6 @@ import io.github.csihealth.reconcile.NodeHealthController;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -43,19 +42,15 @@ class WaitingVolumesTest extends WaitingPodFixture {
             kubelet,
             new Exclusions(Set.of(), Set.of()));
     var results = new RoundResults(controller, new LogThrottle(Duration.ZERO));
-    var waiting = new WaitingVolumes(discovery, results);
     var host = new HeldMounts(Path.of("/proc"), kubelet).hostMounts();
-    waiting.addAll(discovery.awaited(), host);
+    var waiting = WaitingVolumes.find(discovery.awaited(), host, discovery, results);
 
     if (!staysMounted) {
       Files.delete(mount);
     }
-    waiting.retainMounted(host);
-    waiting.report(
-        Map.of(mount, MountFault.MISSING.report("")),
-        new FailedMounts(connection.api()),
-        Instant.now());
+    var checks = Map.of(mount, MountFault.MISSING.report(""));
 
-    assertThat(results.ofWaitingPods()).hasSize(staysMounted ? 1 : 0);
+    assertThat(waiting.withoutLostMounts(host).findings(checks)).hasSize(staysMounted ? 1 : 0);
+    assertThat(waiting.withoutLostMounts(host).unmounted()).isEmpty();
   }
 }
