@@ -39,12 +39,32 @@ final class StatusTable {
   private static final String CONDITION_COLUMNS =
       "KIND NAMESPACE NAME VOLUME/DRIVER STATUS REASON FROM AGE ";
 
+  /**
+   * The object that a condition is about.
+   *
+   * @param volume the name of the volume in a pod; empty for other kinds
+   */
+  private record Subject(Kind kind, String namespace, String name, String volume) {
+    static Subject of(Condition condition) {
+      String volume = condition.kind() == Kind.POD ? condition.part() : "";
+      return new Subject(condition.kind(), condition.namespace(), condition.name(), volume);
+    }
+
+    static Subject of(AffectedPod pod) {
+      return new Subject(Kind.POD, pod.namespace(), pod.name(), pod.volume().name());
+    }
+
+    static Subject claimOf(AffectedPod pod) {
+      return new Subject(Kind.CLAIM, pod.namespace(), pod.volume().claimName(), "");
+    }
+  }
+
   private StatusTable() {}
 
   static void print(StatusReport report, boolean isWide, Instant now, PrintWriter out) {
     List<Condition> conditions = report.items().stream().sorted(Condition.WORST_FIRST).toList();
     if (isWide) {
-      Multimap<List<?>, AffectedPod> pods = podsBySubject(report.affectedPods());
+      Multimap<Subject, AffectedPod> pods = podsBySubject(report.affectedPods());
       String header = CONDITION_COLUMNS + "NODE PVC MESSAGE";
       printTable(header, conditions, each -> wideRow(each, pods, now), out);
     } else {
@@ -75,9 +95,8 @@ final class StatusTable {
 
   /** The affected pods that the first table does not name. Its wide rows have the node and PVC. */
   private static List<AffectedPod> withoutOwnRow(StatusReport report) {
-    Set<List<?>> rows =
-        report.items().stream().map(StatusTable::subjectOf).collect(Collectors.toSet());
-    return report.affectedPods().stream().filter(pod -> !rows.contains(subjectOf(pod))).toList();
+    Set<Subject> rows = report.items().stream().map(Subject::of).collect(Collectors.toSet());
+    return report.affectedPods().stream().filter(pod -> !rows.contains(Subject.of(pod))).toList();
   }
 
   private static void printNextSteps(List<Condition> conditions, PrintWriter out) {
@@ -149,8 +168,8 @@ final class StatusTable {
   }
 
   private static List<String> wideRow(
-      Condition condition, Multimap<List<?>, AffectedPod> podsBySubject, Instant now) {
-    Collection<AffectedPod> pods = podsBySubject.get(subjectOf(condition));
+      Condition condition, Multimap<Subject, AffectedPod> podsBySubject, Instant now) {
+    Collection<AffectedPod> pods = podsBySubject.get(Subject.of(condition));
     List<String> nodes = pods.stream().map(AffectedPod::node).distinct().toList();
     String claim = pods.stream().map(pod -> pod.volume().claimName()).findFirst().orElse("");
     return conditionRow(
@@ -162,22 +181,13 @@ final class StatusTable {
   }
 
   /** The pods by their own volume, and by its PVC. */
-  private static Multimap<List<?>, AffectedPod> podsBySubject(List<AffectedPod> pods) {
-    Multimap<List<?>, AffectedPod> index = ArrayListMultimap.create();
+  private static Multimap<Subject, AffectedPod> podsBySubject(List<AffectedPod> pods) {
+    Multimap<Subject, AffectedPod> index = ArrayListMultimap.create();
     for (AffectedPod pod : pods) {
-      index.put(subjectOf(pod), pod);
-      index.put(List.<Object>of(Kind.CLAIM, pod.namespace(), pod.volume().claimName(), ""), pod);
+      index.put(Subject.of(pod), pod);
+      index.put(Subject.claimOf(pod), pod);
     }
     return index;
-  }
-
-  private static List<?> subjectOf(AffectedPod pod) {
-    return List.<Object>of(Kind.POD, pod.namespace(), pod.name(), pod.volume().name());
-  }
-
-  private static List<?> subjectOf(Condition condition) {
-    String volume = condition.kind() == Kind.POD ? condition.part() : "";
-    return List.<Object>of(condition.kind(), condition.namespace(), condition.name(), volume);
   }
 
   private static List<String> conditionRow(Condition condition, Instant now, String... lastCells) {
