@@ -398,7 +398,7 @@ public class HealthWatcher implements AutoCloseable {
    *     data.
    */
   @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // It would add a dependency on Error Prone's annotations.
+  @SuppressWarnings("InlineMeSuggester") // The caller should choose the policy.
   public Decision mayReplace(
       @Nullable String namespace,
       @Nullable String claimName,
