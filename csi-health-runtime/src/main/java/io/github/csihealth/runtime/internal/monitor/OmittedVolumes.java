@@ -38,7 +38,11 @@ final class OmittedVolumes {
     if (!added.isEmpty()) {
       log.warnThrottled(
           "omitted volumes",
-          "the last %d polls had no report, or null, for %d volumes, such as %s, so their health is stale. Return VolumeHealthReport.HEALTHY for a healthy volume, with its spec.csi.volumeHandle as the key"
+          """
+          the last %d polls had no report, or null, for %d volumes, such as %s, so their \
+          health is stale. Return VolumeHealthReport.HEALTHY for a healthy volume, with its \
+          spec.csi.volumeHandle as the key\
+          """
               .formatted(POLLS, added.size(), added.stream().limit(NAMES_IN_LOG).toList()));
     }
     return (int) next.values().stream().filter(polls -> polls == POLLS).count();

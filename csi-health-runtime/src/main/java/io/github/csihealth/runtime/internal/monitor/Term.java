@@ -93,7 +93,11 @@ final class Term implements AutoCloseable {
       settings
           .log()
           .warnThrottled(
-              "the driver serves in-tree PVs, which are not polled because they have no spec.csi.volumeHandle. Run the node agent to check their mounts; health-monitor status lists those that it does not check");
+              """
+              the driver serves in-tree PVs, which are not polled because they have no \
+              spec.csi.volumeHandle. Run the node agent to check their mounts; health-monitor \
+              status lists those that it does not check\
+              """);
     }
   }
 

@@ -10,7 +10,12 @@ public enum Cause {
   CHECK_FAILED("The node agent on {nodes} cannot check them ({detail}). Read its log."),
   AGENT_STOPPED("The node agent on {nodes} no longer renews its Lease. Check its pod."),
   NO_AGENT_REPORT(
-      "The node agent on {nodes} does not publish what it checks; its log says why. If it is from an earlier release, upgrade it, and grant it create and patch on leases.coordination.k8s.io in its namespace, as the current chart does. With --heartbeat-namespace, name that namespace too."),
+      """
+      The node agent on {nodes} does not publish what it checks; its log says why. If it is \
+      from an earlier release, upgrade it, and grant it create and patch on \
+      leases.coordination.k8s.io in its namespace, as the current chart does. With \
+      --heartbeat-namespace, name that namespace too.\
+      """),
   NO_AGENT(
       "No node agent runs on {nodes}. Check the DaemonSet's nodeSelector, tolerations and pods."),
   EXCLUDED(
@@ -32,15 +37,33 @@ public enum Cause {
   NOT_CSI(
       "Only CSI volumes are monitored. Run health-monitor check on their mounts, and pass --accept-gap=not-csi."),
   IN_TREE(
-      "They have in-tree PVs, which no sidecar polls, so they are verified only while a running pod has them mounted and a node agent checks it. Install the node agent if it is missing, or pass --accept-gap=in-tree."),
+      """
+      They have in-tree PVs, which no sidecar polls, so they are verified only while a running \
+      pod has them mounted and a node agent checks it. Install the node agent if it is \
+      missing, or pass --accept-gap=in-tree.\
+      """),
   NOT_CONFIRMED(
       "The sidecar has not confirmed them: they are new or excluded, their health is not stored, or polls or writes fail. Check its log."),
   NO_HEARTBEAT(
-      "A sidecar holds the leader election Lease but has no heartbeat. If it is csi-external-health-monitor-controller, that is normal, and nothing shows whether its calls succeed: pass --accept-gap=no-heartbeat. If it is this project's, upgrade it, or grant it access to the heartbeat Lease."),
+      """
+      A sidecar holds the leader election Lease but has no heartbeat. If it is \
+      csi-external-health-monitor-controller, that is normal, and nothing shows whether its \
+      calls succeed: pass --accept-gap=no-heartbeat. If it is this project's, upgrade it, or \
+      grant it access to the heartbeat Lease.\
+      """),
   UPSTREAM_SIDECAR(
-      "csi-external-health-monitor-controller writes their health. It has no heartbeat, so a PVC without a condition may be one that it has failed to check, and AGE starts again with each new message. Watch its pod and its log, and pass --accept-gap=upstream-sidecar."),
+      """
+      csi-external-health-monitor-controller writes their health. It has no heartbeat, so a \
+      PVC without a condition may be one that it has failed to check, and AGE starts again \
+      with each new message. Watch its pod and its log, and pass \
+      --accept-gap=upstream-sidecar.\
+      """),
   UNATTRIBUTED_SIDECAR(
-      "csi-external-health-monitor-controller runs in {detail}, but neither a Lease nor a PVC shows that it monitors this driver. If it does, set its --leader-election. Otherwise install a sidecar or the node agent."),
+      """
+      csi-external-health-monitor-controller runs in {detail}, but neither a Lease nor a PVC \
+      shows that it monitors this driver. If it does, set its --leader-election. Otherwise \
+      install a sidecar or the node agent.\
+      """),
   SIDECAR_STOPPED("The sidecar no longer renews its Lease. Check its pod and its driver."),
   INCOMPLETE_INPUT("Include Leases, PVs and pods to see what monitors them."),
   WAITING_FOR_VOLUME(""),
