@@ -1,10 +1,13 @@
-import static io.github.csihealth.model.VolumeHealthStatusType.*;
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.github.csihealth.model.*;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
 import java.net.URI;
-import java.util.*;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Replace this with your storage API. It reads JSON such as {"vol-1": "offline"} from a URL. */
 class Vendor {
