@@ -10,6 +10,9 @@ import io.github.csihealth.examples.monitor.MonitorProcess;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.Shell;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.model.WorkloadHealth;
 import io.github.csihealth.runtime.HealthWatcher;
 import io.github.csihealth.runtime.KubernetesApi;
 import io.github.csihealth.testkit.apiserver.Rest;
@@ -61,11 +64,12 @@ class IsolationRealIT {
           monitor.driver.setHealth(name, LOST);
           monitor.until(
               "the watcher sees the fault of " + name,
-              () -> watcher.claim(namespace, name).toString().contains("PathLost"));
+              () ->
+                  watcher.claim(namespace, name).filter(IsolationRealIT::hasLostPath).isPresent());
         }
         monitor.until(
             "the watcher sees the odd pod",
-            () -> watcher.ofPods(namespace, "app=watched").toString().contains("PathLost"));
+            () -> hasLostPath(watcher.ofPods(namespace, "app=watched")));
       }
       monitor.awaitPolls(3);
       assertThat(monitor.process().output()).doesNotContain("cannot be watched", "is not written");
@@ -78,6 +82,16 @@ class IsolationRealIT {
               .formatted(namespace, dump));
       assertShowsAll(Program.run("status", "-f", dump.toString()));
     }
+  }
+
+  private static boolean hasLostPath(Claim claim) {
+    return claim.health().get(VolumeHealthStatusType.INACCESSIBLE, LOST.getReason()).isPresent();
+  }
+
+  private static boolean hasLostPath(WorkloadHealth workload) {
+    return workload.pods().values().stream()
+        .flatMap(pod -> pod.findings().stream())
+        .anyMatch(finding -> finding.condition().reason().equals(LOST.getReason()));
   }
 
   private static void addOddClaimAndPod(Replica monitor, KubernetesApi api, String name)

@@ -16,6 +16,7 @@ import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.examples.monitor.MonitorProcess;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.BoundClaim;
+import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.time.Duration;
@@ -188,6 +189,23 @@ final class Scene {
     var condition = health.putArray("healthConditions").addObject();
     condition.put("status", "Degraded").put("reason", reason).put("message", message);
     api.patchStatus(CLAIMS, NAMESPACE, claim, patch.toString());
+  }
+
+  /**
+   * Fails the next write of a PVC, and runs an action after that write arrives and before the
+   * server responds. The fault's predicate is the only code of a test that the server calls then.
+   */
+  void failNextWrite(String claim, Fault fault, Runnable beforeResponse) {
+    api.failNext(
+        1,
+        request -> {
+          if (!writesOf(claim).test(request)) {
+            return false;
+          }
+          beforeResponse.run();
+          return true;
+        },
+        fault);
   }
 
   /** The writes of a claim that reached the API server, whatever came of them. */

@@ -13,10 +13,8 @@ import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -68,15 +66,10 @@ class WritesIT {
   @Test
   void aConflictingWriteIsRecomputed() throws Exception {
     Instant theirs = timeIn(Duration.ofHours(-1));
-    Predicate<ApiRequest> overtaken =
-        request -> {
-          boolean matches = writesOf("overtaken").test(request);
-          if (matches) {
-            scene.seed("overtaken", theirs, "DiskSlow", "");
-          }
-          return matches;
-        };
-    scene.api.failNext(1, overtaken, Fault.status(409, "Conflict"));
+    scene.failNextWrite(
+        "overtaken",
+        Fault.status(409, "Conflict"),
+        () -> scene.seed("overtaken", theirs, "DiskSlow", ""));
     scene.bind("overtaken", degraded("DiskSlow"));
     scene.start();
     scene.untilStored("overtaken", "Degraded/DiskSlow");
@@ -98,14 +91,16 @@ class WritesIT {
 
   @Test
   void retryAfterIsRespected() throws Exception {
-    List<Long> arrivals = Collections.synchronizedList(new ArrayList<>());
-    Predicate<ApiRequest> timed =
-        request -> writesOf("later").test(request) && arrivals.add(System.nanoTime());
-    scene.api.failNext(1, timed, Fault.status(429, "TooManyRequests").withRetryAfter(2));
+    var rejectedAt = new AtomicLong();
+    scene.failNextWrite(
+        "later",
+        Fault.status(429, "TooManyRequests").withRetryAfter(2),
+        () -> rejectedAt.set(System.nanoTime()));
     scene.bind("later", degraded("DiskSlow"));
     scene.start();
     scene.untilStored("later", "Degraded/DiskSlow");
-    assertThat(Duration.ofNanos(System.nanoTime() - arrivals.get(0)))
+    assertThat(Duration.ofNanos(System.nanoTime() - rejectedAt.get()))
         .isGreaterThan(Duration.ofMillis(1900));
+    assertThat(scene.writes("later")).extracting(ApiRequest::code).startsWith(429, 200);
   }
 }
