@@ -5,6 +5,7 @@ import static io.github.csihealth.csi.ScriptedDriver.degraded;
 import static io.github.csihealth.csi.ScriptedDriver.health;
 import static io.github.csihealth.csi.ScriptedDriver.page;
 import static io.github.csihealth.csi.ScriptedDriver.response;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,9 +13,12 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
@@ -44,11 +48,21 @@ class HealthPollerLoadTest {
     Thread.interrupted();
   }
 
-  /** Scripts the same response for a range of volumes, and returns their handles. */
-  private List<String> volumes(int from, int to, Object answer) {
-    List<String> volumes = IntStream.range(from, to).mapToObj(i -> "v" + i).toList();
-    volumes.forEach(
-        volume -> driver.answers.put(volume, answer == HEALTHY ? health(volume) : answer));
+  private static List<String> volumes(int from, int to) {
+    return IntStream.range(from, to).mapToObj(i -> "v" + i).toList();
+  }
+
+  /** Scripts a healthy response for a range of volumes, and returns their handles. */
+  private List<String> healthyVolumes(int from, int to) {
+    List<String> volumes = volumes(from, to);
+    volumes.forEach(volume -> driver.answers.put(volume, health(volume)));
+    return volumes;
+  }
+
+  /** Scripts the same error for a range of volumes, and returns their handles. */
+  private List<String> failingVolumes(int from, int to, Status error) {
+    List<String> volumes = volumes(from, to);
+    volumes.forEach(volume -> driver.answers.put(volume, error));
     return volumes;
   }
 
@@ -62,7 +76,7 @@ class HealthPollerLoadTest {
     @Test
     void aResponseThatArrivesAfterAllOthersIsReported() {
       var volumes = new ArrayList<>(List.of("slow"));
-      volumes.addAll(volumes(0, 100, HEALTHY));
+      volumes.addAll(healthyVolumes(0, 100));
       driver.onGet =
           volume -> {
             if (volume.equals("v99")) {
@@ -91,7 +105,7 @@ class HealthPollerLoadTest {
               .poller
               .withMaxCalls(1)
               .onReport((volume, report) -> events.add("report " + volume));
-      poller.poll(volumes(1, 3, HEALTHY), NONE);
+      poller.poll(healthyVolumes(1, 3), NONE);
       assertThat(events).containsExactly("call v1", "report v1", "call v2", "report v2");
     }
   }
@@ -130,7 +144,7 @@ class HealthPollerLoadTest {
               (volume, report) -> {
                 throw new IllegalStateException("no room for " + volume);
               });
-      assertThat(poller.poll(volumes(1, 3, HEALTHY), NONE)).hasSize(2);
+      assertThat(poller.poll(healthyVolumes(1, 3), NONE)).hasSize(2);
       assertThat(poller.problem())
           .hasValue("onReport for volume v1, v2: java.lang.IllegalStateException: no room for v1");
     }
@@ -139,27 +153,23 @@ class HealthPollerLoadTest {
   @Nested
   class Calls {
 
-    /** The driver responds to one call whenever the polling thread is blocked. */
+    /** The driver responds to its oldest call whenever the poller has reached the limit. */
     @Test
     void maxCallsLimitsConcurrentCalls() throws Exception {
-      Thread polling = Thread.currentThread();
-      var atOnce = new ArrayList<Integer>();
-      var answers =
-          new Thread(
-              () -> {
-                while (atOnce.size() < 10) {
-                  if (polling.getState() == Thread.State.WAITING && !driver.hanging.isEmpty()) {
-                    atOnce.add(driver.hanging.size());
-                    release(driver.hanging.keySet().iterator().next());
-                  }
-                  Thread.yield();
-                }
-              });
-      answers.start();
-      List<String> volumes = IntStream.range(0, 10).mapToObj(i -> "v" + i).toList();
-      assertThat(poller.withMaxCalls(3).poll(volumes, NONE)).hasSize(10);
-      answers.join();
-      assertThat(atOnce).contains(3).allMatch(calls -> calls <= 3);
+      var calls = new LinkedBlockingQueue<String>();
+      driver.onHang = calls::add;
+      var poll = new FutureTask<>(() -> poller.withMaxCalls(3).poll(volumes(0, 10), NONE));
+      new Thread(poll).start();
+      var running = new ArrayDeque<String>();
+      for (int left = 10; left > 0; left--) {
+        while (running.size() < Math.min(3, left)) {
+          running.add(calls.take());
+        }
+        // A correct poller passes however long this waits.
+        assertThat(calls.poll(50, MILLISECONDS)).as("a call beyond the limit").isNull();
+        release(running.remove());
+      }
+      assertThat(poll.get()).hasSize(10);
       assertThatThrownBy(() -> poller.withMaxCalls(0)).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -171,7 +181,7 @@ class HealthPollerLoadTest {
               .poller
               .spreadOver(Duration.ofHours(1))
               .onReport((volume, report) -> Thread.currentThread().interrupt());
-      assertThat(poller.poll(volumes(1, 3, HEALTHY), NONE)).containsOnlyKeys("v1");
+      assertThat(poller.poll(healthyVolumes(1, 3), NONE)).containsOnlyKeys("v1");
       assertThat(driver.gets).containsExactly("v1");
       assertThatThrownBy(() -> poller.spreadOver(Duration.ofNanos(-1)))
           .isInstanceOf(IllegalArgumentException.class);
@@ -179,7 +189,7 @@ class HealthPollerLoadTest {
 
     @Test
     void aShortSpreadStillPollsEveryVolume() {
-      List<String> volumes = volumes(0, 1000, HEALTHY);
+      List<String> volumes = healthyVolumes(0, 1000);
       assertThat(poller.spreadOver(Duration.ofMillis(50)).poll(volumes, NONE)).hasSize(1000);
     }
 
@@ -187,7 +197,7 @@ class HealthPollerLoadTest {
     void callsForVolumesThatAListOmitsAreNotSpread() {
       driver.capabilities = List.of(GET, ScriptedDriver.LIST);
       driver.lists(page(""));
-      List<String> volumes = volumes(0, 10, HEALTHY);
+      List<String> volumes = healthyVolumes(0, 10);
       assertThat(poller.spreadOver(Duration.ofHours(1)).poll(volumes, volumes)).hasSize(10);
     }
   }
@@ -197,7 +207,7 @@ class HealthPollerLoadTest {
 
     @Test
     void aPollStopsAfterConsecutiveTimeoutsAndTheNextResumesThere() {
-      List<String> volumes = volumes(0, 10_000, SILENCE);
+      List<String> volumes = failingVolumes(0, 10_000, SILENCE);
       assertThat(poller.poll(volumes, NONE)).isEmpty();
       assertThat(driver.gets).hasSize(60);
       assertThat(poller.problem())
@@ -205,14 +215,14 @@ class HealthPollerLoadTest {
               "ControllerGetVolumeHealth for volume v0, v1, v2 and 57 more: DEADLINE_EXCEEDED; "
                   + "no report for volume v11, v12, v13 and 9937 more: too many calls have failed");
       driver.gets.clear();
-      volumes(0, 10_000, HEALTHY);
+      healthyVolumes(0, 10_000);
       assertThat(poller.poll(volumes, NONE)).hasSize(10_000);
       assertThat(driver.gets).startsWith("v11", "v12");
     }
 
     @Test
     void callsThatHangCountBeforeTheyTimeOut() {
-      List<String> hanging = IntStream.range(0, 1000).mapToObj(i -> "v" + i).toList();
+      List<String> hanging = volumes(0, 1000);
       HealthPoller.on(driver.channel, Duration.ofMillis(200))
           .withMaxCalls(1000)
           .poll(hanging, NONE);
@@ -223,14 +233,14 @@ class HealthPollerLoadTest {
     void anOversizedResponseDoesNotCountAsThrottling() {
       Status tooLarge =
           Status.RESOURCE_EXHAUSTED.withDescription("gRPC message exceeds maximum size 4: 5");
-      poller.poll(volumes(0, 1000, tooLarge), NONE);
+      poller.poll(failingVolumes(0, 1000, tooLarge), NONE);
       assertThat(driver.gets).hasSize(180);
     }
   }
 
   @Test
   void aVolumeSkippedByBackoffIsReportedAsAProblem() {
-    List<String> volumes = volumes(0, 2, HEALTHY);
+    List<String> volumes = healthyVolumes(0, 2);
     driver.answers.put("v0", Status.NOT_FOUND);
     poller.poll(volumes, NONE);
     poller.poll(volumes, NONE);
@@ -244,7 +254,7 @@ class HealthPollerLoadTest {
 
     @Test
     void anInterruptedPollCancelsItsCallsAndReturnsTheReportsSoFar() {
-      volumes(0, 2, HEALTHY);
+      healthyVolumes(0, 2);
       driver.onGet =
           volume -> {
             if (volume.equals("hangs")) {

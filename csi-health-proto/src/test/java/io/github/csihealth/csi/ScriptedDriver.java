@@ -69,6 +69,9 @@ final class ScriptedDriver extends ControllerGrpc.ControllerImplBase implements 
   final Map<String, StreamObserver<ControllerGetVolumeHealthResponse>> hanging =
       new ConcurrentHashMap<>();
 
+  /** Receives the volume of each call that hangs, once another thread can complete it. */
+  Consumer<String> onHang = volume -> {};
+
   private final Server server;
   final ManagedChannel channel;
 
@@ -223,6 +226,7 @@ final class ScriptedDriver extends ControllerGrpc.ControllerImplBase implements 
     Object answer = answers.get(volume);
     if (answer == null) {
       hanging.put(volume, observer);
+      onHang.accept(volume);
     } else {
       answer(answer instanceof VolumeHealth health ? response(health) : answer, observer);
     }
