@@ -20,9 +20,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /**
- * A method that tells health.
+ * A gRPC method that reports health, such as ControllerGetVolumeHealth.
  *
  * @param capability the number of the capability that announces it
  */
@@ -32,7 +33,11 @@ record HealthMethod(ServerMethodDefinition<?, ?> definition, int capability) {
     return String.valueOf(definition.getMethodDescriptor().getServiceName());
   }
 
-  /** The service of a driver with these methods. The driver's classes and ours meet as bytes. */
+  /**
+   * Returns the driver's service with these methods added, and with their capabilities announced.
+   * The driver may have its own generated CSI classes, so its GetCapabilities responses are
+   * serialized and parsed again with ours, and converted back in the same way.
+   */
   static ServerServiceDefinition add(List<HealthMethod> health, ServerServiceDefinition driver) {
     var methods = new HashMap<String, ServerMethodDefinition<?, ?>>();
     for (ServerMethodDefinition<?, ?> own : driver.getMethods()) {
@@ -96,14 +101,24 @@ record HealthMethod(ServerMethodDefinition<?, ?> definition, int capability) {
         (call, headers) -> {
           var changed = new ChangedCall<>(call, own.getMethodDescriptor(), ours, change);
           ServerCall.Listener<Q> listener = own.getServerCallHandler().startCall(changed, headers);
-          return new SimpleForwardingServerCallListener<>(listener) {
-            @Override
-            public void onMessage(Q request) {
-              changed.received(request);
-              super.onMessage(request);
-            }
-          };
+          return new RequestListener<>(listener, changed::received);
         });
+  }
+
+  /** Passes the request to a consumer before the driver's own listener receives it. */
+  private static final class RequestListener<Q> extends SimpleForwardingServerCallListener<Q> {
+    private final Consumer<Q> onRequest;
+
+    RequestListener(ServerCall.Listener<Q> driver, Consumer<Q> onRequest) {
+      super(driver);
+      this.onRequest = onRequest;
+    }
+
+    @Override
+    public void onMessage(Q request) {
+      onRequest.accept(request);
+      super.onMessage(request);
+    }
   }
 
   /** A call whose response is changed before it is sent. */

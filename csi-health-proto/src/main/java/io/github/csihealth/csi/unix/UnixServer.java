@@ -94,12 +94,12 @@ public final class UnixServer implements AutoCloseable {
    * server.awaitTermination();
    * }</pre>
    *
-   * @param patience how long to wait for running calls before they are canceled
+   * @param gracePeriod how long to wait for running calls before they are canceled
    */
-  public void stop(Duration patience) {
+  public void stop(Duration gracePeriod) {
     server.shutdown();
     try {
-      server.awaitTermination(patience.toNanos(), NANOSECONDS);
+      server.awaitTermination(gracePeriod.toNanos(), NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -11,11 +11,17 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The gaps that the contract plays. None proves a recovery. A digit says how often a list names a
- * volume, and "!" that the list breaks off.
+ * The gaps that the contract plays. None proves a recovery.
  *
- * <p>{@code PagingGapsTest} derives the first three tables from all gaps of three volumes and three
- * lists. UNIMPLEMENTED comes last in each, because a controller need not call Get again after it.
+ * <p>A row has the status of ControllerGetVolumeHealth, the page size, and one string for each
+ * consecutive list. The three digits say how often that list names the volumes of the PVCs a, b and
+ * c, and "!" means that the list then fails. For example, in {@code OK, FULL, "111", "112!",
+ * "110"}, Get works and pages are full. The first list names each volume once. The second names a
+ * and b once and c twice, and then fails. The third is complete, but skips c.
+ *
+ * <p>{@code PagingGapsTest} generates the first three tables from all gaps of three volumes and
+ * three lists. Do not edit their rows by hand: if they differ, the test prints the rows to paste
+ * here. UNIMPLEMENTED comes last in each, because a controller need not call Get again after it.
  */
 public final class PagingGaps {
   /** All lists are complete. */
