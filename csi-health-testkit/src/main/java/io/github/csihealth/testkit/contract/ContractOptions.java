@@ -19,11 +19,13 @@ import org.jspecify.annotations.Nullable;
  * invalid value.
  */
 public final class ContractOptions {
+  static final String SEED_PROPERTY = "csihealth.seed";
+
   final Set<ContractRule> rules = EnumSet.allOf(ContractRule.class);
   String driverName = FakeDriver.DEFAULT_NAME;
   Duration timeout = Duration.ofSeconds(15);
   @Nullable Integer histories;
-  long seed = Long.getLong(History.SEED_PROPERTY, ThreadLocalRandom.current().nextInt(1_000_000));
+  long seed = Long.getLong(SEED_PROPERTY, ThreadLocalRandom.current().nextInt(1_000_000));
   boolean limitsConditions;
   int maxConditions = 3;
   List<VolumeHealthCondition> conditions =

@@ -6,8 +6,11 @@ import static io.github.csihealth.testkit.contract.ContractRule.NEW_MESSAGES_ARE
 import static io.github.csihealth.testkit.contract.ContractRule.WATCHES_ARE_RESUMED;
 
 import io.github.csihealth.testkit.contract.HistoryPlayer.Outcome;
-import io.github.csihealth.testkit.contract.Step.Kind;
 import io.github.csihealth.testkit.internal.backend.Backend;
+import io.github.csihealth.testkit.internal.history.History;
+import io.github.csihealth.testkit.internal.history.Scenarios;
+import io.github.csihealth.testkit.internal.history.Step;
+import io.github.csihealth.testkit.internal.history.Step.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -98,7 +101,7 @@ final class ContractSession {
   }
 
   private List<History> playableHistories(ContractRule rule) {
-    return Scenarios.of(rule, options).stream()
+    return Scenarios.of(rule, options.conditions, options.maxConditions).stream()
         .map(history -> new History(history.steps().stream().filter(this::isPlayable).toList()))
         .filter(history -> !history.steps().isEmpty())
         .toList();
@@ -210,7 +213,9 @@ final class ContractSession {
         Objects.requireNonNullElse(options.histories, environment.isTimeSimulated() ? 25 : 3);
     int passed = 0;
     for (long seed = options.seed; seed < options.seed + histories; seed++) {
-      History history = History.random(seed, kinds, List.of("a", "a", "b"), options);
+      History history =
+          History.random(
+              seed, kinds, List.of("a", "a", "b"), options.conditions, options.maxConditions);
       List<Failure> failures = withCauses(player.play(history));
       for (Failure failure : failures) {
         if (options.rules.contains(failure.rule())) {
@@ -235,7 +240,7 @@ final class ContractSession {
   }
 
   private AssertionError shrink(Failure failure, long seed) throws Exception {
-    History.Player findsTheSameRule =
+    Failure.Player findsTheSameRule =
         candidate -> {
           for (Failure again : player.play(candidate).failures()) {
             if (again.rule() == failure.rule()) {
@@ -243,7 +248,7 @@ final class ContractSession {
             }
           }
         };
-    return failure.history().shrink(failure.violation(), seed, findsTheSameRule);
+    return failure.shrink(seed, findsTheSameRule);
   }
 
   private void start() throws Exception {

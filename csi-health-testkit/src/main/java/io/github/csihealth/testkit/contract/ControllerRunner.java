@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import com.google.common.base.Stopwatch;
 import io.github.csihealth.testkit.contract.Violation.Symptom;
 import io.github.csihealth.testkit.driver.RecordedCall;
-import io.github.csihealth.testkit.internal.informer.InformerDetector;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,13 +1,58 @@
 package io.github.csihealth.testkit.contract;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import com.google.common.base.Stopwatch;
+import io.github.csihealth.testkit.internal.history.History;
+import io.github.csihealth.testkit.internal.history.Step;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+
 /** A violation, and the history that ends with it. */
 record Failure(Violation violation, History history) {
+  private static final Duration TIME_TO_SHRINK = Duration.ofSeconds(45);
+
+  interface Player {
+    /** Throws a {@link Violation} if a rule is broken. */
+    void play(History history) throws Exception;
+  }
 
   ContractRule rule() {
     return violation.rule;
   }
 
+  /** Returns the error of the smallest variant of the history that breaks the same rule. */
+  AssertionError shrink(long seed, Player player) throws Exception {
+    var elapsed = Stopwatch.createStarted();
+    Failure smallest = this;
+    Iterator<History> candidates = history.smaller().iterator();
+    while (candidates.hasNext()
+        && Duration.ofNanos(elapsed.elapsed(NANOSECONDS)).compareTo(TIME_TO_SHRINK) < 0) {
+      History candidate = candidates.next();
+      try {
+        player.play(candidate);
+      } catch (Violation again) {
+        if (again.rule == rule()) {
+          smallest = new Failure(again, candidate);
+          candidates = candidate.smaller().iterator();
+        }
+      }
+    }
+    return smallest.toError(
+        "Shrunk history (replay with -D" + ContractOptions.SEED_PROPERTY + "=" + seed + ")");
+  }
+
   AssertionError toError() {
-    return history.failure(violation, "History");
+    return toError("History");
+  }
+
+  private AssertionError toError(String origin) {
+    var text = new StringBuilder(violation.getMessage() + "\n" + origin + ":");
+    List<Step> steps = history.steps();
+    for (int i = 0; i < steps.size(); i++) {
+      text.append("\n  ").append(i + 1).append(". ").append(steps.get(i));
+    }
+    return new AssertionError(text.toString(), violation.getCause());
   }
 }

@@ -4,9 +4,11 @@ import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STOR
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import io.github.csihealth.testkit.contract.Step.Kind;
 import io.github.csihealth.testkit.contract.Violation.Symptom;
 import io.github.csihealth.testkit.internal.VolumeVariant;
+import io.github.csihealth.testkit.internal.history.History;
+import io.github.csihealth.testkit.internal.history.Step;
+import io.github.csihealth.testkit.internal.history.Step.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -7,6 +7,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.internal.history.Step;
 import io.github.csihealth.testkit.internal.outage.ActiveOutage;
 import io.github.csihealth.testkit.internal.outage.Outage;
 import java.time.Duration;

@@ -67,7 +67,7 @@ final class ReconcilerTrial {
 
   static String describeHistory(long seed) {
     return "\nFound by a random history (replay with -D%s=%d)"
-        .formatted(History.SEED_PROPERTY, seed);
+        .formatted(ContractOptions.SEED_PROPERTY, seed);
   }
 
   /** Returns the status that is stored after the call. */

@@ -1,4 +1,4 @@
-package io.github.csihealth.testkit.contract;
+package io.github.csihealth.testkit.internal.history;
 
 import static io.github.csihealth.testkit.contract.ContractRule.ALL_API_PAGES_ARE_READ;
 import static io.github.csihealth.testkit.contract.ContractRule.ALL_PAGES_ARE_READ;
@@ -34,6 +34,7 @@ import static io.github.csihealth.testkit.contract.ContractRule.WATCHES_ARE_RESU
 
 import com.google.common.collect.Iterables;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.testkit.contract.ContractRule;
 import io.github.csihealth.testkit.internal.outage.Outage;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -48,8 +49,9 @@ import java.util.Set;
  * @param report in the driver's order; ignored by kinds whose text does not show it
  * @param outage present if the kind is an outage
  */
-record Step(Kind kind, String pvc, List<VolumeHealthCondition> report, Optional<Outage> outage) {
-  Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
+public record Step(
+    Kind kind, String pvc, List<VolumeHealthCondition> report, Optional<Outage> outage) {
+  public Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
     this(kind, pvc, report, Optional.empty());
   }
 
@@ -59,7 +61,7 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report, Optional<
     return new Step(kind, "a", conditions, Optional.of(outage));
   }
 
-  enum Kind {
+  public enum Kind {
     REPORT(REPORTS_ARE_STORED, "the driver reports %2$s for PVC %1$s"),
     EXISTING(
         STORED_HEALTH_IS_THE_BASELINE,
@@ -200,7 +202,7 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report, Optional<
         ContractRule.ALL_VOLUMES_IN_USE_ARE_MONITORED,
         "the driver reports %2$s for PVCs with all kinds of handles, PVs and states; then they recover, and similar ones fail");
 
-    final ContractRule rule;
+    public final ContractRule rule;
     private final String text;
 
     Kind(ContractRule rule, String text) {
@@ -208,7 +210,7 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report, Optional<
       this.text = text;
     }
 
-    boolean restarts() {
+    public boolean restarts() {
       return this == RESTART || this == GET_ONLY || this == GATE;
     }
 
@@ -233,7 +235,7 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report, Optional<
     }
 
     /** Whether a correct controller may need seconds of real time for it. */
-    boolean isSlow() {
+    public boolean isSlow() {
       return Set.of(
               THROTTLED,
               HANG,
@@ -247,11 +249,11 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report, Optional<
     }
 
     /** Whether it needs more volumes than the two that random histories have. */
-    boolean needsManyVolumes() {
+    public boolean needsManyVolumes() {
       return EnumSet.range(SKIPPED_IN_TURN, ALL_VARIANTS).contains(this);
     }
 
-    boolean needsCsi() {
+    public boolean needsCsi() {
       return Set.of(
               SHIFTED,
               SHIFTED_AND_BROKEN,
@@ -308,7 +310,7 @@ record Step(Kind kind, String pvc, List<VolumeHealthCondition> report, Optional<
   }
 
   /** The kinds of steps that have the fault of this step's outage for a moment. */
-  List<Kind> briefFaults() {
+  public List<Kind> briefFaults() {
     if (outage.isEmpty()) {
       return List.of();
     }

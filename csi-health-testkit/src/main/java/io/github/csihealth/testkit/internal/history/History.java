@@ -1,17 +1,12 @@
-package io.github.csihealth.testkit.contract;
+package io.github.csihealth.testkit.internal.history;
 
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-
-import com.google.common.base.Stopwatch;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.testkit.contract.Step.Kind;
-import java.time.Duration;
+import io.github.csihealth.testkit.internal.history.Step.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -20,23 +15,19 @@ import java.util.stream.Stream;
  * A sequence of steps that can be generated and shrunk. It does without jqwik, so that the
  * contracts need only JUnit.
  */
-record History(List<Step> steps) {
-  static final String SEED_PROPERTY = "csihealth.seed";
-
-  private static final Duration TIME_TO_SHRINK = Duration.ofSeconds(45);
-
-  interface Player {
-    /** Throws a {@link Violation} if a rule is broken. */
-    void play(History history) throws Exception;
-  }
-
-  static History random(long seed, List<Kind> kinds, List<String> pvcs, ContractOptions options) {
+public record History(List<Step> steps) {
+  public static History random(
+      long seed,
+      List<Kind> kinds,
+      List<String> pvcs,
+      List<VolumeHealthCondition> conditions,
+      int maxConditions) {
     var random = new SplittableRandom(seed);
     var last = new HashMap<String, List<VolumeHealthCondition>>();
     var steps = new ArrayList<Step>();
     for (int left = random.nextInt(4, 10); left > 0; left--) {
       String pvc = pick(pvcs, random);
-      var report = near(last.getOrDefault(pvc, List.of()), options, random);
+      var report = near(last.getOrDefault(pvc, List.of()), conditions, maxConditions, random);
       last.put(pvc, report);
       steps.add(new Step(random.nextBoolean() ? Kind.REPORT : pick(kinds, random), pvc, report));
     }
@@ -45,8 +36,11 @@ record History(List<Step> steps) {
 
   /** Most bugs show only if a report is equal or close to the one before. */
   private static List<VolumeHealthCondition> near(
-      List<VolumeHealthCondition> last, ContractOptions options, SplittableRandom random) {
-    VolumeHealthCondition other = pick(options.conditions, random);
+      List<VolumeHealthCondition> last,
+      List<VolumeHealthCondition> conditions,
+      int maxConditions,
+      SplittableRandom random) {
+    VolumeHealthCondition other = pick(conditions, random);
     if (last.isEmpty()) {
       return List.of(other);
     }
@@ -59,12 +53,12 @@ record History(List<Step> steps) {
       case 5 -> List.of(other);
       default ->
           Stream.concat(Stream.of(other), last.stream().filter(kept -> kept.compareTo(other) != 0))
-              .limit(options.maxConditions)
+              .limit(maxConditions)
               .toList();
     };
   }
 
-  static List<VolumeHealthCondition> withMessage(
+  public static List<VolumeHealthCondition> withMessage(
       List<VolumeHealthCondition> conditions, String message) {
     return conditions.stream()
         .map(condition -> condition.with(condition.reason(), message))
@@ -75,28 +69,8 @@ record History(List<Step> steps) {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  /** The failure of the smallest variant of this history that breaks the same rule. */
-  AssertionError shrink(Violation violation, long seed, Player player) throws Exception {
-    var elapsed = Stopwatch.createStarted();
-    String origin = "Shrunk history (replay with -D" + SEED_PROPERTY + "=" + seed + ")";
-    AssertionError failure = failure(violation, origin);
-    Iterator<History> candidates = smaller().iterator();
-    while (candidates.hasNext()
-        && Duration.ofNanos(elapsed.elapsed(NANOSECONDS)).compareTo(TIME_TO_SHRINK) < 0) {
-      History candidate = candidates.next();
-      try {
-        player.play(candidate);
-      } catch (Violation again) {
-        if (again.rule == violation.rule) {
-          failure = candidate.failure(again, origin);
-          candidates = candidate.smaller().iterator();
-        }
-      }
-    }
-    return failure;
-  }
-
-  private List<History> smaller() {
+  /** Returns the variants of this history that shrinking tries, in order. */
+  public List<History> smaller() {
     var candidates = new ArrayList<History>();
     for (int i = 1; i < steps.size() - 1; i++) {
       candidates.add(first(i));
@@ -117,12 +91,12 @@ record History(List<Step> steps) {
     return candidates;
   }
 
-  History first(int count) {
+  public History first(int count) {
     return new History(List.copyOf(steps.subList(0, count)));
   }
 
   /** This history without the disturbance of its last step. */
-  History withUndisturbedEnd() {
+  public History withUndisturbedEnd() {
     return new History(splice(steps, steps.size() - 1, Iterables.getLast(steps).withoutFault()));
   }
 
@@ -134,13 +108,5 @@ record History(List<Step> steps) {
     return ImmutableList.copyOf(
         Iterables.concat(
             list.subList(0, index), replacement, list.subList(index + 1, list.size())));
-  }
-
-  AssertionError failure(Violation violation, String origin) {
-    var text = new StringBuilder(violation.getMessage() + "\n" + origin + ":");
-    for (int i = 0; i < steps.size(); i++) {
-      text.append("\n  ").append(i + 1).append(". ").append(steps.get(i));
-    }
-    return new AssertionError(text.toString(), violation.getCause());
   }
 }

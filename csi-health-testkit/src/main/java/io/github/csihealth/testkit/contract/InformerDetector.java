@@ -1,4 +1,4 @@
-package io.github.csihealth.testkit.internal.informer;
+package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.testkit.apiserver.ApiRequest.ANY;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 
 /** Finds out whether a controller has an informer, which needs real time even if it is stepped. */
-public final class InformerDetector {
+final class InformerDetector {
   /** An informer lists a resource once. The rest leaves room for checks at startup. */
   private static final int MAX_LISTS_BEFORE_WATCH = 3;
 
@@ -21,19 +21,19 @@ public final class InformerDetector {
 
   private boolean hasWatched;
 
-  public InformerDetector(InMemoryApiServer server, Duration timeout) {
+  InformerDetector(InMemoryApiServer server, Duration timeout) {
     this.server = server;
     this.timeout = timeout;
   }
 
   /** Whether the server has recorded a watch, now or at an earlier call. */
-  public boolean hasWatched() {
+  boolean hasWatched() {
     hasWatched = hasWatched || server.requestCount("watch", ANY, ANY) > 0;
     return hasWatched;
   }
 
   /** Gives an informer time to connect, unless the controller evidently lists instead. */
-  public void awaitFirstWatch() throws InterruptedException {
+  void awaitFirstWatch() throws InterruptedException {
     waited.start();
     try {
       while (!hasWatched()

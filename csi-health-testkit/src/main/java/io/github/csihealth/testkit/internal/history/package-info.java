@@ -1,0 +1,5 @@
+/** The histories that a controller is tested with, and their steps. This package is not API. */
+@NullMarked
+package io.github.csihealth.testkit.internal.history;
+
+import org.jspecify.annotations.NullMarked;
