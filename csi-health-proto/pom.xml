@@ -93,7 +93,7 @@
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
               <version>${protoc-gen-grpc-java.version}</version>
-              <!-- No javax.annotation.Generated: it would be one more dependency. -->
+              <!-- The stubs omit javax.annotation.Generated, which would be one more dependency. -->
               <options>@generated=omit</options>
             </binaryMavenPlugin>
           </binaryMavenPlugins>
@@ -111,7 +111,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- An older csi.proto with classes of its own, for a driver that knows nothing of health. -->
+            <!-- Tests need a driver without the health RPCs, so this generates the classes of an older csi.proto. -->
             <id>csi-v1.5-for-tests</id>
             <goals>
               <goal>generate-test</goal>
@@ -125,13 +125,13 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- protoc names the writable view of a map `parameters` as it names the read-only view of a map
-             `mutable_parameters`: a message that has both does not compile. Give the first another name (it is
-             private), and drop the public accessor deprecated since maps have putters. What matches nothing is
-             left alone, so that a second run changes nothing; ParameterMapsTest holds the outcome. -->
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <!-- This generates a copy of the Netty transport for applications that have grpc-netty-shaded. That jar has
+                 the classes of grpc-netty and Netty under other package names, so one source serves both if its imports
+                 are rewritten. EmbeddedGrpc is left out, because only the testkit's copy needs it. The copy goes beside
+                 protoc's output, which is already a source folder. -->
             <id>copy-the-transport-for-shaded-netty</id>
             <phase>process-sources</phase>
             <goals>
@@ -141,7 +141,7 @@
               <target>
                 <property name="internal" value="io/github/csihealth/csi/unix/internal"/>
                 <copy todir="${project.build.directory}/generated-sources/protobuf/${internal}/shaded" encoding="UTF-8">
-                  <fileset dir="${project.build.sourceDirectory}/${internal}/netty"/>
+                  <fileset dir="${project.build.sourceDirectory}/${internal}/netty" excludes="EmbeddedGrpc.java"/>
                   <filtermapper>
                     <replacestring from="NettyTransport" to="ShadedTransport"/>
                   </filtermapper>
@@ -155,6 +155,11 @@
             </configuration>
           </execution>
           <execution>
+            <!-- This repairs protoc's output, which does not compile for a message with the maps `parameters` and
+                 `mutable_parameters`: the writable view of the first has the same name as the read-only view of the
+                 second. It renames the private method of the first, and drops its deprecated public accessor. A pattern
+                 that matches nothing is ignored, so that a second run changes nothing. ParameterMapsTest checks the
+                 result. -->
             <id>tell-parameter-maps-apart</id>
             <phase>process-sources</phase>
             <goals>
@@ -164,7 +169,7 @@
               <target>
                 <fileset id="both.maps" dir="${project.build.directory}/generated-sources/protobuf/io/github/csihealth/csi/v1"
                          includes="CreateVolumeRequest.java ValidateVolumeCapabilitiesRequest.java ValidateVolumeCapabilitiesResponse.java"/>
-                <!-- Its declaration, its calls, and the one place that returns it. -->
+                <!-- The first three patterns rename its declaration, its calls, and the one place that returns it. -->
                 <replaceregexp flags="g" encoding="UTF-8"
                                match="internalGetMutableParameters\(\)(\s*\{\s*if \(parameters_ == null\) \{\s*parameters_ = )"
                                replace="internalGetWritableParameters()\1">
@@ -194,7 +199,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The Unix sockets once more, on the oldest gRPC and Netty and the other transport. -->
+            <!-- This tests the generated copy of the transport, on the oldest supported grpc-netty-shaded. -->
             <id>oldest-shaded-transport</id>
             <phase>integration-test</phase>
             <goals>

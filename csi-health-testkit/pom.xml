@@ -17,6 +17,8 @@
     <!-- The embedded transport runs on the application's grpc-api, which must not be older. -->
     <embedded-grpc.version>1.75.0</embedded-grpc.version>
     <netty.version>4.1.142.Final</netty.version>
+    <!-- Only the notice uses this property, because gRPC chooses the version of PerfMark. -->
+    <embedded-perfmark.version>0.27.0</embedded-perfmark.version>
     <embedded>io.github.csihealth.testkit.internal.embedded</embedded>
     <duplicate-classes.phase>verify</duplicate-classes.phase>
   </properties>
@@ -28,7 +30,8 @@
       <groupId>io.github.csihealth</groupId>
       <artifactId>csi-health-proto</artifactId>
     </dependency>
-    <!-- Embedded, with Netty. -->
+    <!-- The jar embeds grpc-core and grpc-netty, with their Netty and PerfMark. These dependencies are optional, so
+         that applications do not inherit them. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-core</artifactId>
@@ -100,12 +103,13 @@
           <execution>
             <id>default-jar</id>
             <configuration>
-              <!-- The last build left the jar with the embedded libraries under this name. -->
+              <!-- The shade plugin replaces this jar, so it is always created anew. Otherwise the next build would
+                   shade a jar that already has the embedded libraries. -->
               <forceCreation>true</forceCreation>
             </configuration>
           </execution>
           <execution>
-            <!-- The real API server, odd drivers and other helpers, for the tests of later modules. -->
+            <!-- This jar shares helpers, such as the real API server, with the tests of later modules. -->
             <id>helpers-of-tests</id>
             <goals>
               <goal>test-jar</goal>
@@ -134,6 +138,9 @@
         <artifactId>maven-resources-plugin</artifactId>
         <executions>
           <execution>
+            <!-- The licenses of the embedded libraries require their notices, which their jars lack. This copies the
+                 notices into our jar, and fills in the versions. EmbeddedNoticesTest compares those with the embedded
+                 jars. -->
             <id>notices-of-the-embedded-libraries</id>
             <phase>process-resources</phase>
             <goals>
@@ -143,12 +150,8 @@
               <outputDirectory>${project.build.outputDirectory}/META-INF/embedded</outputDirectory>
               <resources>
                 <resource>
-                  <directory>../examples/health-monitor/src/notices</directory>
-                  <includes>
-                    <include>io.grpc.txt</include>
-                    <include>io.netty.txt</include>
-                    <include>io.perfmark.txt</include>
-                  </includes>
+                  <directory>src/notices</directory>
+                  <filtering>true</filtering>
                 </resource>
               </resources>
             </configuration>
@@ -159,12 +162,15 @@
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
-            <!-- For tests in projects that have no gRPC transport. See EmbeddedGrpc. -->
+            <!-- This embeds a gRPC transport in the jar, so that the fake driver works in projects that have none.
+                 EmbeddedGrpc in csi-health-proto explains why it is not a dependency. -->
             <id>embed-a-transport</id>
             <goals>
               <goal>shade</goal>
             </goals>
             <configuration>
+              <!-- The published POM keeps the embedded dependencies, because removing one could change the versions
+                   that Maven picks in an application. -->
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
                 <includes>
@@ -177,12 +183,17 @@
               </artifactSet>
               <filters>
                 <filter>
+                  <!-- Only the Netty transport is copied from csi-health-proto. The copy is needed because its
+                       references to gRPC and Netty must be relocated with them. -->
                   <artifact>*:csi-health-proto</artifact>
                   <includes>
                     <include>**/unix/internal/netty/*.class</include>
                   </includes>
                 </filter>
                 <filter>
+                  <!-- This filter and the next two keep only classes. The service files of these libraries would
+                       register the embedded classes in every application, and their other metadata describes the
+                       original jars. -->
                   <artifact>io.grpc:*</artifact>
                   <includes>
                     <include>io/**/*.class</include>
@@ -203,30 +214,52 @@
               </filters>
               <relocations>
                 <relocation>
+                  <!-- The copy of the transport moves to its own package, so that it does not clash with the original
+                       in csi-health-proto. -->
                   <pattern>io.github.csihealth.csi.unix.internal.netty.</pattern>
                   <shadedPattern>${embedded}.unix.</shadedPattern>
                 </relocation>
                 <relocation>
+                  <!-- This moves grpc-core, which must have the version of the embedded transport, away from any
+                       grpc-core of the application. The package io.grpc stays, because channels and stubs are shared
+                       with the application. -->
                   <pattern>io.grpc.internal.</pattern>
                   <shadedPattern>${embedded}.io.grpc.internal.</shadedPattern>
                 </relocation>
                 <relocation>
+                  <!-- This moves grpc-netty, so that it is neither mistaken for the application's transport nor mixed
+                       with it. -->
                   <pattern>io.grpc.netty.</pattern>
                   <shadedPattern>${embedded}.io.grpc.netty.</shadedPattern>
                 </relocation>
                 <relocation>
+                  <!-- This moves Netty, so that the application can have any other version of it. -->
                   <pattern>io.netty.</pattern>
                   <shadedPattern>${embedded}.io.netty.</shadedPattern>
                 </relocation>
                 <relocation>
+                  <!-- This moves PerfMark, the tracing library that grpc-core calls, so that it does not clash with the
+                       application's. -->
                   <pattern>io.perfmark.</pattern>
                   <shadedPattern>${embedded}.io.perfmark.</shadedPattern>
                 </relocation>
                 <relocation>
+                  <!-- This rewrites a string, not a package: the name of gRPC's default load balancing policy. The
+                       embedded policy joins the registry in the application's grpc-api, and works only with the
+                       embedded grpc-core. Under its own name, it neither replaces the application's pick_first nor is
+                       replaced by it. -->
                   <pattern>pick_first</pattern>
                   <shadedPattern>csi_health_pick_first</shadedPattern>
                 </relocation>
               </relocations>
+              <transformers>
+                <!-- This adds the service file by which csi-health-proto finds the embedded transport. It is not an
+                     ordinary resource, because the class that it names exists only in the shaded jar. -->
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/services/io.github.csihealth.csi.unix.internal.TransportProvider</resource>
+                  <file>${project.basedir}/src/shade/TransportProvider</file>
+                </transformer>
+              </transformers>
             </configuration>
           </execution>
         </executions>

@@ -2,14 +2,15 @@ package io.github.csihealth.csi.unix;
 
 import io.github.csihealth.csi.internal.libraries.Libraries;
 import io.github.csihealth.csi.unix.internal.Transport;
+import io.github.csihealth.csi.unix.internal.TransportProvider;
 import io.github.csihealth.csi.unix.internal.netty.NettyTransport;
 import io.github.csihealth.csi.unix.internal.shaded.ShadedTransport;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
 import java.util.function.Supplier;
 
 /** Chooses the gRPC transport: the application's own, or else the one that the testkit embeds. */
 final class Transports {
-  private static final String TESTKIT = "io.github.csihealth.testkit.internal.";
-
   private Transports() {}
 
   /** Builds a channel or a server. */
@@ -60,14 +61,23 @@ final class Transports {
   }
 
   private static Transport embedded(String name, int threads) {
+    ServiceLoader.Provider<TransportProvider> provider = findProvider();
     try {
-      Class<?> type = Class.forName(TESTKIT + "embedded.unix.NettyTransport");
-      Class.forName(TESTKIT + "EmbeddedGrpc"); // Its initializer prepares gRPC.
-      return (Transport) type.getConstructor(String.class, int.class).newInstance(name, threads);
-    } catch (ClassNotFoundException e) {
-      throw new IllegalStateException(Libraries.missingTransport());
-    } catch (ReflectiveOperationException e) {
+      return provider.get().create(name, threads);
+    } catch (ServiceConfigurationError | RuntimeException e) {
       throw new IllegalStateException("cannot start the testkit's gRPC transport", e);
+    }
+  }
+
+  /** Searches this library's class loader, since the context class loader may have other jars. */
+  private static ServiceLoader.Provider<TransportProvider> findProvider() {
+    try {
+      return ServiceLoader.load(TransportProvider.class, Transports.class.getClassLoader()).stream()
+          .findFirst()
+          .orElseThrow(() -> new IllegalStateException(Libraries.missingTransport()));
+    } catch (ServiceConfigurationError e) {
+      // A fat jar may keep the service file, but leave out the embedded classes.
+      throw new IllegalStateException(Libraries.missingTransport(), e);
     }
   }
 }
