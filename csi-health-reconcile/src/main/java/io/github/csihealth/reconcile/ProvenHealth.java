@@ -43,24 +43,24 @@ public final class ProvenHealth {
    *
    * @param list the entries of all pages of the list, by volume handle; empty if the driver cannot
    *     list
-   * @param answers the responses to {@code ControllerGetVolumeHealth} for volumes that the list
+   * @param responses the responses to {@code ControllerGetVolumeHealth} for volumes that the list
    *     omits, by volume handle. Leave out the calls that failed
    * @param unanswerable the handles of volumes that the list omits, if the driver does not
    *     implement {@code ControllerGetVolumeHealth}. Each counts as healthy once two consecutive
    *     complete lists have omitted it. A repeated handle counts once, and one that has a report in
-   *     {@code list} or {@code answers} is ignored
+   *     {@code list} or {@code responses} is ignored
    * @return the reports by volume handle; the same instance as last time if nothing changed
    */
   public Map<String, VolumeHealthReport> completed(
       Map<String, VolumeHealthReport> list,
-      Map<String, VolumeHealthReport> answers,
+      Map<String, VolumeHealthReport> responses,
       Collection<String> unanswerable) {
     requireNonNull(list, "list");
-    requireNonNull(answers, "answers");
+    requireNonNull(responses, "responses");
     requireNonNull(unanswerable, "unanswerable");
-    var proven = new HashMap<>(answers);
+    var proven = new HashMap<>(responses);
     var absent = new HashSet<>(unanswerable);
-    absent.removeIf(volume -> list.containsKey(volume) || answers.containsKey(volume));
+    absent.removeIf(volume -> list.containsKey(volume) || responses.containsKey(volume));
     absences.keySet().retainAll(absent);
     for (String volume : absent) {
       if (absences.merge(volume, 1, Integer::sum) >= LISTS_AS_PROOF) {

@@ -8,9 +8,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.HealthAnnotation;
+import io.github.csihealth.reconcile.internal.objects.ClaimFields;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.TemplateFields;
-import io.github.csihealth.reconcile.internal.replace.ClusterRequests.OptionalReads;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,13 +21,12 @@ import java.util.Optional;
  */
 record ClaimCopy(JsonNode json, String remarks) {
   static final String BIND_COMPLETED = "pv.kubernetes.io/bind-completed";
-  static final String BOUND_BY_CONTROLLER = "pv.kubernetes.io/bound-by-controller";
 
   /** Prefixes of PVC annotations that describe the old volume. */
   private static final List<String> ABOUT_VOLUME =
       List.of(
           BIND_COMPLETED,
-          BOUND_BY_CONTROLLER,
+          ClaimFields.BOUND_BY_CONTROLLER,
           "volume.kubernetes.io/selected-node",
           HealthAnnotation.HEALTH,
           "volumehealth.storage.kubernetes.io/",

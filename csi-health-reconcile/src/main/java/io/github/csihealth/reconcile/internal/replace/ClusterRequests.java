@@ -16,12 +16,8 @@ import io.github.csihealth.reconcile.internal.safety.WorkloadPod;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * The requests of a replacement in one namespace. A method throws {@link Failure} if its request
@@ -56,36 +52,6 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
     /** Whether the request certainly had no effect. */
     boolean isRejection() {
       return status / 100 == 4;
-    }
-  }
-
-  /**
-   * Runs the reads of checks that are skipped if RBAC forbids them, and collects the missing
-   * permissions.
-   */
-  static final class OptionalReads {
-    private final Set<String> missingPermissions = new TreeSet<>();
-
-    /** The result of the read, or empty if RBAC forbids it. */
-    <T> Optional<T> ifAllowed(Supplier<T> read) {
-      try {
-        return Optional.of(read.get());
-      } catch (Failure e) {
-        if (e.status != 403) {
-          throw e;
-        }
-        missingPermissions.add(e.permission);
-        return Optional.empty();
-      }
-    }
-
-    /** A sentence to append to the message of a step; empty if nothing was skipped. */
-    String skippedChecks() {
-      if (missingPermissions.isEmpty()) {
-        return "";
-      }
-      return ". A check was skipped; to enable it, allow "
-          + String.join(" and ", missingPermissions);
     }
   }
 

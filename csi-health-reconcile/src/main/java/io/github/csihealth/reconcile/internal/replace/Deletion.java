@@ -13,7 +13,6 @@ import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests.Failure;
-import io.github.csihealth.reconcile.internal.replace.ClusterRequests.OptionalReads;
 import io.github.csihealth.reconcile.internal.replace.OldVolume.Stage;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import java.time.Duration;

@@ -4,10 +4,10 @@ import static io.github.csihealth.reconcile.internal.objects.JsonTrees.objectAt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.reconcile.internal.objects.ClaimFields;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.TemplateFields;
 import io.github.csihealth.reconcile.internal.queue.Response;
-import io.github.csihealth.reconcile.internal.replace.ClusterRequests.OptionalReads;
 import io.github.csihealth.reconcile.internal.safety.Owner;
 import java.util.List;
 import java.util.Optional;

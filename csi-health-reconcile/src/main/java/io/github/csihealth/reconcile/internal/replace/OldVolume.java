@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Ints;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.internal.objects.ClaimFields;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.VolumeFields;
 import io.github.csihealth.reconcile.internal.queue.Response;
@@ -141,7 +142,8 @@ public record OldVolume(JsonNode json) {
             || ClaimFields.storageClass(claim).equals(Optional.of(""));
     return !wasProvisioned()
         && showsItsBinding
-        && (ClaimFields.namedItsVolume(claim) || !annotations().has(ClaimCopy.BOUND_BY_CONTROLLER));
+        && (ClaimFields.namedItsVolume(claim)
+            || !annotations().has(ClaimFields.BOUND_BY_CONTROLLER));
   }
 
   /** Whether an earlier step has tried to delete the PVC. */

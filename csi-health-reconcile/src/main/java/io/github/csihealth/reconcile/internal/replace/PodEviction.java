@@ -10,6 +10,7 @@ import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.internal.objects.ClaimFields;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests.Failure;
 import io.github.csihealth.reconcile.internal.safety.DataLossWarnings;
 import io.github.csihealth.reconcile.internal.safety.Decisions;

@@ -1,10 +1,10 @@
 package io.github.csihealth.reconcile.internal.replace;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.reconcile.internal.objects.ClaimFields;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.StorageClassFields;
 import io.github.csihealth.reconcile.internal.objects.VolumeFields;
-import io.github.csihealth.reconcile.internal.replace.ClusterRequests.OptionalReads;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

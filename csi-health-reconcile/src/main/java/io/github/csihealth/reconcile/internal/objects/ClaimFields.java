@@ -1,11 +1,8 @@
-package io.github.csihealth.reconcile.internal.replace;
+package io.github.csihealth.reconcile.internal.objects;
 
 import static io.github.csihealth.reconcile.internal.objects.ObjectFields.elements;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.github.csihealth.reconcile.internal.objects.ObjectFields;
-import io.github.csihealth.reconcile.internal.objects.Quantities;
-import io.github.csihealth.reconcile.internal.safety.Owner;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads and compares the fields of PVCs and their templates that matter to a replacement. */
-final class ClaimFields {
+public final class ClaimFields {
   /** The access modes that allow writing, reading on several nodes, and writing on several. */
   private static final List<Set<String>> CAPABILITIES =
       List.of(
@@ -21,43 +18,45 @@ final class ClaimFields {
           Set.of("ReadOnlyMany", "ReadWriteMany"),
           Set.of("ReadWriteMany"));
 
-  static final List<String> DATA_SOURCES = List.of("dataSource", "dataSourceRef");
+  public static final String BOUND_BY_CONTROLLER = "pv.kubernetes.io/bound-by-controller";
+
+  public static final List<String> DATA_SOURCES = List.of("dataSource", "dataSourceRef");
 
   private ClaimFields() {}
 
   /** The snapshot, PVC or other object that fills the volume; not an object if there is none. */
-  static JsonNode dataSource(JsonNode claim) {
+  public static JsonNode dataSource(JsonNode claim) {
     JsonNode spec = claim.path("spec");
     return spec.path(spec.hasNonNull("dataSourceRef") ? "dataSourceRef" : "dataSource");
   }
 
-  static String describeSource(JsonNode source) {
+  public static String describeSource(JsonNode source) {
     return sourceKind(source) + " " + sourceName(source);
   }
 
-  static String sourceKind(JsonNode source) {
+  public static String sourceKind(JsonNode source) {
     return source.path("kind").asText();
   }
 
-  static String sourceName(JsonNode source) {
+  public static String sourceName(JsonNode source) {
     return source.path("name").asText();
   }
 
   /** The namespace of a data source, which defaults to that of its PVC. */
-  static String sourceNamespace(JsonNode source, String claimNamespace) {
+  public static String sourceNamespace(JsonNode source, String claimNamespace) {
     return source.path("namespace").asText(claimNamespace);
   }
 
-  static String volumeName(JsonNode claim) {
+  public static String volumeName(JsonNode claim) {
     return claim.at("/spec/volumeName").asText();
   }
 
   /** Whether the PVC was created with a {@code volumeName}. */
-  static boolean namedItsVolume(JsonNode claim) {
-    return !ObjectFields.annotations(claim).has(ClaimCopy.BOUND_BY_CONTROLLER);
+  public static boolean namedItsVolume(JsonNode claim) {
+    return !ObjectFields.annotations(claim).has(BOUND_BY_CONTROLLER);
   }
 
-  static List<String> finalizers(JsonNode claim) {
+  public static List<String> finalizers(JsonNode claim) {
     return texts(claim.at("/metadata/finalizers"));
   }
 
@@ -65,12 +64,12 @@ final class ClaimFields {
    * Whether the PVC is that of a generic ephemeral volume, which is created and deleted with its
    * pod.
    */
-  static boolean isEphemeral(JsonNode claim) {
-    return Owner.controllerOrFirst(claim).kind().equals("Pod");
+  public static boolean isEphemeral(JsonNode claim) {
+    return ObjectFields.controllerOrFirstOwner(claim).path("kind").asText().equals("Pod");
   }
 
   /** The name of the PVC's StorageClass; empty if the PVC leaves that to the cluster's default. */
-  static Optional<String> storageClass(JsonNode claim) {
+  public static Optional<String> storageClass(JsonNode claim) {
     JsonNode annotation =
         ObjectFields.annotations(claim).path("volume.beta.kubernetes.io/storage-class");
     JsonNode name = annotation.isTextual() ? annotation : claim.at("/spec/storageClassName");
@@ -81,7 +80,7 @@ final class ClaimFields {
    * Describes why the application could not work on the next PVC, such as "1Gi instead of 500Gi";
    * empty if it can.
    */
-  static Optional<String> shortfall(JsonNode old, JsonNode next) {
+  public static Optional<String> shortfall(JsonNode old, JsonNode next) {
     if (Quantities.isLess(size(next), size(old))) {
       return Optional.of("%s instead of %s".formatted(size(next), size(old)));
     }
@@ -105,7 +104,7 @@ final class ClaimFields {
   /**
    * Returns a sentence to append to a message if the next PVC differs without a {@link #shortfall}.
    */
-  static String harmlessChanges(JsonNode old, JsonNode next) {
+  public static String harmlessChanges(JsonNode old, JsonNode next) {
     var changes = new ArrayList<String>();
     String oldClass = storageClass(old).orElse("");
     String nextClass = storageClass(next).orElse(oldClass);
