@@ -135,6 +135,7 @@
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <!-- It has grpc-netty. -->
                     <exclude>io/github/csihealth/testkit/internal/embedded/**</exclude>
+                    <exclude>META-INF/services/*.TransportProvider</exclude>
                   </excludes>
                 </filter>
               </filters>

@@ -241,6 +241,7 @@
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <!-- It has grpc-netty. -->
                     <exclude>io/github/csihealth/testkit/internal/embedded/**</exclude>
+                    <exclude>META-INF/services/*.TransportProvider</exclude>
                     <!-- One library's file would hide the others. META-INF/THIRD-PARTY.txt has them all. -->
                     <exclude>META-INF/LICENSE*</exclude>
                     <exclude>META-INF/NOTICE*</exclude>
