@@ -61,12 +61,15 @@ jobs:
         with:
           go-version: stable
           cache: false
-      # Each script builds only those that it needs.
+      # Each script builds only those that it needs. After an update of one, the older cache still has the others.
       - name: Cache the servers and tools that the tests use
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
-          path: ~/.cache/csi-health/tools
-          key: tools-${{ runner.arch }}-${{ matrix.script }}-${{ hashFiles('.ci/build-tools', '.ci/*/go.*') }}
+          path: |
+            ~/.cache/csi-health/programs
+            ~/.cache/csi-health/tools
+          key: tools-${{ runner.arch }}-${{ matrix.script }}-${{ hashFiles('.ci/build-tools', '.ci/helm', '.ci/*/go.*', '.ci/node/hold/*') }}
+          restore-keys: tools-${{ runner.arch }}-${{ matrix.script }}-
       - name: Cache the compatibility baselines
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
@@ -85,12 +88,20 @@ jobs:
             ~/.m2/repository
             ~/.cache/csi-health/standalone
             ~/.cache/csi-health/examples
-          key: maven-${{ hashFiles('**/pom.xml', 'tests/consumers/run') }}
-          restore-keys: maven-
+          key: maven-${{ matrix.script }}-${{ hashFiles('**/pom.xml', '**/invoker.properties') }}
+          restore-keys: maven-${{ matrix.script }}-
       - name: Build the guest of the kernel tests, which needs Debian
         if: matrix.script == 'run' || matrix.script == 'nightly kernels'
         run: |
           mkdir -p ~/.cache/csi-health
           docker run --rm -v "$PWD/tests/kernel:/kernel:ro" -v ~/.cache:/root/.cache debian:12 /kernel/setup
       - name: Run the checks as root, which the kubelet needs
-        run: sudo env "HOME=$HOME" "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JAVA_HOME_25=$JAVA_HOME_25_X64" PULL_BASE=true .ci/${{ matrix.script }}
+        # Java ignores HOME. Without user.home, Maven would download to /root/.m2, which is not cached.
+        run: >-
+          sudo env "HOME=$HOME" "MAVEN_OPTS=-Duser.home=$HOME" "PATH=$PATH" "JAVA_HOME=$JAVA_HOME"
+          "JAVA_HOME_25=$JAVA_HOME_25_X64" PULL_BASE=true .ci/${{ matrix.script }}
+      - name: Prepare the caches for saving
+        run: |
+          sudo chown -R "$USER" ~/.m2 ~/.cache
+          # A program that this run did not link into its assets is an old version.
+          [[ ! -d ~/.cache/csi-health/programs ]] || find ~/.cache/csi-health/programs -type f -links 1 -delete
