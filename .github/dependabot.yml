@@ -2,8 +2,8 @@
 version: 2
 updates:
   - package-ecosystem: maven
-    # The templates and the tests that use them are not modules of the build.
-    directories: [/, /examples/standalone/*, /tests/consumers/on-a-cluster]
+    # The projects in tests/consumers are left out, because they test old versions on purpose.
+    directory: /
     schedule:
       interval: weekly
     groups:
@@ -15,7 +15,11 @@ updates:
     ignore:
       # .ci/release sets our own version.
       - dependency-name: io.github.csihealth:*
-      - dependency-name: example:*
+      # These get their version from grpc-bom, which is updated. Where a POM names another version,
+      # it is the testkit's embedded transport or a test of the oldest gRPC, and raising it would drop users.
+      - dependency-name: io.grpc:grpc-core
+      - dependency-name: io.grpc:grpc-netty*
+      - dependency-name: io.grpc:grpc-util
       # Code generated for 3.25 loads on every later runtime. The other way round it does not.
       - dependency-name: com.google.protobuf:*
         versions: [">=3.26"]
@@ -34,14 +38,33 @@ updates:
       - dependency-name: com.uber.nullaway:nullaway
         versions: [">=0.14.2"]
       # These need a later Maven than 3.8.
+      - dependency-name: org.apache.maven:maven-core
+        versions: [">=3.9"]
+      - dependency-name: org.apache.maven.plugin*:*
+        versions: [">=4"]
       - dependency-name: io.github.ascopes:protobuf-maven-plugin
         versions: [">=4"]
       - dependency-name: org.codehaus.mojo:flatten-maven-plugin
         versions: [">=1.9"]
 
+  # The templates are not modules of the build.
+  - package-ecosystem: maven
+    directories: [/examples/standalone/*]
+    schedule:
+      interval: weekly
+    ignore:
+      # The reasons are above.
+      - dependency-name: io.github.csihealth:*
+      - dependency-name: net.jqwik:*
+        versions: [">=1.10"]
+      - dependency-name: org.junit*
+        versions: [">=6"]
+      - dependency-name: org.apache.maven.plugins:*
+        versions: [">=4"]
+
   # The programs that the tests run.
   - package-ecosystem: gomod
-    directories: [/.ci/apiserver, /.ci/apiserver-newest, /.ci/csi-sanity, /.ci/etcd, /.ci/node, /.ci/prometheus, /tests/benchmarks/go, /tests/benchmarks/go/sidecar]
+    directories: [/.ci/alertmanager, /.ci/apiserver-newest, /.ci/csi-sanity, /.ci/etcd, /.ci/node, /.ci/prometheus, /tests/benchmarks/go, /tests/benchmarks/go/sidecar]
     schedule:
       interval: weekly
     # Only what they are named for: the rest has the versions that they ask for.
@@ -49,13 +72,13 @@ updates:
       - dependency-type: direct
 
   - package-ecosystem: gomod
-    directory: /.ci/apiserver-oldest
+    directories: [/.ci/apiserver, /.ci/apiserver-oldest]
     schedule:
       interval: weekly
     allow:
       - dependency-type: direct
     ignore:
-      # The oldest version that is supported. It gets its fixes only.
+      # The first version with volume health, and the oldest that is supported. They get their fixes only.
       - dependency-name: k8s.io/kubernetes
         update-types: [version-update:semver-major, version-update:semver-minor]
 
