@@ -16,6 +16,7 @@
 
   <modules>
     <module>project-checks</module>
+    <module>consumers</module>
     <module>end-to-end</module>
     <module>benchmarks</module>
   </modules>
@@ -24,22 +25,4 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
   </properties>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <configuration>
-          <java>
-            <includes combine.children="append">
-              <include>consumers/hosts/**/*.java</include>
-              <include>consumers/mismatched/**/*.java</include>
-              <include>consumers/oldest/**/*.java</include>
-            </includes>
-          </java>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -1,0 +1,4 @@
+import io.github.csihealth.consumers.Sources
+
+def sources = new Sources(root, basedir)
+sources.copy('tests/consumers/shared', '.')

@@ -1,0 +1,5 @@
+import io.github.csihealth.consumers.Sources
+
+def sources = new Sources(root, basedir)
+sources.copy('tests/consumers/shared', '.')
+sources.copy('tests/consumers/hosts/fabric8/src', 'src')

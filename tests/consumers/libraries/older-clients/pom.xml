@@ -1,0 +1,115 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Our own tests, on the oldest Kubernetes clients that are supported. The main build has the newest. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+
+  <groupId>example</groupId>
+  <artifactId>older-clients</artifactId>
+  <version>1.0</version>
+
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <client.version>22.0.1</client.version>
+    <fabric8.version>7.4.0</fabric8.version>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+      <version>31.1-android</version>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>2.16.2</version>
+    </dependency>
+    <dependency>
+      <groupId>io.github.csihealth</groupId>
+      <artifactId>csi-health-runtime</artifactId>
+      <version>@project.version@</version>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <version>@junit.version@</version>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <version>@assertj.version@</version>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-client</artifactId>
+      <version>${fabric8.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-httpclient-jdk</artifactId>
+      <version>${fabric8.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>@slf4j.version@</version>
+    </dependency>
+    <dependency>
+      <groupId>io.kubernetes</groupId>
+      <artifactId>client-java</artifactId>
+      <version>${client.version}</version>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <sourceDirectory>${sources}/main/java</sourceDirectory>
+    <testSourceDirectory>${sources}/test/java</testSourceDirectory>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>@maven-compiler-plugin.version@</version>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <version>@maven-surefire-plugin.version@</version>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <!-- The example controllers. -->
+      <id>controllers</id>
+      <properties>
+        <sources>controllers</sources>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.github.csihealth</groupId>
+          <artifactId>csi-health-testkit</artifactId>
+          <version>@project.version@</version>
+        </dependency>
+        <dependency>
+          <groupId>io.javaoperatorsdk</groupId>
+          <artifactId>operator-framework-core</artifactId>
+          <version>5.1.5</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- The adapters of the runtime, on each HTTP client. -->
+      <id>adapters</id>
+      <properties>
+        <sources>adapters</sources>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.fabric8</groupId>
+          <artifactId>kubernetes-httpclient-okhttp</artifactId>
+          <version>${fabric8.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>

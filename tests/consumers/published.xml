@@ -1,0 +1,23 @@
+<!-- Settings for "run" with a published repository: the library comes from that folder, as it would from Maven Central. -->
+<settings>
+  <profiles>
+    <profile>
+      <id>published</id>
+      <repositories>
+        <repository>
+          <id>published</id>
+          <url>file://${env.PUBLISHED_REPOSITORY}</url>
+        </repository>
+      </repositories>
+      <pluginRepositories>
+        <pluginRepository>
+          <id>published</id>
+          <url>file://${env.PUBLISHED_REPOSITORY}</url>
+        </pluginRepository>
+      </pluginRepositories>
+    </profile>
+  </profiles>
+  <activeProfiles>
+    <activeProfile>published</activeProfile>
+  </activeProfiles>
+</settings>

@@ -1,0 +1,1 @@
+new File(System.getenv('JAVA_HOME_25') ?: '', 'bin/javac').canExecute()

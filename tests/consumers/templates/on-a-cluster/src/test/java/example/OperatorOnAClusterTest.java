@@ -1,0 +1,220 @@
+package example;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static java.util.stream.Collectors.toMap;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.runtime.Fabric8;
+import io.github.csihealth.runtime.HealthMonitor;
+import io.github.csihealth.testkit.apiserver.ControlPlane;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the operator, as packaged and with its RBAC, beside a real controller manager and monitor.
+ */
+@Timeout(300)
+@TestMethodOrder(MethodOrderer.MethodName.class) // The second needs volumes that it cannot see.
+class OperatorOnAClusterTest {
+  private static final Path OPERATOR = Path.of("templates/operator");
+
+  private static final String DRIVER = "disk.example.com";
+
+  private static ControlPlane cluster;
+  private static KubernetesClient admin;
+
+  private final Set<String> failedVolumes = ConcurrentHashMap.newKeySet();
+  @TempDir private Path folder;
+  private String namespace;
+  private Process operator;
+
+  @BeforeAll
+  static void startCluster() throws Exception {
+    cluster = new ControlPlane();
+    admin =
+        new KubernetesClientBuilder()
+            .withConfig(Config.fromKubeconfig(cluster.kubeconfig()))
+            .build();
+    apply(
+        Files.readString(
+            OPERATOR.resolve("target/classes/META-INF/fabric8/databases.example.com-v1.yml")));
+    cluster.await(() -> admin.raw("/apis/example.com/v1/databases") != null);
+  }
+
+  @AfterAll
+  static void stopCluster() throws Exception {
+    admin.close();
+    cluster.stop();
+  }
+
+  @AfterEach
+  void stopOperator() throws Exception {
+    operator.destroyForcibly().waitFor();
+    System.out.println(Files.readString(folder.resolve("log")));
+  }
+
+  private static void apply(String yaml) {
+    admin.resource(yaml).create();
+  }
+
+  private void startOperator(String kubeconfig, Map<String, String> environment, String... args)
+      throws Exception {
+    var command =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                OPERATOR + "/target/classes" + File.pathSeparator + OPERATOR + "/target/lib/*",
+                "example.DatabaseReconciler")
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("log").toFile());
+    command.command().addAll(List.of(args));
+    command.environment().putAll(environment);
+    command
+        .environment()
+        .put("KUBECONFIG", Files.writeString(folder.resolve("kubeconfig"), kubeconfig).toString());
+    operator = command.start();
+  }
+
+  private void createDatabase(String name) throws InterruptedException {
+    admin.raw(
+        "/apis/example.com/v1/namespaces/" + namespace + "/databases",
+        "POST",
+        """
+        {"apiVersion": "example.com/v1", "kind": "Database", "metadata": {"name": "%s"},
+         "spec": {"image": "example.com/db", "replaceAfterSeconds": 5}}
+        """
+            .formatted(name));
+    cluster.await(() -> hasReason(name, "Healthy"));
+  }
+
+  @Test
+  void aFailedDiskIsReplaced() throws Exception {
+    namespace = "default";
+    String kubeconfig = cluster.kubeconfig("database-operator", OPERATOR.resolve("rbac.yaml"));
+    startOperator(kubeconfig, Map.of(), "kube-system");
+    try (var monitor =
+        HealthMonitor.builder(Fabric8.api(admin), DRIVER)
+            .source(handles -> handles.stream().collect(toMap(handle -> handle, this::health)))
+            .interval(Duration.ofSeconds(1))
+            .heartbeat("kube-system")
+            .start()) {
+      createDatabase("db");
+      Claim failed = claim();
+
+      failedVolumes.add(failed.uid()); // It is also the handle of the volume.
+      cluster.await(() -> hasReason("db", "DiskFailure"));
+      cluster.await(() -> hasReason("db", "Healthy"));
+      assertWasReplaced(failed);
+    }
+  }
+
+  @Test
+  void alsoInOneNamespaceAndBesideAWriterLikeUpstreamsSidecar() throws Exception {
+    namespace = "shop";
+    apply("apiVersion: v1\nkind: Namespace\nmetadata: {name: shop}");
+    String kubeconfig =
+        cluster.kubeconfig("database-operator-volumes", OPERATOR.resolve("rbac-volumes.yaml"));
+    apply(
+        Files.readString(OPERATOR.resolve("rbac.yaml"))
+            .replace("kind: ClusterRole", "kind: Role")
+            .replace("name: database-operator", "name: database-operator, namespace: shop"));
+    apply(
+        """
+        apiVersion: rbac.authorization.k8s.io/v1
+        kind: RoleBinding
+        metadata: {name: database-operator, namespace: shop}
+        roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: database-operator}
+        subjects: [{kind: ServiceAccount, namespace: kube-system, name: database-operator-volumes}]
+        """);
+    startOperator(kubeconfig, Map.of("WATCH_NAMESPACE", "shop", "TRUSTED_DRIVER", DRIVER));
+    createDatabase("witness");
+    createDatabase("db");
+    Claim failed = claim();
+
+    // The stored time stays younger than replaceAfterSeconds until the replacement begins.
+    var polls = Executors.newSingleThreadScheduledExecutor();
+    try {
+      polls.scheduleWithFixedDelay(() -> writeAsUpstream(failed), 0, 3, TimeUnit.SECONDS);
+      cluster.await(() -> hasReason("db", "DiskFailure"));
+      cluster.await(() -> hasReason("db", "Healthy"));
+    } finally {
+      polls.shutdownNow();
+    }
+    assertWasReplaced(failed);
+  }
+
+  /** No heartbeat, and a new time with each new message. Once the PVC is gone, it fails. */
+  private void writeAsUpstream(Claim claim) {
+    var options =
+        new PatchContext.Builder()
+            .withPatchType(PatchType.JSON_MERGE)
+            .withFieldManager("csi-external-health-monitor-controller")
+            .build();
+    admin
+        .persistentVolumeClaims()
+        .inNamespace(namespace)
+        .withName(claim.name())
+        .subresource("status")
+        .patch(
+            options,
+            """
+            {"metadata": {"uid": "%s"}, "status": {"healthStatus": {"lastTransitionTime": "%s",
+              "healthConditions": [{"status": "Inaccessible", "reason": "DiskFailure", "message": "at %2$s"}]}}}
+            """
+                .formatted(claim.uid(), Instant.now().truncatedTo(ChronoUnit.SECONDS)));
+  }
+
+  private void assertWasReplaced(Claim failed) {
+    assertThat(claim().uid()).isNotEqualTo(failed.uid());
+    var old = admin.persistentVolumes().withName(failed.volumeName()).get();
+    assertThat(old.getSpec().getPersistentVolumeReclaimPolicy()).isEqualTo("Retain");
+    assertThat(old.getMetadata().getLabels()).containsKey("csihealth.github.io/replaced");
+    assertThat(admin.raw("/api/v1/namespaces/" + namespace + "/events"))
+        .containsOnlyOnce("ReplacingVolume");
+  }
+
+  private VolumeHealthReport health(String handle) {
+    return failedVolumes.contains(handle)
+        ? VolumeHealthReport.of(new VolumeHealthCondition(INACCESSIBLE, "DiskFailure", ""))
+        : VolumeHealthReport.HEALTHY;
+  }
+
+  private Claim claim() {
+    return Claim.parse(
+        admin.raw("/api/v1/namespaces/" + namespace + "/persistentvolumeclaims/data-db"));
+  }
+
+  private boolean hasReason(String database, String reason) {
+    assertThat(operator.isAlive()).as("the operator runs").isTrue();
+    return admin
+        .raw("/apis/example.com/v1/namespaces/" + namespace + "/databases/" + database)
+        .contains("\"reason\":\"" + reason + '"');
+  }
+}
