@@ -20,9 +20,9 @@ import java.util.function.Predicate;
  * var policy = ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE));
  * }</pre>
  *
- * <p>By default, a replacement needs a fresh heartbeat, and another replica of a StatefulSet with a
- * working volume. Each {@code allowing} method waives one piece of evidence. A policy is immutable,
- * so use the copy that each method returns.
+ * <p>{@link #after after} returns a policy with the defaults, and lists them. Each {@code allowing}
+ * method waives one requirement, and each {@code with} method describes your workload. A policy is
+ * immutable, so use the copy that each method returns.
  */
 @CheckReturnValue
 @SuppressWarnings("exports") // Users need not have the annotation.
@@ -55,11 +55,25 @@ public class ReplacementPolicy {
   }
 
   /**
-   * Returns a policy that replaces a volume once its PVC has continuously had one of these statuses
-   * for a minimum age.
+   * Returns a policy with the defaults: a volume is replaced only if a running monitor confirms the
+   * failure, and another replica of its StatefulSet has the data on a working volume.
    *
-   * @param minAge how long the failure must have lasted. After this time, one more poll must find
-   *     it
+   * <table class="striped">
+   * <caption>Defaults</caption>
+   * <tr><th>Default</th><th>To change it</th></tr>
+   * <tr><td>A trusted {@link Heartbeat} must show that the PVC's health is fresh.</td>
+   *     <td>{@link #allowingMissingHeartbeat}</td></tr>
+   * <tr><td>Another replica must have the data.</td><td>{@link #allowingOnlyCopy}</td></tr>
+   * <tr><td>Only the pods of a StatefulSet are replicas of each other.</td>
+   *     <td>{@link #withReplicaOwners withReplicaOwners}</td></tr>
+   * <tr><td>A replica has the data if its PVC existed before the trouble began.</td>
+   *     <td>{@link #withCopies withCopies}</td></tr>
+   * <tr><td>To check another replica's storage, RBAC must allow listing CSINodes.</td>
+   *     <td>{@link #allowingForbiddenCsiNodes}</td></tr>
+   * </table>
+   *
+   * @param minAge how long the PVC must have had one of the statuses without interruption. After
+   *     this time, one more poll must find the failure
    * @param statuses the statuses to act on, such as {@code INACCESSIBLE}
    * @throws IllegalArgumentException if {@code minAge} is negative, or {@code statuses} is empty or
    *     contains {@code UNKNOWN}
@@ -74,19 +88,23 @@ public class ReplacementPolicy {
 
   /**
    * Returns a copy that also replaces the volume of a workload without other replicas, such as a
-   * database that restores from a backup. If there are other replicas, one of them must still work
-   * and have the data, unless {@link #withCopies} says that none has it.
+   * database that restores from a backup.
+   *
+   * <p>If the workload does have other replicas, one of them must still have the data on a working
+   * volume. That requirement is dropped only if {@link #withCopies} says that no replica has the
+   * data.
    */
   public ReplacementPolicy allowingOnlyCopy() {
     return waiving(Waiver.OTHER_COPY);
   }
 
   /**
-   * Returns a copy that also trusts health without a trusted heartbeat, or whose Leases RBAC does
-   * not let you list. The monitor that wrote such health may have been dead for any length of time.
+   * Returns a copy that also acts on health that no trusted heartbeat covers. The risk is that the
+   * monitor that wrote this health may have been dead for any length of time.
    *
-   * <p>A stale heartbeat still blocks the replacement. One that does not say when its monitor polls
-   * counts as missing.
+   * <p>A heartbeat also counts as missing if RBAC does not let you list its Lease, or if it does
+   * not say when its monitor last polled. A heartbeat that shows the health to be stale still
+   * blocks the replacement.
    */
   public ReplacementPolicy allowingMissingHeartbeat() {
     return waiving(Waiver.HEARTBEAT);
@@ -101,11 +119,12 @@ public class ReplacementPolicy {
   }
 
   /**
-   * Returns a copy that treats the pods of one owner of these kinds as replicas of each other, if
-   * they have a volume of the same name. Use it if your own resource controls its pods directly.
+   * Returns a copy that treats pods as replicas of each other if they have the same owner, and that
+   * owner is of one of these kinds. Use it if your own resource controls its pods directly. The
+   * replicas must have their PVCs under the same name in {@code spec.volumes}.
    *
-   * <p>A pod of a Job, or one without an owner, then blocks the replacement while it uses the PVC,
-   * because it may be rescuing the data.
+   * <p>With this option, a pod of a Job or a pod without an owner is never taken for the workload.
+   * Such a pod may be rescuing the data, so it blocks the replacement while it uses the PVC.
    *
    * @param kinds tests the kind of an owner reference, such as {@code "Database"::equals}
    */
@@ -115,10 +134,12 @@ public class ReplacementPolicy {
   }
 
   /**
-   * Returns a copy that calls you to find out which replicas have the data of the failed volume. By
-   * default, a replica counts if its PVC is older than the first sign of trouble: any adverse
-   * status of the failed volume, or its pod becoming unready. For shards, which share no data, pass
-   * {@code pod -> false}.
+   * Returns a copy that calls you to find out which replicas have the data of the failed volume.
+   * For shards, which share no data, pass {@code pod -> false}.
+   *
+   * <p>Without this option, a replica is assumed to have the data if its PVC existed before the
+   * trouble began. The trouble begins when the failed volume first reports any fault or its pod
+   * turns unready, whichever is earlier.
    *
    * @param hasCopy tests the Ready pod of another replica. It runs on the thread that requests the
    *     decision, after all other checks have passed, and may block. An exception propagates to

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * What one reconciliation did to replace the volume of a PersistentVolumeClaim (PVC), or why it did
  * nothing.
  *
+ * @param kind the step that was taken, or the state that the replacement is in
  * @param reason why the replacement is waiting, is blocked or was abandoned; {@link
  *     Decision.Reason#SAFE} if it is proceeding
  * @param message an explanation for an Event, a status or a log line
@@ -21,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *     changes, or at your resync interval
  * @param claimUid the UID of the PVC; empty if it is not known
  * @param volumeName the name of the old PersistentVolume (PV); empty if it was not read
- * @param since when a replacement that is waiting or blocked last made progress. It is empty if
- *     none has begun, and for a step that is progress
+ * @param since when a waiting or blocked replacement last made progress. It is empty if no
+ *     replacement has begun, or if this step made progress
  */
 @SuppressWarnings("NullableOptional") // Released programs pass null.
 public record ReplacementStep(
@@ -67,14 +68,15 @@ public record ReplacementStep(
    * Returns whether the replacement may stay stuck until a person does what the {@link #message}
    * says. Report such a step in an Event or an alert.
    *
-   * <p>A replacement that has begun needs attention once it is {@code BLOCKED}. Before it begins,
-   * anything that holds it up does, such as {@code CANNOT_FINISH}, an outage, a stopped monitor or
-   * a failed request. Some of these causes can still end by themselves, as when another replica
-   * becomes Ready.
+   * <p>Before a replacement begins, this is true if something unusual holds up a failed volume,
+   * such as {@code CANNOT_FINISH}, an outage, a stopped monitor or a failed request. Some of these
+   * causes can still end by themselves, as when another replica becomes Ready.
    *
-   * <p>It is false for a PVC that is not known to have failed, and for the waits of an ordinary
-   * replacement: the minimum age, the settle time, the monitor's next poll, and another replacement
-   * that makes progress.
+   * <p>Once a replacement has begun, this is true only while it is {@link Kind#BLOCKED}.
+   *
+   * <p>It is false for a PVC that is not known to have failed. It is also false for the ordinary
+   * waits: for the minimum age, the settle time, the monitor's next poll, or another replacement
+   * that is making progress.
    */
   public boolean needsAttention() {
     boolean hasBegun = since.isPresent();
@@ -101,7 +103,7 @@ public record ReplacementStep(
    */
   public enum Kind {
     /**
-     * Nothing is changed, because a replacement is not safe or not needed. For a healthy PVC, the
+     * Nothing is changed, because a replacement is not needed or not safe. For a healthy PVC, the
      * reason is {@code NOT_FAILED}. Some of these waits do not end by themselves; see {@link
      * ReplacementStep#needsAttention}.
      */
@@ -109,7 +111,8 @@ public record ReplacementStep(
 
     /**
      * The replacement begins: the old PV gets the reclaim policy {@code Retain}, and annotations
-     * that record the progress.
+     * that record the progress. The next step follows 5 to 30 seconds later, normally 30, because
+     * the replacer waits to see that no other controller sets the policy back.
      */
     RETAINING_VOLUME,
 
@@ -125,7 +128,10 @@ public record ReplacementStep(
      */
     CREATING_CLAIM,
 
-    /** There is a new PVC, or for a generic ephemeral volume, the next pod gets one. */
+    /**
+     * The new PVC exists, and the replacement now waits for a Ready pod. For a generic ephemeral
+     * volume, this is the last step: the old PVC is gone, and the next pod gets a new one.
+     */
     REPLACED,
 
     /** A pod is Ready on the new volume, so the next replacement of the workload may begin. */
@@ -138,8 +144,9 @@ public record ReplacementStep(
     IN_PROGRESS,
 
     /**
-     * The replacement may not go on until you do what the message says. Each wait of a replacement
-     * becomes this after 10 minutes without progress. It continues by itself if the cause ends.
+     * The replacement is stuck, and may stay so until you do what the message says. Any wait
+     * becomes {@code BLOCKED} after 10 minutes without progress, and some known causes are reported
+     * sooner. The replacement continues by itself when the cause ends.
      */
     BLOCKED,
 
@@ -153,7 +160,8 @@ public record ReplacementStep(
     DECLINED,
 
     /**
-     * A request failed. The next reconciliation finds out whether it took effect, and continues.
+     * One request to the API server was rejected or got no response. The replacement itself has not
+     * failed: the next reconciliation finds out whether the request took effect, and continues.
      */
     FAILED
   }

@@ -61,10 +61,9 @@ import org.jspecify.annotations.Nullable;
  * only if you must do the I/O yourself. {@link ActionGuard} alone is enough only for actions that
  * touch no data, such as scaling.
  *
- * <p>By default, the watcher needs the permissions {@code list} and {@code watch} on PVCs,
- * PersistentVolumes (PVs), pods and CSINodes, and on Leases in the {@linkplain
- * Builder#trustHeartbeatsIn trusted namespaces}. A replacement decision also needs {@code list} on
- * StatefulSets and PodDisruptionBudgets.
+ * <p>The guide lists the <a
+ * href="https://github.com/csihealth/csi-health-sdk/blob/main/docs/acting-on-health.md#permissions">RBAC
+ * permissions</a> that the watcher needs.
  *
  * <p>The watcher runs its own watches instead of your client's informers, so it detects gaps in
  * them with any client. It is thread-safe.

@@ -28,68 +28,32 @@ import java.util.function.Supplier;
  * requeueAfter(step.checkAgain().orElse(resync));
  * }</pre>
  *
- * <p>This is the recommended way to replace a volume. Use {@link ReplacementEngine} directly only
- * if you must do the I/O yourself.
- *
- * <p>A replacement has these steps:
+ * <p>Each call of {@code reconcile} takes at most one of these steps:
  *
  * <ol>
- *   <li>Check for known reasons why the PVC could not be deleted or no usable one could follow, and
- *       with a dry run, that its pods can be evicted.
- *   <li>Set the reclaim policy of the PersistentVolume (PV) to {@code Retain}, and wait 5 to 30
- *       seconds to see that no other controller undoes that.
- *   <li>Delete the PVC.
- *   <li>Evict the pods.
+ *   <li>Once the replacement is safe and no known obstacle would keep it from finishing, set the
+ *       reclaim policy of the PersistentVolume (PV) to {@code Retain}.
+ *   <li>Wait 5 to 30 seconds, normally 30, to see that no other controller sets the policy back to
+ *       {@code Delete}, which would destroy the old volume.
+ *   <li>Check everything again, and delete the PVC.
+ *   <li>Evict the PVC's pods. A pod is never force-deleted.
  *   <li>Wait for the new PVC, or {@linkplain #recreatingClaims create it}.
+ *   <li>Wait until a pod is Ready on the new volume.
  * </ol>
  *
- * <p>The old PV gets the label {@code csihealth.github.io/replaced=true}, and is never deleted. The
- * replacer never force-deletes a pod, and never finishes a PVC deletion that it did not begin.
+ * <p>The old PV gets the label {@code csihealth.github.io/replaced=true}, and is never deleted.
+ * Progress is stored on that PV, so any process can resume a replacement. The replacements of one
+ * workload run one at a time, even across processes.
  *
- * <p>Progress is stored on the old PV, so any instance can resume a replacement. The replacements
- * of one workload run one at a time, even across processes: the next waits until a pod is Ready on
- * the new volume.
+ * <p>The guide lists the <a
+ * href="https://github.com/csihealth/csi-health-sdk/blob/main/docs/acting-on-health.md#permissions">RBAC
+ * permissions</a> that the replacer needs, and the manual has the <a
+ * href="https://github.com/csihealth/csi-health-sdk/blob/main/docs/behavior.md#replacing-a-volume">exact
+ * rules</a>.
  *
- * <p>Until the PVC is deleted, the replacement waits or is abandoned if a check no longer passes.
- * If {@code Retain} is undone, the reason is {@code NOT_REVERSIBLE}. The failed local volumes of
- * one pod go with one eviction, so reconcile all its PVCs: an eviction waits up to 10 minutes for
- * the others.
- *
- * <p>A wait without progress becomes {@code BLOCKED} after 10 minutes. These are reported sooner:
- *
- * <ul>
- *   <li>The pod's node is lost, its eviction is rejected, or another client has deleted another of
- *       its PVCs.
- *   <li>The pods that follow keep holding the PVC. A replacement evicts at most two pods more than
- *       used it.
- *   <li>The new PVC requests less storage than the old one, has another volume mode, or can no
- *       longer be written or shared between nodes. Other differences, such as the StorageClass, are
- *       only mentioned in the step.
- *   <li>The old PV has vanished. The record goes with it, so this is reported only for an hour, by
- *       the processes that had seen it, and no pod is evicted.
- *   <li>Two replacements of the PVC gave no Ready pod, so no third begins. Generic ephemeral
- *       volumes are not counted.
- * </ul>
- *
- * <p>Before the deletion, the replacer works out the next PVC: from the StatefulSet's template,
- * else its own copy with {@link #recreatingClaims}, else the manifest that {@code kubectl apply}
- * stored. It objects in these cases, unless another PV is reserved for the PVC:
- *
- * <ul>
- *   <li>The next PVC names the old PV.
- *   <li>Its StorageClass or its data source no longer exists.
- *   <li>Its StorageClass has neither a provisioner nor a pool of free PVs, although the old PV was
- *       chosen by hand or had a provisioner.
- * </ul>
- *
- * <p>These checks do not predict Kubernetes' binder, which may bind the next PVC to any free PV of
- * its class.
- *
- * <p>In addition to the permissions of the {@link HealthWatcher}, the replacer needs {@code get}
- * and {@code update} on PVs, {@code get} and {@code delete} on PVCs, and {@code create} on {@code
- * pods/eviction}. Some checks use {@code get} on ReplicaSets, ReplicationControllers,
- * StorageClasses and VolumeSnapshots, or {@code list} on StorageClasses, and are skipped without
- * that. It is immutable and thread-safe.
+ * <p>This is the recommended way to replace a volume. Use {@link ReplacementEngine} directly only
+ * if you must do the I/O yourself. A replacer is immutable and thread-safe, so use the copy that
+ * each option returns.
  */
 @CheckReturnValue
 public class VolumeReplacer {
@@ -108,22 +72,28 @@ public class VolumeReplacer {
   }
 
   /**
-   * Returns a replacer that also creates the new PVC, as a copy of the old one. That requires the
-   * {@code create} permission on PVCs. By default, the replacer waits for the PVC's owner, such as
-   * a StatefulSet or your operator, to create it.
+   * Returns a replacer that also creates the new PVC, as a copy of the old one. By default, the
+   * replacer waits for the PVC's owner, such as a StatefulSet or your operator, to create it. This
+   * option requires the {@code create} permission on PVCs.
    *
-   * <p>The copy has no selector if the old volume was provisioned, or restored by Velero. It keeps
-   * its data source, unless that is gone or Velero restored the PVC. The step's message says which.
+   * <p>The copy leaves out what applied only to the old volume, and the step's message says so:
+   *
+   * <ul>
+   *   <li>the selector, if the old volume was dynamically provisioned, or restored by Velero
+   *   <li>the data source, if that source is gone, or Velero restored the PVC
+   * </ul>
    */
   public VolumeReplacer recreatingClaims() {
     return new VolumeReplacer(health, engine.recreatingClaims());
   }
 
   /**
-   * Returns a replacer that runs one replacement at a time across all workloads. It waits for every
-   * other replacement in the namespace, and for up to 10 minutes for one in another namespace. By
-   * default, it waits only for those of the same workload. Use this option if the replicas of a
+   * Returns a replacer that runs one replacement at a time across all workloads. By default, a
+   * replacement waits only for those of the same workload. Use this option if the replicas of a
    * database have different owners.
+   *
+   * <p>A replacement then waits for every other replacement in its namespace. It waits up to 10
+   * minutes for a replacement in another namespace.
    */
   public VolumeReplacer oneAtATime() {
     return new VolumeReplacer(health, engine.oneAtATime());
@@ -143,14 +113,14 @@ public class VolumeReplacer {
 
   /**
    * Takes the next step in replacing the volume of a PVC, if one is due. Call it in each
-   * reconciliation, even while the PVC is Terminating or missing. It takes at most one step per
-   * call, and determines that step from the state of the cluster.
+   * reconciliation for each of your PVCs, even while the PVC is Terminating or missing. It takes at
+   * most one step per call, and determines that step from the state of the cluster.
    *
    * <p>{@link HealthWatcher#mayReplace(String, String, ReplacementPolicy)} must return a safe
    * decision before the replacement begins, and again before the PVC is deleted.
    *
    * <p>The method blocks while it sends requests; for a healthy PVC it sends none. It does not
-   * throw if a request fails, but reports the failure in its result.
+   * throw if a request fails, but reports the failure in its result, and the next call retries.
    *
    * @return what was done or why nothing was, and when to call again
    * @throws IllegalArgumentException if the namespace or the name is empty, or the namespace is not
