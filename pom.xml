@@ -731,7 +731,28 @@
               <configuration>
                 <sourcepath>${project.basedir}/target/apidocs-sources</sourcepath>
                 <legacyMode>true</legacyMode>
-                <overview>${project.basedir}/docs/javadoc-site.html</overview>
+                <overview>${project.basedir}/target/apidocs-sources/overview.html</overview>
+                <doctitle>CSI health SDK ${project.version}</doctitle>
+                <windowtitle>CSI health SDK ${project.version}</windowtitle>
+                <!-- The same kinds of user as in docs/javadoc-overview.html. -->
+                <groups>
+                  <group>
+                    <title>Controller authors</title>
+                    <packages>io.github.csihealth.runtime:io.github.csihealth.reconcile:io.github.csihealth.model:io.github.csihealth.csi</packages>
+                  </group>
+                  <group>
+                    <title>Driver authors</title>
+                    <packages>io.github.csihealth.csi.driver:io.github.csihealth.csi.mount:io.github.csihealth.csi.unix</packages>
+                  </group>
+                  <group>
+                    <title>Test authors</title>
+                    <packages>io.github.csihealth.testkit*</packages>
+                  </group>
+                  <group>
+                    <title>Generated CSI classes</title>
+                    <packages>io.github.csihealth.csi.v1</packages>
+                  </group>
+                </groups>
                 <outputDirectory>${project.basedir}/target</outputDirectory>
                 <failOnWarnings>true</failOnWarnings>
                 <quiet>true</quiet>

@@ -77,9 +77,11 @@ class JavadocExamplesTest {
 
   @Test
   void theEntryPointsOfTheOverviewExist() throws IOException {
+    // The classes are not initialized, because the generators would need jqwik's engine.
+    ClassLoader loader = getClass().getClassLoader();
     assertThat(Pattern.compile("<code>(.+?)</code>").matcher(Files.readString(OVERVIEW)).results())
         .isNotEmpty()
-        .allSatisfy(name -> Class.forName(name.group(1)));
+        .allSatisfy(name -> Class.forName(name.group(1), /* initialize= */ false, loader));
   }
 
   private static List<Path> pages() throws IOException {
