@@ -16,7 +16,10 @@ import net.jqwik.api.providers.TypeUsage;
 /**
  * Implements {@link WithFailedChecks}. jqwik loads this class as a service, so tests do not use it
  * directly.
+ *
+ * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not allow @hidden on a class.
 public final class FailedChecksConfigurator implements ArbitraryConfigurator {
 
   /** Applies {@link WithFailedChecks}, also to the values of a {@code @Provide} method. */

@@ -59,7 +59,10 @@ import net.jqwik.api.providers.TypeUsage;
 /**
  * Resolves {@code @ForAll} parameters to the generators of {@link HealthArbitraries}. jqwik loads
  * this class as a service, so tests do not use it directly.
+ *
+ * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not allow @hidden on a class.
 public final class HealthProvider implements ArbitraryProvider {
 
   private record Choice(Arbitrary<?> valid, Arbitrary<?> invalid) {}

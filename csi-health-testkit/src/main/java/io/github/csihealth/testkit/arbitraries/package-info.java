@@ -14,11 +14,6 @@
  *
  * <p>{@link HealthArbitraries.VolumeUpdate} and {@link HealthArbitraries.StorageUpdate} pair a
  * stored status with the next report, as the input of a reconciler.
- *
- * <h2>Advanced</h2>
- *
- * <p>{@link HealthProvider} is the service through which jqwik finds the generators, and {@link
- * FailedChecksConfigurator} the one that adds failed checks.
  */
 @CheckReturnValue
 @NullMarked

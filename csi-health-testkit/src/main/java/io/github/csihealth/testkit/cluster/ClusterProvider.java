@@ -12,7 +12,10 @@ import net.jqwik.api.providers.TypeUsage;
  * Resolves {@code @ForAll} parameters of the types {@link TestCluster}, {@link TestCluster.Volume},
  * {@link TestCluster.Node} and {@link ClusterHistory}. jqwik loads this class as a service, so
  * tests do not use it directly.
+ *
+ * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not allow @hidden on a class.
 public final class ClusterProvider implements ArbitraryProvider {
 
   private static final Arbitrary<TestCluster> CLUSTERS = ClusterGenerator.clusters();

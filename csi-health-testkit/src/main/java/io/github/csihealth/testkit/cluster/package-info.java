@@ -27,10 +27,6 @@
  *
  * <p>{@link TestCluster.Volume} and {@link TestCluster.Node} are the parts of a snapshot. Each can
  * also be a {@code @ForAll} parameter.
- *
- * <h2>Advanced</h2>
- *
- * <p>{@link ClusterProvider} is the service through which jqwik finds the generators.
  */
 @NullMarked
 package io.github.csihealth.testkit.cluster;
