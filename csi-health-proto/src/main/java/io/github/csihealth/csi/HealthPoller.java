@@ -34,6 +34,20 @@ import java.util.function.Supplier;
  * Map<String, VolumeHealthReport> reports = poller.poll(volumeHandles, unhealthyHandles);
  * }</pre>
  *
+ * <table class="striped">
+ * <caption>Defaults</caption>
+ * <tr><th>Option</th><th>Default</th></tr>
+ * <tr><td>{@linkplain #on(Channel, Duration) Timeout per call}</td><td>15 seconds</td></tr>
+ * <tr><td>{@link #withMaxCalls withMaxCalls}</td><td>32 concurrent calls</td></tr>
+ * <tr><td>{@link #spreadOver spreadOver}</td>
+ *     <td>Calls are made as fast as the driver responds</td></tr>
+ * <tr><td>{@link #withSecrets withSecrets}, {@link #withListSecrets withListSecrets}</td>
+ *     <td>No secrets are sent</td></tr>
+ * <tr><td>{@link #withCentralController withCentralController}</td><td>Disabled</td></tr>
+ * <tr><td>{@link #onReport onReport}, {@link #onFailure(Consumer) onFailure}</td>
+ *     <td>No callback</td></tr>
+ * </table>
+ *
  * <p>The poller only reads health. To also write it to PersistentVolumeClaims (PVCs), use {@code
  * HealthMonitor} with a {@code CsiSource}. Both are in {@code csi-health-runtime}, and run a poller
  * for you.
@@ -70,7 +84,7 @@ public final class HealthPoller {
     this.poller = new ControllerPoller(channel, options);
   }
 
-  /** Returns a poller for the driver on this channel, with a timeout of 15 seconds per call. */
+  /** Returns a poller for the driver on this channel, with the default timeout per call. */
   public static HealthPoller on(Channel channel) {
     return on(channel, Options.DEFAULT_TIMEOUT);
   }
@@ -82,7 +96,7 @@ public final class HealthPoller {
   }
 
   /**
-   * Returns a new poller that makes at most this many concurrent calls. The default is 32.
+   * Returns a new poller that makes at most this many concurrent calls.
    *
    * @throws IllegalArgumentException if {@code maxCalls} is not positive
    */
@@ -93,7 +107,7 @@ public final class HealthPoller {
   /**
    * Returns a new poller that spreads the calls of each poll evenly over the given time, so that a
    * poll takes about that long. This applies only to polls that make one call per volume; see
-   * {@link #lists}. By default, calls are made as fast as the driver responds.
+   * {@link #lists}.
    *
    * @throws IllegalArgumentException if {@code time} is negative
    */
@@ -103,7 +117,7 @@ public final class HealthPoller {
   }
 
   /**
-   * Returns a new poller that sends secrets with each per-volume call. By default, none are sent.
+   * Returns a new poller that sends secrets with each per-volume call.
    *
    * @param secrets returns the secrets for a volume handle, or an empty map for none. It runs on
    *     the polling thread before each call. If it throws, the poll skips that volume and
@@ -114,7 +128,7 @@ public final class HealthPoller {
   }
 
   /**
-   * Returns a new poller that sends secrets with list calls. By default, none are sent.
+   * Returns a new poller that sends secrets with list calls.
    *
    * @param secrets returns the secrets, and is called before each list. If it throws, the list
    *     fails, and {@link #problem()} includes the exception's message
@@ -133,8 +147,8 @@ public final class HealthPoller {
    * driver for up to 32 of the omitted volumes to check that they exist, and reports any fault that
    * it finds. While all of these calls fail, the poller tries just one after every 60 polls.
    *
-   * @param isCentral false by default. Leave it false for a controller plugin that runs on each
-   *     node, or the volumes of other nodes are reported missing
+   * @param isCentral whether the plugin knows every volume. Leave it false for a controller plugin
+   *     that runs on each node, or the volumes of other nodes are reported missing
    */
   public HealthPoller withCentralController(boolean isCentral) {
     return new HealthPoller(channel, options.withCentral(isCentral));

@@ -35,6 +35,10 @@ import java.util.function.Supplier;
  * result.problem().ifPresent(log::warn);
  * }</pre>
  *
+ * <p>By default, each call has a {@linkplain #on(Channel, Duration) timeout} of 15 seconds, at most
+ * 32 calls run {@linkplain #withMaxCalls concurrently}, and no {@linkplain #withSecrets secrets}
+ * are sent.
+ *
  * <p>Keep one poller per driver. It is not thread-safe. A method that sets an option returns a new
  * poller, so set all options before the first poll.
  */
@@ -101,9 +105,7 @@ public final class NodeHealthPoller {
     this.secrets = secrets;
   }
 
-  /**
-   * Returns a poller for the node plugin on this channel, with a timeout of 15 seconds per call.
-   */
+  /** Returns a poller for the node plugin on this channel, with the default timeout per call. */
   public static NodeHealthPoller on(Channel channel) {
     return on(channel, Options.DEFAULT_TIMEOUT);
   }
@@ -114,8 +116,8 @@ public final class NodeHealthPoller {
   }
 
   /**
-   * Returns a new poller that makes at most this many concurrent calls. The default is 32. Calls
-   * for the same volume ID are never concurrent.
+   * Returns a new poller that makes at most this many concurrent calls. Calls for the same volume
+   * ID are never concurrent.
    *
    * @throws IllegalArgumentException if {@code maxCalls} is not positive
    */
@@ -125,7 +127,7 @@ public final class NodeHealthPoller {
 
   /**
    * Returns a new poller that sends secrets with {@code NodeGetStorageHealth}, and redacts them
-   * from reports and problems. By default, none are sent.
+   * from reports and problems.
    *
    * @param secrets returns the secrets, and is called before each such call. If it throws, the
    *     volumes are still polled, and {@link Result#problem} includes the exception's message

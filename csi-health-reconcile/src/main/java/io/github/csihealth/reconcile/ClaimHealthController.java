@@ -321,8 +321,28 @@ public final class ClaimHealthController extends HealthController {
   }
 
   /**
-   * Builds a {@link ClaimHealthController}. Its methods throw an {@link IllegalArgumentException}
-   * for an invalid value.
+   * Builds a {@link ClaimHealthController}. By default, the controller writes adverse conditions to
+   * the status of PVCs, and emits Events.
+   *
+   * <table class="striped">
+   * <caption>Defaults</caption>
+   * <tr><th>Option</th><th>Default</th></tr>
+   * <tr><td>{@link #rateLimit rateLimit}</td><td>5 patches per second, with a burst of 10</td></tr>
+   * <tr><td>{@link #maxConcurrentRequests maxConcurrentRequests}</td><td>10</td></tr>
+   * <tr><td>{@link #annotations(boolean) annotations}</td><td>Disabled</td></tr>
+   * <tr><td>{@link #explicitHealth(boolean) explicitHealth}</td><td>Disabled</td></tr>
+   * <tr><td>{@link #missingVolumeCondition(boolean) missingVolumeCondition}</td>
+   *     <td>Disabled</td></tr>
+   * <tr><td>{@link #eventSource(String) eventSource}</td>
+   *     <td>{@code health-monitor-<driver>}</td></tr>
+   * <tr><td>{@link #eventHistory(boolean) eventHistory}</td><td>Enabled</td></tr>
+   * <tr><td>{@link #after after}</td><td>No predecessor</td></tr>
+   * <tr><td>{@link #heartbeat heartbeat}</td><td>Not published</td></tr>
+   * <tr><td>{@link #shard(String) shard}</td><td>One heartbeat Lease for the whole driver</td></tr>
+   * <tr><td>{@link #log(BiConsumer) log}</td><td>Nothing is logged</td></tr>
+   * </table>
+   *
+   * <p>The methods throw {@link IllegalArgumentException} for an invalid value.
    */
   public static final class Builder {
     private final String driver;
@@ -349,8 +369,7 @@ public final class ClaimHealthController extends HealthController {
 
     /**
      * Sets whether to store health in PVC annotations while the API server does not store it in the
-     * status. This needs the {@code patch} permission on {@code persistentvolumeclaims}. Disabled
-     * by default.
+     * status. This needs the {@code patch} permission on {@code persistentvolumeclaims}.
      *
      * @see ClaimHealthWriter#withAnnotations
      */
@@ -361,7 +380,7 @@ public final class ClaimHealthController extends HealthController {
 
     /**
      * Sets whether to also store {@code Healthy} and {@code Unknown}, as Kubernetes v1.38 allows.
-     * This costs one low-priority write per PVC and per recovery. Disabled by default.
+     * This costs one low-priority write per PVC and per recovery.
      *
      * @see ClaimHealthWriter#withExplicitHealth
      */
@@ -372,8 +391,8 @@ public final class ClaimHealthController extends HealthController {
 
     /**
      * Sets whether the PVC of a {@linkplain ClaimHealthController#reportMissing missing volume}
-     * also gets the condition {@code Inaccessible/VolumeNotFound}. Disabled by default, because
-     * automation may act on it.
+     * also gets the condition {@code Inaccessible/VolumeNotFound}. Enable this with care, because
+     * automation may act on that condition.
      */
     public Builder missingVolumeCondition(boolean enabled) {
       missingVolumeCondition = enabled;
@@ -381,8 +400,8 @@ public final class ClaimHealthController extends HealthController {
     }
 
     /**
-     * Sets the rate limit for PVC patches. The default is 5 per second with a burst of 10. Events
-     * have a separate limit, which is ten times as high.
+     * Sets the rate limit for PVC patches. Events have a separate limit, which is ten times as
+     * high.
      *
      * @param qps patches per second; {@link Double#POSITIVE_INFINITY} for no limit
      * @param burst the burst limit for patches
@@ -397,8 +416,8 @@ public final class ClaimHealthController extends HealthController {
 
     /**
      * Sets how many PVC patches may be in flight at once. The same limit applies separately to
-     * Events. The default is 10. Retries after a timeout or a server error get half of these slots,
-     * rounded up, so that they cannot hold up other PVCs.
+     * Events. Retries after a timeout or a server error get half of these slots, rounded up, so
+     * that they cannot hold up other PVCs.
      */
     public Builder maxConcurrentRequests(int max) {
       checkArgument(max > 0, "maxConcurrentRequests must be positive, not %s", max);
@@ -406,9 +425,7 @@ public final class ClaimHealthController extends HealthController {
       return this;
     }
 
-    /**
-     * Sets the {@code source.component} of Events. The default is {@code health-monitor-<driver>}.
-     */
+    /** Sets the {@code source.component} of Events. */
     public Builder eventSource(String component) {
       requireNonNull(component, "component");
       checkArgument(
@@ -421,8 +438,8 @@ public final class ClaimHealthController extends HealthController {
 
     /**
      * Sets whether to list earlier Events at startup, so that a volume that recovered during a
-     * restart gets its recovery Event. Enabled by default. Without the {@code list} permission on
-     * {@code events}, it costs one rejected request.
+     * restart gets its recovery Event. Without the {@code list} permission on {@code events}, it
+     * costs one rejected request.
      */
     public Builder eventHistory(boolean enabled) {
       eventHistory = enabled;
@@ -447,7 +464,7 @@ public final class ClaimHealthController extends HealthController {
      * Publishes a {@link Heartbeat}, a Lease that lets readers check that stored health is
      * {@linkplain Freshness fresh}. Call {@link ClaimHealthController#confirm(Predicate, Instant,
      * Instant) confirm} after each poll. This needs the {@code get}, {@code create} and {@code
-     * update} permissions on {@code leases}. Disabled by default.
+     * update} permissions on {@code leases}.
      *
      * @param namespace the namespace of the Lease. Tenants must not have write access to it
      * @param pollInterval the time between your polls. If no poll ends for twice this time plus a
@@ -481,8 +498,7 @@ public final class ClaimHealthController extends HealthController {
 
     /**
      * Sets the logger, for example {@code System.getLogger("health")::log}. It receives transitions
-     * at INFO, problems at WARNING and decisions at DEBUG, and must not call the controller. By
-     * default nothing is logged.
+     * at INFO, problems at WARNING and decisions at DEBUG, and must not call the controller.
      */
     public Builder log(@Nullable BiConsumer<Level, Supplier<String>> log) {
       this.log = requireNonNullElse(log, (level, message) -> {});

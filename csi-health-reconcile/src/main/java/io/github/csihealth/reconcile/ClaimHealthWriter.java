@@ -45,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * return plan.lookAgain(); // If present, requeue the PVC after this delay.
  * }</pre>
  *
+ * <p>By default, the writer stores only adverse conditions, and only in the status of the PVC.
+ * {@link #withExplicitHealth} and {@link #withAnnotations} change that.
+ *
  * <p>Also reconcile a PVC when it, its PersistentVolume (PV) or its report changes. Your controller
  * needs the {@code patch} permission on {@code persistentvolumeclaims/status}.
  *

@@ -327,8 +327,20 @@ public final class NodeHealthController extends HealthController {
   }
 
   /**
-   * Builds a {@link NodeHealthController}. {@link #annotations} and {@link #status} are mutually
-   * exclusive: the last call wins.
+   * Builds a {@link NodeHealthController}.
+   *
+   * <table class="striped">
+   * <caption>Defaults</caption>
+   * <tr><th>Option</th><th>Default</th></tr>
+   * <tr><td>{@link #annotations annotations}, {@link #status status}</td>
+   *     <td>Health is not stored; only Events are emitted</td></tr>
+   * <tr><td>{@link #reasonsOf reasonsOf}</td><td>No reasons are declared</td></tr>
+   * <tr><td>{@link #storageEvents(boolean) storageEvents}</td><td>Disabled</td></tr>
+   * <tr><td>{@link #terminatingPods(boolean) terminatingPods}</td><td>Disabled</td></tr>
+   * <tr><td>{@link #log(BiConsumer) log}</td><td>Nothing is logged</td></tr>
+   * </table>
+   *
+   * <p>{@link #annotations} and {@link #status} are mutually exclusive: the last call wins.
    */
   public static final class Builder {
     private final String node;
@@ -382,7 +394,7 @@ public final class NodeHealthController extends HealthController {
 
     /**
      * Sets whether to emit Events about the health of storage backends. They are attached to the
-     * Node, and so are in the namespace {@code default}. Disabled by default.
+     * Node, and so are in the namespace {@code default}.
      */
     public Builder storageEvents(boolean enabled) {
       storageEvents = enabled;
@@ -391,7 +403,7 @@ public final class NodeHealthController extends HealthController {
 
     /**
      * Sets whether a terminating pod keeps its health, and stays in {@link
-     * NodeHealthController#podsWithMounts}. Disabled by default.
+     * NodeHealthController#podsWithMounts}.
      *
      * <p>If you enable this, do not access the volumes of such a pod, because a call that hangs
      * blocks the unmount. Call {@link NodeHealthController#ignore} once a volume is unmounted.
@@ -403,8 +415,7 @@ public final class NodeHealthController extends HealthController {
 
     /**
      * Sets the logger, for example {@code System.getLogger("health")::log}. It receives transitions
-     * at INFO, problems at WARNING and decisions at DEBUG, and must not call the controller. By
-     * default nothing is logged.
+     * at INFO, problems at WARNING and decisions at DEBUG, and must not call the controller.
      */
     public Builder log(@Nullable BiConsumer<Level, Supplier<String>> log) {
       this.log = requireNonNullElse(log, (level, message) -> {});

@@ -22,9 +22,13 @@ import java.util.function.Supplier;
  * decides each step, and sends the requests through your {@link RequestSender}. It is immutable and
  * reads no clock.
  *
- * <p>Use it only if you must do your own I/O, together with a {@link ClusterView}. Otherwise use
- * {@code VolumeReplacer} in {@code csi-health-runtime}, which runs this class on a Kubernetes
- * client, and documents the steps, options and permissions.
+ * <p>By default, the engine leaves it to the PVC's owner, such as a StatefulSet, to {@linkplain
+ * #recreatingClaims create the new PVC}. A replacement {@linkplain #oneAtATime waits} only for
+ * those of the same workload, and no step needs your {@linkplain #beforeEachStep approval}.
+ *
+ * <p>Use this class only if you must do your own I/O, together with a {@link ClusterView}.
+ * Otherwise use {@code VolumeReplacer} in {@code csi-health-runtime}, which runs this class on a
+ * Kubernetes client, and documents the steps, options and permissions.
  */
 @CheckReturnValue
 @SuppressWarnings("exports") // Users need not have the annotation.
@@ -47,18 +51,15 @@ public final class ReplacementEngine {
   }
 
   /**
-   * Returns a copy of this engine that also creates the new PVC. By default, the engine waits for
-   * the PVC's owner, such as a StatefulSet, to do that.
+   * Returns a copy of this engine that also creates the new PVC, instead of waiting for the PVC's
+   * owner.
    */
   public ReplacementEngine recreatingClaims() {
     return new ReplacementEngine(
         view, new StepContext.Options(true, options.isOneAtATime(), options.approval()));
   }
 
-  /**
-   * Returns a copy of this engine whose replacements also wait for those of other workloads. By
-   * default, a replacement waits only for those of the same workload.
-   */
+  /** Returns a copy of this engine whose replacements also wait for those of other workloads. */
   public ReplacementEngine oneAtATime() {
     return new ReplacementEngine(
         view, new StepContext.Options(options.recreatesClaims(), true, options.approval()));

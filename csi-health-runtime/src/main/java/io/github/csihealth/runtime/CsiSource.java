@@ -15,7 +15,22 @@ import java.util.function.UnaryOperator;
 
 /**
  * Makes a CSI driver the source of a {@link HealthMonitor}. It requires {@code csi-health-proto}.
- * Instances are immutable.
+ *
+ * <table class="striped">
+ * <caption>Defaults</caption>
+ * <tr><th>Option</th><th>Default</th></tr>
+ * <tr><td>{@link #withPerVolumeInterval withPerVolumeInterval}</td>
+ *     <td>The monitor's {@linkplain HealthMonitor.Builder#interval(Duration) interval}</td></tr>
+ * <tr><td>{@link #withVolumeSecrets withVolumeSecrets}</td>
+ *     <td>No Secret is sent with per-volume calls</td></tr>
+ * <tr><td>{@link #withListSecret withListSecret}</td>
+ *     <td>No Secret is sent with list calls</td></tr>
+ * <tr><td>{@link #withPoller withPoller}</td>
+ *     <td>The defaults of {@link HealthPoller}, with the monitor's
+ *     {@linkplain HealthMonitor.Builder#timeout(Duration) timeout}</td></tr>
+ * </table>
+ *
+ * <p>Instances are immutable, so each method that sets an option returns a new instance.
  *
  * <pre>{@code
  * HealthMonitor.builder(api, "csi.vendor.com").source(CsiSource.of(channel)).start();
@@ -70,8 +85,7 @@ public final class CsiSource {
 
   /**
    * Returns a source with this poll interval for a driver that cannot list health. The per-volume
-   * calls are spread over the interval, except in the first poll. The default is the monitor's
-   * {@linkplain HealthMonitor.Builder#interval interval}.
+   * calls are spread over the interval, except in the first poll.
    *
    * @throws IllegalArgumentException if {@code interval} is not positive
    */
@@ -85,7 +99,7 @@ public final class CsiSource {
    * Returns a source that sends the Secret that a PersistentVolume references with each call for
    * that volume. It uses the {@code controllerExpandSecretRef}, or else the {@code
    * controllerPublishSecretRef}, or else the provisioner's deletion Secret. This requires the
-   * {@code get} permission on those Secrets. By default, no Secret is sent.
+   * {@code get} permission on those Secrets.
    */
   public CsiSource withVolumeSecrets() {
     return new CsiSource(channel, pollerOptions, perVolumeInterval, true, listSecret);
@@ -93,7 +107,7 @@ public final class CsiSource {
 
   /**
    * Returns a source that sends this Secret with list calls. This requires the {@code get}
-   * permission on the Secret. By default, no Secret is sent.
+   * permission on the Secret.
    */
   public CsiSource withListSecret(String namespace, String name) {
     var secret = Optional.of(new SecretName(namespace, name));

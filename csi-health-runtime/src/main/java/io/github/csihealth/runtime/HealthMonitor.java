@@ -242,8 +242,29 @@ public class HealthMonitor implements AutoCloseable {
   }
 
   /**
-   * Configures and starts a {@link HealthMonitor}. Only the source is required. Its methods throw
-   * {@link IllegalArgumentException} for an invalid value.
+   * Configures and starts a {@link HealthMonitor}. Only the {@linkplain #source(Callable) source}
+   * is required.
+   *
+   * <table class="striped">
+   * <caption>Defaults</caption>
+   * <tr><th>Option</th><th>Default</th></tr>
+   * <tr><td>{@link #interval(Duration) interval}</td><td>30 seconds</td></tr>
+   * <tr><td>{@link #timeout(Duration) timeout}</td><td>15 seconds</td></tr>
+   * <tr><td>{@link #claimSelector(String) claimSelector}</td><td>All PVCs of the driver</td></tr>
+   * <tr><td>{@link #annotations(boolean) annotations}</td><td>Disabled</td></tr>
+   * <tr><td>{@link #leaderElection(String) leaderElection}</td><td>Disabled</td></tr>
+   * <tr><td>{@link #heartbeat heartbeat}</td>
+   *     <td>Published only with leader election, in its namespace</td></tr>
+   * <tr><td>{@link #controller controller}</td>
+   *     <td>The defaults of {@link ClaimHealthController.Builder}</td></tr>
+   * <tr><td>{@link #onLeadershipLost(Runnable) onLeadershipLost}</td><td>No callback</td></tr>
+   * <tr><td>{@link #onFailure(Consumer) onFailure}</td><td>Logs an error</td></tr>
+   * <tr><td>{@link #logger(System.Logger) logger}</td>
+   *     <td>The {@linkplain System#getLogger system logger} named after
+   *     {@link HealthMonitor}</td></tr>
+   * </table>
+   *
+   * <p>The methods throw {@link IllegalArgumentException} for an invalid value.
    */
   public static final class Builder {
     private final KubernetesApi api;
@@ -273,8 +294,8 @@ public class HealthMonitor implements AutoCloseable {
      *
      * <p>A volume whose report is omitted or null keeps its last known health, so return {@link
      * VolumeHealthReport#HEALTHY} for a healthy one. After three omissions in a row, the volume is
-     * logged and counted in a metric. If the call throws or exceeds the {@linkplain #timeout
-     * timeout}, the poll fails, and no PVC changes.
+     * logged and counted in a metric. If the call throws or exceeds the {@linkplain
+     * #timeout(Duration) timeout}, the poll fails, and no PVC changes.
      */
     public Builder source(Callable<? extends Map<String, VolumeHealthReport>> health) {
       requireNonNull(health, "health");
@@ -299,9 +320,8 @@ public class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Sets the delay between the end of one poll and the start of the next. The default is 30
-     * seconds. For a CSI driver that cannot list health, see {@link
-     * CsiSource#withPerVolumeInterval}.
+     * Sets the delay between the end of one poll and the start of the next. For a CSI driver that
+     * cannot list health, see {@link CsiSource#withPerVolumeInterval}.
      */
     public Builder interval(Duration interval) {
       this.interval = positive("interval", interval);
@@ -309,9 +329,8 @@ public class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Sets the timeout of each call to the source. The default is 15 seconds. A call that takes
-     * longer is interrupted. If it ignores the interrupt, it may still be running when the next
-     * call begins.
+     * Sets the timeout of each call to the source. A call that takes longer is interrupted. If it
+     * ignores the interrupt, it may still be running when the next call begins.
      */
     public Builder timeout(Duration timeout) {
       this.timeout = positive("timeout", timeout);
@@ -324,10 +343,9 @@ public class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Restricts the monitor to the PVCs that match a label selector. By default, it monitors all
-     * PVCs of the driver. Monitors with different selectors get separate Leases, so you can split
-     * the PVCs between them. If you {@linkplain LeaderElection#withLeaseName name the Lease}
-     * yourself, give each selector its own name.
+     * Restricts the monitor to the PVCs that match a label selector. Monitors with different
+     * selectors get separate Leases, so you can split the PVCs between them. If you {@linkplain
+     * LeaderElection#withLeaseName name the Lease} yourself, give each selector its own name.
      */
     public Builder claimSelector(String labelSelector) {
       claimSelector = requireNonNull(labelSelector, "labelSelector");
@@ -336,8 +354,7 @@ public class HealthMonitor implements AutoCloseable {
 
     /**
      * Sets whether to store health in PVC annotations while the {@code CSIVolumeHealth} feature
-     * gate is disabled. The default is false. Enabling it requires the {@code patch} permission on
-     * PVCs.
+     * gate is disabled. This requires the {@code patch} permission on PVCs.
      */
     public Builder annotations(boolean enabled) {
       annotations = enabled;
@@ -347,7 +364,7 @@ public class HealthMonitor implements AutoCloseable {
     /**
      * Enables leader election, so that only one replica polls and writes, and publishes the
      * {@linkplain #heartbeat heartbeat}. A leader that loses its Lease stops writing and rejoins
-     * the election. By default, there is no leader election.
+     * the election.
      *
      * @param namespace the namespace of the election's Lease and the heartbeat's Lease. Tenants
      *     must not have write access to it
@@ -367,9 +384,8 @@ public class HealthMonitor implements AutoCloseable {
 
     /**
      * Publishes the {@link Heartbeat} in this namespace. The heartbeat is a Lease that shows
-     * readers that the stored health is fresh. By default, it is published only with {@link
-     * #leaderElection(String)}, so call this method if you run a single replica or have your own
-     * leader election.
+     * readers that the stored health is fresh. Call this method if you run a single replica or have
+     * your own leader election; {@link #leaderElection(String)} already publishes the heartbeat.
      */
     public Builder heartbeat(String namespace) {
       heartbeatNamespace = LeaderElection.checkNamespace(namespace);
@@ -406,8 +422,8 @@ public class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Sets a callback that runs when the monitor has stopped because of a failure. It replaces the
-     * default, which logs an error.
+     * Sets a callback that runs when the monitor has stopped because of a failure. The monitor then
+     * does not log the failure itself.
      */
     public Builder onFailure(Consumer<MonitorException> callback) {
       onFailure = requireNonNull(callback, "callback");
@@ -415,9 +431,7 @@ public class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Sets the logger. The default is the {@linkplain System#getLogger system logger} named after
-     * {@link HealthMonitor}. Transitions are logged at INFO, problems at WARNING and decisions at
-     * DEBUG.
+     * Sets the logger. Transitions are logged at INFO, problems at WARNING and decisions at DEBUG.
      */
     public Builder logger(System.Logger logger) {
       this.logger = requireNonNull(logger, "logger");

@@ -488,8 +488,26 @@ public class HealthWatcher implements AutoCloseable {
   }
 
   /**
-   * Configures and starts a {@link HealthWatcher}. Call {@link #trustHeartbeatsIn} or {@link
-   * #trustWithoutHeartbeat}, or no PVC is ever reported healthy.
+   * Configures and starts a {@link HealthWatcher}. By default, the watcher trusts no monitor, so it
+   * never reports a PVC as healthy. Call {@link #trustHeartbeatsIn} or {@link
+   * #trustWithoutHeartbeat} to change that.
+   *
+   * <table class="striped">
+   * <caption>Defaults</caption>
+   * <tr><th>Option</th><th>Default</th></tr>
+   * <tr><td>{@link #trustHeartbeatsIn trustHeartbeatsIn}</td><td>No namespace</td></tr>
+   * <tr><td>{@link #trustWithoutHeartbeat trustWithoutHeartbeat}</td><td>No driver</td></tr>
+   * <tr><td>{@link #ignoreUnmonitored ignoreUnmonitored}</td>
+   *     <td>Unmonitored volumes count, with unknown health</td></tr>
+   * <tr><td>{@link #inNamespaces inNamespaces}</td><td>All namespaces</td></tr>
+   * <tr><td>{@link #settleTime(Duration) settleTime}</td><td>10 minutes</td></tr>
+   * <tr><td>{@link #podSelector(String) podSelector}, {@link #withoutPods withoutPods}</td>
+   *     <td>All pods are watched</td></tr>
+   * <tr><td>{@link #clock(InstantSource) clock}</td><td>The system clock</td></tr>
+   * <tr><td>{@link #logger(System.Logger) logger}</td>
+   *     <td>The {@linkplain System#getLogger system logger} named after
+   *     {@link HealthWatcher}</td></tr>
+   * </table>
    */
   public static final class Builder {
     private final KubernetesApi api;
@@ -511,8 +529,8 @@ public class HealthWatcher implements AutoCloseable {
     /**
      * Trusts the heartbeats in these namespaces, which are those where the health monitors run. A
      * {@link Heartbeat} is a Lease that shows that stored health is fresh, so tenants must not be
-     * able to write Leases there. By default, no namespace is trusted, and only the volumes of the
-     * drivers in {@link #trustWithoutHeartbeat} can be healthy.
+     * able to write Leases there. Without a trusted namespace, only the volumes of the drivers in
+     * {@link #trustWithoutHeartbeat} can be healthy.
      */
     public Builder trustHeartbeatsIn(String... namespaces) {
       Stream.of(namespaces).map(LeaderElection::checkNamespace).forEach(trustedNamespaces::add);
@@ -540,8 +558,8 @@ public class HealthWatcher implements AutoCloseable {
 
     /**
      * Excludes unmonitored volumes from a workload's health: all PVs without {@code spec.csi}, such
-     * as NFS volumes and in-tree PVs that a CSI driver serves, and those of the given drivers. By
-     * default, such volumes stay unknown forever. A fault that is reported for an excluded volume
+     * as NFS volumes and in-tree PVs that a CSI driver serves, and those of the given drivers. Such
+     * volumes would otherwise stay unknown forever. A fault that is reported for an excluded volume
      * still counts.
      *
      * @param drivers the name of each unmonitored CSI driver, if there are any
@@ -565,9 +583,8 @@ public class HealthWatcher implements AutoCloseable {
 
     /**
      * Restricts the watcher to the PVCs and pods of these namespaces, so that Roles are enough to
-     * grant access to them. The default is all namespaces. A query for another namespace throws
-     * {@link IllegalArgumentException}, and a replacement decision sees only the failures in these
-     * namespaces.
+     * grant access to them. A query for another namespace throws {@link IllegalArgumentException},
+     * and a replacement decision sees only the failures in these namespaces.
      *
      * <p>PersistentVolumes and CSINodes are cluster-scoped. If RBAC does not allow watching them,
      * the watcher logs a warning and continues. Without PersistentVolumes, no volume is replaced,
@@ -590,9 +607,8 @@ public class HealthWatcher implements AutoCloseable {
 
     /**
      * Sets how long a driver's other volumes must be stable after an outage, or after a gap in the
-     * watches, before one of its volumes may be replaced. The default is 10 minutes. Volumes
-     * recover from an outage one by one, so without this delay the last would look like an isolated
-     * failure.
+     * watches, before one of its volumes may be replaced. Volumes recover from an outage one by
+     * one, so without this delay the last would look like an isolated failure.
      */
     public Builder settleTime(Duration settleTime) {
       this.settleTime = settleTime;
@@ -600,8 +616,8 @@ public class HealthWatcher implements AutoCloseable {
     }
 
     /**
-     * Restricts the pod watch to the pods that match a label selector, to save memory. By default,
-     * all pods are watched. Replacement decisions still consider all pods.
+     * Restricts the pod watch to the pods that match a label selector, to save memory. Replacement
+     * decisions still consider all pods.
      *
      * @throws IllegalArgumentException if the selector is invalid
      */
@@ -622,15 +638,15 @@ public class HealthWatcher implements AutoCloseable {
     }
 
     /**
-     * Sets the clock, for tests. The default is the system clock. While the clock shows the time at
-     * which a replacement began, the wait for {@code Retain} is skipped.
+     * Sets the clock, for tests. While the clock shows the time at which a replacement began, the
+     * wait for {@code Retain} is skipped.
      */
     public Builder clock(InstantSource clock) {
       this.clock = requireNonNull(clock, "clock");
       return this;
     }
 
-    /** Sets the logger. The default is the system logger named after {@link HealthWatcher}. */
+    /** Sets the logger for the watcher's messages. */
     public Builder logger(System.Logger logger) {
       this.logger = requireNonNull(logger, "logger");
       return this;

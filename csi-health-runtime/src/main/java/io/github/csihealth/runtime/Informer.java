@@ -111,7 +111,18 @@ public final class Informer implements AutoCloseable {
     watcher.close();
   }
 
-  /** Configures an {@link Informer}. */
+  /**
+   * Configures an {@link Informer}.
+   *
+   * <table class="striped">
+   * <caption>Defaults</caption>
+   * <tr><th>Option</th><th>Default</th></tr>
+   * <tr><td>{@link #labelSelector labelSelector}</td><td>Objects with any labels</td></tr>
+   * <tr><td>{@link #fieldSelector fieldSelector}</td><td>Objects with any field values</td></tr>
+   * <tr><td>{@link #onChange onChange}</td><td>No callback</td></tr>
+   * <tr><td>{@link #onDelete onDelete}</td><td>No callback</td></tr>
+   * </table>
+   */
   public static final class Builder {
     private final KubernetesApi api;
     private final ListWatcher.Builder settings;

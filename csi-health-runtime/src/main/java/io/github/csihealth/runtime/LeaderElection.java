@@ -11,7 +11,20 @@ import java.util.Locale;
 
 /**
  * The leader election settings of a {@link HealthMonitor}: the namespace and name of the Lease, and
- * its timing. The defaults are those of the CSI sidecars. Instances are immutable.
+ * its timing. The defaults are those of the CSI sidecars.
+ *
+ * <table class="striped">
+ * <caption>Defaults</caption>
+ * <tr><th>Option</th><th>Default</th></tr>
+ * <tr><td>{@linkplain #withLeaseName Lease name}</td>
+ *     <td>{@link #defaultLeaseName}, followed by a hash of the monitor's
+ *     {@linkplain HealthMonitor.Builder#claimSelector(String) selector} if it has one</td></tr>
+ * <tr><td>{@linkplain #withTiming Lease duration}</td><td>15 seconds</td></tr>
+ * <tr><td>{@linkplain #withTiming Renew deadline}</td><td>10 seconds</td></tr>
+ * <tr><td>{@linkplain #withTiming Retry period}</td><td>5 seconds</td></tr>
+ * </table>
+ *
+ * <p>Instances are immutable, so each method that sets an option returns a new instance.
  *
  * <pre>{@code
  * var election = LeaderElection.in("storage").withLeaseName("vendor-health");
@@ -65,9 +78,7 @@ public final class LeaderElection {
   }
 
   /**
-   * Returns settings with this Lease name, which is used exactly as given. The default is {@link
-   * #defaultLeaseName}, followed by a hash of the monitor's {@linkplain
-   * HealthMonitor.Builder#claimSelector selector} if it has one.
+   * Returns settings with this Lease name, which is used exactly as given.
    *
    * @throws IllegalArgumentException if {@code name} is not a valid Lease name
    */
@@ -83,11 +94,9 @@ public final class LeaderElection {
    * Returns settings with this timing.
    *
    * @param leaseDuration how long after its last renewal another replica may take the Lease, in
-   *     whole seconds. The default is 15 seconds
-   * @param renewDeadline how long a leader that cannot renew its Lease keeps writing. The default
-   *     is 10 seconds
-   * @param retryPeriod the delay between attempts to acquire or renew the Lease. The default is 5
-   *     seconds
+   *     whole seconds
+   * @param renewDeadline how long a leader that cannot renew its Lease keeps writing
+   * @param retryPeriod the delay between attempts to acquire or renew the Lease
    * @throws IllegalArgumentException unless {@code leaseDuration} is whole seconds and longer than
    *     {@code renewDeadline}, {@code renewDeadline} is longer than 1.2 times {@code retryPeriod},
    *     and {@code retryPeriod} is positive

@@ -45,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * server.addService(health.addTo(controller.bindService()));
  * }</pre>
  *
+ * <p>By default, each call of a source has a {@linkplain #on(Executor, Duration) timeout} of 10
+ * seconds, and the legacy {@link #volumeConditions VolumeCondition} is not reported.
+ *
  * <p>Set a {@link HealthSource} for each RPC that you support, and the driver advertises the
  * matching capabilities. If a source {@linkplain HealthSource#get throws}, the RPC fails; the
  * volume is never reported healthy.
@@ -96,7 +99,7 @@ public final class HealthService {
   }
 
   /**
-   * Returns a service without any sources yet, with a timeout of 10 seconds per call of a source.
+   * Returns a service without any sources yet, with the default timeout per call of a source.
    *
    * @param threads runs the sources. It needs a thread for each call that may hang concurrently, so
    *     prefer a cached thread pool

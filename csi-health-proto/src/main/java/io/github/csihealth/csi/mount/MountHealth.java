@@ -49,6 +49,18 @@ import org.jspecify.annotations.Nullable;
  * HealthService.on(threads).nodeVolumes(mounts).storage(mounts.storageOf("csi.vendor.com")).addTo(node);
  * }</pre>
  *
+ * <table class="striped">
+ * <caption>Defaults</caption>
+ * <tr><th>Option</th><th>Default</th></tr>
+ * <tr><td>{@link #withTimeout withTimeout}</td><td>5 seconds</td></tr>
+ * <tr><td>{@link #withWriteProbe withWriteProbe}</td><td>Disabled</td></tr>
+ * <tr><td>{@link #withReadsOfAllDevices withReadsOfAllDevices}</td><td>Disabled</td></tr>
+ * <tr><td>{@link #withAccess withAccess}</td>
+ *     <td>{@link VolumeAccess#AS_MOUNTED} for every path</td></tr>
+ * <tr><td>{@link #unprivileged unprivileged}</td>
+ *     <td>A check that is denied gives unknown health</td></tr>
+ * </table>
+ *
  * <p>By default, the checks write nothing, keep no file open, and read no device that could block
  * the read indefinitely. A healthy result means that these checks found no fault: some, such as a
  * full thin pool, leave no trace that they can see.
@@ -154,8 +166,8 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   }
 
   /**
-   * Returns an instance that runs all checks that write nothing and cannot block a detach, with a
-   * timeout of 5 seconds.
+   * Returns an instance that runs all checks that write nothing and cannot block a detach, with the
+   * default timeout.
    */
   public static MountHealth defaults() {
     return new MountHealth(new Options(Path.of("/"), new Time(), DEFAULT_TIMEOUT, Set.of()));
@@ -164,9 +176,11 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
   /**
    * Returns a new instance with this timeout. A volume is {@linkplain MountFault#UNRESPONSIVE
    * unresponsive} if a system call takes longer, or if its pending I/O makes no progress for that
-   * long; writes alone, and requests that have not reached a disk, get at least a minute. The
-   * default is 5 seconds. Keep it below the timeout of the RPC, so that a hang is reported as a
-   * condition instead of failing the RPC.
+   * long. Writes alone, and requests that have not reached a disk, have a minimum wait of their
+   * own; see "Hangs" in the class description.
+   *
+   * <p>Keep this timeout below the timeout of the RPC, so that a hang is reported as a condition
+   * instead of failing the RPC.
    *
    * @throws IllegalArgumentException if {@code timeout} is not positive
    */
@@ -193,9 +207,10 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
 
   /**
    * Returns a new instance that also reads devices that may queue a request instead of failing it,
-   * such as multipath, Ceph RBD, NBD, NVMe over Fabrics, virtio disks, and any disk with a timeout
-   * of over two minutes. It reads busy devices too. This detects a lost backend while the volume is
-   * idle, and a backend that fails every request, as it does for a blocklisted RBD client.
+   * such as multipath, Ceph RBD, NBD, NVMe over Fabrics, virtio disks, and any disk whose timeouts
+   * are too long for a default check. It reads busy devices too. This detects a lost backend while
+   * the volume is idle, and a backend that fails every request, as it does for a blocklisted RBD
+   * client.
    *
    * <p><b>A queued read cannot be canceled.</b> Until the backend recovers, the device cannot be
    * detached, and this process survives even SIGKILL.

@@ -121,7 +121,10 @@ public final class UnixServer implements AutoCloseable {
     transport.stop();
   }
 
-  /** Configures and starts a {@link UnixServer}. A builder is not thread-safe. */
+  /**
+   * Configures and starts a {@link UnixServer}. By default, the server has no services and no
+   * interceptors. A builder is not thread-safe.
+   */
   public static final class Builder {
 
     private final UnixEndpoint endpoint;

@@ -21,6 +21,19 @@ import org.jspecify.annotations.Nullable;
  * List<RuleResult> results = DriverConformance.of(channel).faults(myFaults).run();
  * }</pre>
  *
+ * <table class="striped">
+ * <caption>Defaults</caption>
+ * <tr><th>Option</th><th>Default</th></tr>
+ * <tr><td>{@link #timeout(Duration) timeout}</td><td>15 seconds</td></tr>
+ * <tr><td>{@link #faults(FaultInjector) faults}</td><td>No fault is injected</td></tr>
+ * <tr><td>{@link #volumes(List) volumes}</td><td>Volumes are created for each rule</td></tr>
+ * <tr><td>{@link #volumeParameters(Map) volumeParameters}</td><td>None</td></tr>
+ * <tr><td>{@link #secrets(Map) secrets}</td><td>None</td></tr>
+ * <tr><td>{@link #volumeConditions volumeConditions}</td>
+ *     <td>The legacy rules are not checked</td></tr>
+ * <tr><td>{@link #volumePaths(Map) volumePaths}</td><td>None</td></tr>
+ * </table>
+ *
  * <p>Most rules need an unhealthy volume, and so a {@link FaultInjector}. If the driver has the
  * CREATE_DELETE_VOLUME capability, volumes are created and published for each rule, and deleted
  * afterwards; otherwise, pass existing ones to {@link #volumes(List)}. The storage must have no
@@ -90,8 +103,8 @@ public final class DriverConformance {
   }
 
   /**
-   * Sets the parameters of each CreateVolume request, as a StorageClass does. By default there are
-   * none. They have no effect on existing {@link #volumes(List)}.
+   * Sets the parameters of each CreateVolume request, as a StorageClass does. They have no effect
+   * on existing {@link #volumes(List)}.
    */
   public DriverConformance volumeParameters(Map<String, String> parameters) {
     this.volumeParameters = Map.copyOf(parameters);
@@ -132,9 +145,8 @@ public final class DriverConformance {
   }
 
   /**
-   * Sets the timeout for each RPC. The default is 15 seconds. The driver also gets this long to
-   * work again after a backend outage. The rules that poll through several changes wait a third of
-   * it for each.
+   * Sets the timeout for each RPC. The driver also gets this long to work again after a backend
+   * outage. The rules that poll through several changes wait a third of it for each.
    */
   public DriverConformance timeout(Duration timeout) {
     this.timeout = timeout;

@@ -14,9 +14,31 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a contract test. Change them by overriding {@link ControllerContract#configure},
- * or the same method of another contract. The methods throw {@link IllegalArgumentException} for an
- * invalid value.
+ * The settings of a contract test. Change them by overriding {@link ControllerContract#configure
+ * ControllerContract.configure}, or the same method of another contract.
+ *
+ * <table class="striped">
+ * <caption>Defaults</caption>
+ * <tr><th>Option</th><th>Default</th></tr>
+ * <tr><td>{@link #enable enable}, {@link #disable disable}</td>
+ *     <td>All required rules, and no optional rule</td></tr>
+ * <tr><td>{@link #driverName(String) driverName}</td>
+ *     <td>{@value FakeDriver#DEFAULT_NAME}</td></tr>
+ * <tr><td>{@link #timeout(Duration) timeout}</td><td>15 seconds</td></tr>
+ * <tr><td>{@link #histories(int) histories} of a {@link ControllerContract}</td>
+ *     <td>25 on a simulated clock, and 3 in real time</td></tr>
+ * <tr><td>{@link #histories(int) histories} of a {@link ReconcilerContract}</td>
+ *     <td>300 per rule</td></tr>
+ * <tr><td>{@link #histories(int) histories} of a {@link PodWriterContract} or
+ *     {@link CsiNodeWriterContract}</td>
+ *     <td>30</td></tr>
+ * <tr><td>{@link #seed(long) seed}</td>
+ *     <td>The system property {@code csihealth.seed}, or a random seed if it is not set</td></tr>
+ * <tr><td>{@link #conditions(int, VolumeHealthCondition...) conditions}</td>
+ *     <td>Up to 3 per volume for a controller, and up to 16 for a function</td></tr>
+ * </table>
+ *
+ * <p>The methods throw {@link IllegalArgumentException} for an invalid value.
  */
 public final class ContractOptions {
   static final String SEED_PROPERTY = "csihealth.seed";
@@ -39,10 +61,7 @@ public final class ContractOptions {
     rules.removeIf(ContractRule::isOptional);
   }
 
-  /**
-   * Enables the given {@linkplain ContractRule#isOptional optional} rules. By default, only the
-   * required rules are checked.
-   */
+  /** Enables the given {@linkplain ContractRule#isOptional optional} rules. */
   public ContractOptions enable(ContractRule... optional) {
     rules.addAll(List.of(optional));
     return this;
@@ -58,10 +77,7 @@ public final class ContractOptions {
     return this;
   }
 
-  /**
-   * Sets the name of the CSI driver, for a controller that expects a fixed one. The default is
-   * {@link FakeDriver#DEFAULT_NAME}.
-   */
+  /** Sets the name of the CSI driver, for a controller that expects a fixed name. */
   public ContractOptions driverName(String name) {
     checkArgument(!name.isBlank(), "the driver name is empty");
     driverName = name;
@@ -69,8 +85,8 @@ public final class ContractOptions {
   }
 
   /**
-   * Sets how long the controller may take to react, in real time. The default is 15 seconds. A
-   * controller that is not stepped gets four times as long to start.
+   * Sets how long the controller may take to react, in real time. A controller that is not stepped
+   * gets four times as long to start.
    */
   public ContractOptions timeout(Duration limit) {
     checkArgument(limit.toMillis() > 0, "the timeout must be positive, not %s", limit);
@@ -78,21 +94,14 @@ public final class ContractOptions {
     return this;
   }
 
-  /**
-   * Sets the number of random histories, which are sequences of reports and failures. For a {@link
-   * ControllerContract}, the default is 25 on a simulated clock and 3 in real time. For a {@link
-   * ReconcilerContract}, it is 300 per rule.
-   */
+  /** Sets the number of random histories, which are sequences of reports and failures. */
   public ContractOptions histories(int count) {
     checkArgument(count > 0, "histories must be positive, not %s", count);
     histories = count;
     return this;
   }
 
-  /**
-   * Sets the seed of the first random history, to reproduce a failure. The default is the system
-   * property {@code csihealth.seed}, or a random seed if that is not set.
-   */
+  /** Sets the seed of the first random history, to reproduce a failure. */
   public ContractOptions seed(long first) {
     seed = first;
     return this;
@@ -101,8 +110,7 @@ public final class ContractOptions {
   /**
    * Limits the generated reports to what your vendor API can express.
    *
-   * @param perVolume the maximum number of conditions that a volume has at once. By default it is 3
-   *     for a controller, and 16 for a pure function
+   * @param perVolume the maximum number of conditions that a volume has at once
    * @param possible 2 to 16 distinct, valid conditions to choose from, as your controller stores
    *     them
    */

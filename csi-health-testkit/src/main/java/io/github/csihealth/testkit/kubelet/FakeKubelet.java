@@ -32,11 +32,13 @@ import java.util.function.Function;
  * server.pod("shop", "web").volumeHealth(); // What users see.
  * }</pre>
  *
+ * <p>By default, the kubelet uses the system {@linkplain #withClock clock}, gives each RPC a
+ * {@linkplain #withTimeout timeout} of two minutes, and sends no {@linkplain #withPaths paths}.
+ *
  * <p>The kubelet polls the driver's volumes in all pods on its node that have not terminated. It
- * runs no containers and mounts nothing, but assumes that the volumes are mounted. Its requests
- * contain paths only if you set them with {@link #withPaths}. Unlike a real kubelet v1.38, it polls
- * sequentially, stores healthy conditions without a message, and registers drivers only in {@code
- * spec.drivers}.
+ * runs no containers and mounts nothing, but assumes that the volumes are mounted. Unlike a real
+ * kubelet v1.38, it polls sequentially, stores healthy conditions without a message, and registers
+ * drivers only in {@code spec.drivers}.
  *
  * <p>It has no background threads. Call {@link #poll} once for each minute that passes in your
  * test.
@@ -110,8 +112,8 @@ public final class FakeKubelet {
   }
 
   /**
-   * Returns a new kubelet with the given timeout for each RPC. The default is two minutes. It keeps
-   * this kubelet's other settings, but no state from earlier polls.
+   * Returns a new kubelet with the given timeout for each RPC. It keeps this kubelet's other
+   * settings, but no state from earlier polls.
    */
   public FakeKubelet withTimeout(Duration timeout) {
     return new FakeKubelet(node, driver, server, timeout, clock, paths);
