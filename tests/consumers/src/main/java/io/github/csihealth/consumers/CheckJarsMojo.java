@@ -1,7 +1,8 @@
 package io.github.csihealth.consumers;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static com.google.common.base.Verify.verify;
 
+import com.google.common.collect.Maps;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Set;
@@ -48,18 +49,18 @@ public final class CheckJarsMojo extends AbstractMojo {
     Map<String, String> withoutSdk = runtimeJarsWithout(name -> name.startsWith("csi-health"));
     Map<String, String> withoutTestkit = runtimeJarsWithout("csi-health-testkit"::equals);
 
-    assertThat(withSdk).as("the runtime jars, which include the SDK").isNotEqualTo(withoutSdk);
-    withoutSdk.forEach((jar, before) -> checkNotLowered(jar, before, withSdk.get(jar)));
-    assertThat(withSdk)
-        .as("the runtime jars, which the testkit must not change")
-        .containsExactlyInAnyOrderEntriesOf(withoutTestkit);
+    verify(!withSdk.equals(withoutSdk), "The project has no module of the SDK at run time.");
+    withoutSdk.forEach(
+        (jar, before) -> {
+          String after = withSdk.getOrDefault(jar, before);
+          verify(!isLower(after, before), "The SDK lowers %s from %s to %s.", jar, before, after);
+        });
+    var changes = Maps.difference(withoutTestkit, withSdk);
+    verify(changes.areEqual(), "The runtime jars without and with the testkit are %s", changes);
   }
 
-  private static void checkNotLowered(String jar, String before, String after) {
-    if (after != null
-        && new ComparableVersion(after).compareTo(new ComparableVersion(before)) < 0) {
-      throw new AssertionError("The SDK lowers %s from %s to %s.".formatted(jar, before, after));
-    }
+  private static boolean isLower(String version, String other) {
+    return new ComparableVersion(version).compareTo(new ComparableVersion(other)) < 0;
   }
 
   /** Returns the version of each runtime jar that the project would have without some artifacts. */

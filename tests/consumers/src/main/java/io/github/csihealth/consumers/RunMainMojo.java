@@ -1,7 +1,7 @@
 package io.github.csihealth.consumers;
 
+import static com.google.common.base.Verify.verify;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.File;
@@ -39,14 +39,15 @@ public final class RunMainMojo extends AbstractMojo {
           """);
       run(Files.writeString(Path.of("kubeconfig").toAbsolutePath(), server.kubeconfig()));
 
-      assertThat(server.list("configmaps").get(0)).as("the host's own job").contains("\"done\"");
-      assertThat(server.claim("shop", "data").health().has(INACCESSIBLE))
-          .as("the host has written the PVC's health")
-          .isTrue();
-      assertThat(server.list("leases"))
-          .as("the Lease, which the host has acquired and released")
-          .isNotEmpty()
-          .noneMatch(lease -> lease.contains("holderIdentity"));
+      verify(
+          server.list("configmaps").get(0).contains("\"done\""),
+          "The host did not set state to done in the ConfigMap shop/settings.");
+      verify(
+          server.claim("shop", "data").health().has(INACCESSIBLE),
+          "The host did not write the health of the PVC shop/data.");
+      String leases = String.join("", server.list("leases"));
+      verify(!leases.isEmpty(), "The host did not elect a leader.");
+      verify(!leases.contains("holderIdentity"), "The host did not release its Lease.");
     } catch (IOException | InterruptedException e) {
       throw new MojoExecutionException("Cannot run the host", e);
     }
@@ -58,8 +59,8 @@ public final class RunMainMojo extends AbstractMojo {
     builder.environment().put("KUBECONFIG", kubeconfig.toString());
     Process host = builder.start();
     try {
-      assertThat(host.waitFor(3, TimeUnit.MINUTES)).as("the host has exited").isTrue();
-      assertThat(host.exitValue()).as("the host's exit code").isZero();
+      verify(host.waitFor(3, TimeUnit.MINUTES), "The host did not exit within 3 minutes.");
+      verify(host.exitValue() == 0, "The host exited with code %s.", host.exitValue());
     } finally {
       host.destroyForcibly().waitFor();
     }
