@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  *
  * <p>Use this class only if you must do your own I/O, together with a {@link ClusterView}.
  * Otherwise use {@code VolumeReplacer} in {@code csi-health-runtime}, which runs this class on a
- * Kubernetes client, and documents the steps, options and permissions.
+ * Kubernetes client, and documents the steps and options.
  */
 @CheckReturnValue
 @SuppressWarnings("exports") // Users need not have the annotation.

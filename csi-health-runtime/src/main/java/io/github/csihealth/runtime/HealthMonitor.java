@@ -161,7 +161,9 @@ public class HealthMonitor implements AutoCloseable {
   /**
    * Returns the result for a readiness probe. The monitor is ready if it is watching and polling,
    * or is on standby and can access the Lease. It is not ready while {@link #liveness} fails. A
-   * failing source does not affect readiness; it shows in the metrics and the heartbeat.
+   * failing source shows in the metrics and the heartbeat, and does not affect readiness. The
+   * exception is a {@link CsiSource} with leader election: a replica whose driver stops responding
+   * is not ready.
    */
   public ProbeResult readiness() {
     return whenStopped().orElseGet(lifecycle::readiness);
