@@ -71,10 +71,12 @@
           </pomExcludes>
           <cloneProjectsTo>${project.basedir}/target/projects</cloneProjectsTo>
           <preBuildHookScript>setup</preBuildHookScript>
+          <postBuildHookScript>verify</postBuildHookScript>
           <!-- The setup scripts use Sources. -->
           <addTestClassPath>true</addTestClassPath>
           <scriptVariables>
             <root>${project.basedir}/../..</root>
+            <sdkVersion>${project.version}</sdkVersion>
           </scriptVariables>
           <mergeUserSettings>true</mergeUserSettings>
           <properties>
