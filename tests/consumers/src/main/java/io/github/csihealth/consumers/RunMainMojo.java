@@ -44,7 +44,7 @@ public final class RunMainMojo extends AbstractMojo {
           "The host did not set state to done in the ConfigMap shop/settings.");
       verify(
           server.claim("shop", "data").health().has(INACCESSIBLE),
-          "The host did not write the health of the PVC shop/data.");
+          "The host did not write the PVC's health. Call Storage.reportAndAwaitFailure.");
       String leases = String.join("", server.list("leases"));
       verify(!leases.isEmpty(), "The host did not elect a leader.");
       verify(!leases.contains("holderIdentity"), "The host did not release its Lease.");
