@@ -131,6 +131,11 @@ public final class KubeApiServer implements AutoCloseable {
     return "https://127.0.0.1:" + port.getLocalPort();
   }
 
+  /** Returns a client that has all permissions, and no timeout. */
+  public Rest admin() throws IOException {
+    return new Rest(client(), url(), TOKEN);
+  }
+
   /** A kubeconfig with which everything is allowed. */
   public String kubeconfig() {
     return kubeconfig(url(), TOKEN);
@@ -215,7 +220,7 @@ public final class KubeApiServer implements AutoCloseable {
     Rest rest = null;
     while (server.isAlive() && System.nanoTime() < deadline) {
       try {
-        rest = rest == null ? new Rest(client(), url(), TOKEN) : rest;
+        rest = rest == null ? admin() : rest;
         if (rest.trySend("GET", "/readyz", "", "").code() == 200) {
           return rest;
         }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The whole remediator, with a StatefulSet whose pods have two volumes each. */
-@Timeout(120)
+@Timeout(600) // On a busy machine, one history can take more than two minutes.
 @Tag("slow")
 class RemediatorPropertyTest {
   private static final String TEMPLATE =

@@ -54,12 +54,12 @@ class IsolationRealIT {
       KubernetesApi api = connection.api();
       String namespace = monitor.namespace;
       monitor.bind("orders", LOST);
-      addOddClaimAndPod(monitor, api, "listed");
+      addOddClaimAndPod(monitor, "listed");
       monitor.start();
       monitor.untilStored("orders", STORED);
 
       try (var watcher = HealthWatcher.builder(api).start()) {
-        addOddClaimAndPod(monitor, api, "watched");
+        addOddClaimAndPod(monitor, "watched");
         for (String name : List.of("orders", "listed", "watched")) {
           monitor.driver.setHealth(name, LOST);
           monitor.until(
@@ -94,8 +94,9 @@ class IsolationRealIT {
         .anyMatch(finding -> finding.condition().reason().equals(LOST.getReason()));
   }
 
-  private static void addOddClaimAndPod(Replica monitor, KubernetesApi api, String name)
-      throws Exception {
+  private void addOddClaimAndPod(Replica monitor, String name) throws Exception {
+    // On a busy machine, the API server needs longer for such an object than the runtime waits.
+    Rest admin = cluster.server.admin();
     String path = "/api/v1/namespaces/" + monitor.namespace;
     monitor.bind(name);
     String pod =
@@ -104,9 +105,9 @@ class IsolationRealIT {
          "spec": {"containers": [{"name": "app", "image": "app"}],
            "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "%1$s"}}]}}"""
             .formatted(name);
-    assertThat(api.send("POST", path + "/pods", "application/json", pod).status()).isEqualTo(201);
+    assertThat(admin.post(path + "/pods", pod).code()).isEqualTo(201);
     for (String resource : List.of("/pods/", "/persistentvolumeclaims/")) {
-      String stored = api.send("PATCH", path + resource + name, Rest.MERGE, ODD_METADATA).body();
+      String stored = admin.patch(path + resource + name, Rest.MERGE, ODD_METADATA).text();
       assertThat(stored).contains(LONG_KEY, "}".repeat(3000));
     }
   }
