@@ -61,6 +61,7 @@ final class Cluster implements AutoCloseable {
     client = client(server.kubeconfig());
     clientOfNode = client(server.kubeconfigOfNode());
     node = new Node(folder, server, true);
+    untilKubeletAcceptsDrivers();
     driver = new FolderDriver(folder, node.kubeletFolder());
     shell = new Shell(Files.createDirectory(folder.resolve("admin")), server.kubeconfig());
     shell.run("kubectl apply -k " + Resources.path("driver"));
@@ -102,19 +103,19 @@ final class Cluster implements AutoCloseable {
    */
   void startKubelet(boolean gate) throws IOException {
     node.startKubelet(gate);
-    eventually(
-        "the kubelet has initialized the CSINode",
-        () ->
-            client
-                .storage()
-                .v1()
-                .csiNodes()
-                .withName(KubeApiServer.NODE)
-                .get()
-                .getMetadata()
-                .getAnnotations()
-                .containsKey(SET_AT_STARTUP));
+    untilKubeletAcceptsDrivers();
     driver.registration.register();
+  }
+
+  /** An earlier registration fails. The registrar then exits, and nothing restarts it here. */
+  private void untilKubeletAcceptsDrivers() {
+    eventually(
+        "the kubelet has initialized its CSINode",
+        () -> {
+          var csiNode = client.storage().v1().csiNodes().withName(KubeApiServer.NODE).get();
+          return csiNode != null
+              && csiNode.getMetadata().getAnnotations().containsKey(SET_AT_STARTUP);
+        });
   }
 
   /** Creates a pod and a claim of this name, which is bound to the volume of this name. */
