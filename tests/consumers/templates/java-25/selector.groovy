@@ -1,1 +1,3 @@
-new File(System.getenv('JAVA_HOME_25') ?: '', 'bin/javac').canExecute()
+// Skips this project if there is no JDK 25.
+String home = System.getenv('JAVA_HOME_25')
+home && new File(home, 'bin/javac').canExecute()
