@@ -97,17 +97,17 @@ final class Cluster implements AutoCloseable {
     shell.run("kubectl annotate csinode " + KubeApiServer.NODE + " " + SET_AT_STARTUP + "-");
   }
 
-  /**
-   * If a driver registers before a starting kubelet has read its Node, the kubelet takes the
-   * CSINode for that of another node and deletes it, with its health. So the driver waits for that.
-   */
   void startKubelet(boolean gate) throws IOException {
     node.startKubelet(gate);
     untilKubeletAcceptsDrivers();
     driver.registration.register();
   }
 
-  /** An earlier registration fails. The registrar then exits, and nothing restarts it here. */
+  /**
+   * Waits until the kubelet has read its Node. If a driver registers too early on a new node, the
+   * registrar exits, and nothing restarts it here. After a restart, the kubelet would instead take
+   * the CSINode for that of another node, and delete it with its health.
+   */
   private void untilKubeletAcceptsDrivers() {
     eventually(
         "the kubelet has initialized its CSINode",
