@@ -41,13 +41,13 @@ public final class RunMainMojo extends AbstractMojo {
 
       verify(
           server.list("configmaps").get(0).contains("\"done\""),
-          "The host did not set state to done in the ConfigMap shop/settings.");
+          "example.Main did not set state to done in the ConfigMap shop/settings.");
       verify(
           server.claim("shop", "data").health().has(INACCESSIBLE),
-          "The host did not write the PVC's health. Call Storage.reportAndAwaitFailure.");
+          "example.Main did not write the PVC's health. Call Storage.reportAndAwaitFailure.");
       String leases = String.join("", server.list("leases"));
-      verify(!leases.isEmpty(), "The host did not elect a leader.");
-      verify(!leases.contains("holderIdentity"), "The host did not release its Lease.");
+      verify(!leases.isEmpty(), "example.Main did not elect a leader.");
+      verify(!leases.contains("holderIdentity"), "example.Main did not release its Lease.");
     } catch (IOException | InterruptedException e) {
       throw new MojoExecutionException("Cannot run the host", e);
     }
@@ -59,8 +59,10 @@ public final class RunMainMojo extends AbstractMojo {
     builder.environment().put("KUBECONFIG", kubeconfig.toString());
     Process host = builder.start();
     try {
-      verify(host.waitFor(3, TimeUnit.MINUTES), "The host did not exit within 3 minutes.");
-      verify(host.exitValue() == 0, "The host exited with code %s.", host.exitValue());
+      verify(
+          host.waitFor(3, TimeUnit.MINUTES),
+          "example.Main did not exit within 3 minutes. Make it stop its framework and its clients.");
+      verify(host.exitValue() == 0, "example.Main exited with code %s.", host.exitValue());
     } finally {
       host.destroyForcibly().waitFor();
     }
