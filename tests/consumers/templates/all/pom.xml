@@ -15,4 +15,14 @@
     <module>operator</module>
     <module>spring</module>
   </modules>
+
+  <profiles>
+    <profile>
+      <!-- The project on-a-cluster copies this POM into a subfolder, and adds itself as a module. -->
+      <id>on-a-cluster</id>
+      <modules>
+        <module>..</module>
+      </modules>
+    </profile>
+  </profiles>
 </project>
