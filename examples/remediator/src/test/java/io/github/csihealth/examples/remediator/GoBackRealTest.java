@@ -97,6 +97,11 @@ class GoBackRealTest {
     admin.apps().statefulSets().inAnyNamespace().delete();
   }
 
+  @AfterEach
+  void removeTheWrapper() throws Exception {
+    Files.deleteIfExists(folder.resolve("wrapper"));
+  }
+
   @AfterAll
   void stop() throws Exception {
     if (cluster != null) {
@@ -283,6 +288,99 @@ class GoBackRealTest {
   }
 
   @Test
+  void changesNothingIfKubectlGetsNoStandardInput() throws Exception {
+    Replica db = running("data");
+    String old = db.createOldVolume("data");
+    wrapKubectl("exec </dev/null");
+    succeeds(old);
+    refuses("pass standard input on", old);
+    assertThat(db.isRunning("data")).isTrue();
+  }
+
+  @Test
+  @Tag("nightly")
+  void worksWithInteractiveDeletionsAndWithAKubectlThatLacksThem() throws Exception {
+    Files.writeString(
+        folder.resolve("kuberc"),
+        """
+        apiVersion: kubectl.config.k8s.io/v1beta1
+        kind: Preference
+        defaults: [{command: delete, options: [{name: interactive, default: "true"}]}]
+        """);
+    for (String wrapper :
+        List.of("export KUBERC=$HOME/kuberc", "case $* in *--interactive*) exit 1 ;; esac")) {
+      wrapKubectl(wrapper);
+      Replica db = running("data");
+      String old = db.createOldVolume("data");
+      succeeds("--act", old);
+      awaitBack(db, List.of(old), "data");
+    }
+  }
+
+  @Test
+  void warnsOfThePvcsThatStay() throws Exception {
+    Replica db = replica().withStatefulSet(0, ONE_GI, "data", "wal");
+    String data = db.createOldVolume("data");
+    assertThat(succeeds(data).output()).contains("newer data: " + db.claimName("wal") + "\n");
+    assertThat(succeeds(data, db.createOldVolume("wal")).output()).doesNotContain("Warning");
+  }
+
+  @Test
+  @Tag("nightly")
+  void stopsDeletingPodsThatKeepReturning() throws Exception {
+    Replica db = replica();
+    // Without this finalizer, the PVC could go between two pods. A ReplicaSet leaves no such gap.
+    db.createClaim(db.claimName("data"), "finalizers: [example.com/hold]", ONE_GI);
+    db.startWith(db.mount("data"));
+    var workload = admin.apps().statefulSets().inNamespace(db.name()).withName(db.name());
+    workload.patch("{\"spec\": {\"template\": {\"spec\": {\"nodeName\": \"node-1\"}}}}");
+    cluster.await(() -> db.isRunning("data"));
+    String old = db.createOldVolume("data");
+
+    Result result = goBack(cluster.kubeconfig(), "", List.of("--act", old));
+    assertThat(result.exitCode()).isEqualTo(1);
+    assertThat(result.output()).contains("nodeName", "to zero", "Run this again");
+    assertThat(result.writes().lines()).filteredOn(line -> line.contains("/pods/")).hasSize(3);
+
+    workload.scale(0);
+    db.claim("data")
+        .patch("{\"metadata\": {\"$deleteFromPrimitiveList/finalizers\": [\"example.com/hold\"]}}");
+    succeeds("--act", old);
+    assertThat(db.volumeNames("data")).containsExactly(old);
+  }
+
+  /** Format 8: what the script of 37fee776 leaves if it is killed after it has deleted the PVC. */
+  @Test
+  void finishesAStoredRunAndKeepsTheLastAppliedConfiguration() throws Exception {
+    var db = new Replica(admin, "stored");
+    db.createClaim(db.claimName("data"), "finalizers: [csihealth.github.io/going-back]", ONE_GI);
+    cluster.await(() -> db.hasClaimThatIs("data", "Bound"));
+    String present = db.volumeNames("data").get(0);
+    String old = db.createOldVolume("data");
+    String copy = Files.readString(Path.of("src/test/resources/format-8-next-claim.json"));
+    String kept =
+        """
+        {"spec": {"persistentVolumeReclaimPolicy": "Retain"},
+         "metadata": {"labels": {"csihealth.github.io/replaced": "true"}, "annotations": {
+           "csihealth.github.io/replaced-since": "2026-12-31T10:00:00Z",
+           "csihealth.github.io/next-claim": %s}}}
+        """;
+    patch(present, kept.formatted("null"));
+    patch(old, kept.formatted(admin.getKubernetesSerialization().asJson(copy)));
+    db.claim("data").delete();
+
+    succeeds("--act", old);
+
+    assertThat(db.volumeNames("data")).containsExactly(old);
+    assertThat(db.claim("data").get().getMetadata().getAnnotations())
+        .containsKey("kubectl.kubernetes.io/last-applied-configuration")
+        .containsAllEntriesOf(admin.resource(copy).item().getMetadata().getAnnotations());
+    assertThat(db.volume(old).getMetadata().getAnnotations())
+        .doesNotContainKey("csihealth.github.io/next-claim");
+    assertIsKept(db.volume(present));
+  }
+
+  @Test
   void reservesTheVolumeOfAStoppedStatefulSet() throws Exception {
     Replica db = replica().withStatefulSet(0, ONE_GI, "data");
     String old = db.createOldVolume("data");
@@ -394,6 +492,11 @@ class GoBackRealTest {
       assertThat(result.exitCode()).as(argument).isEqualTo(2);
       assertThat(result.output()).contains("Usage: go-back");
     }
+  }
+
+  /** Runs this line of shell before each call of kubectl, until the test ends. */
+  private void wrapKubectl(String line) throws Exception {
+    Files.writeString(folder.resolve("wrapper"), line);
   }
 
   private Replica replica() {

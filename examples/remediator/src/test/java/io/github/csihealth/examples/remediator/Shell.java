@@ -21,17 +21,19 @@ enum Shell {
   private static final List<String> TOOLS =
       List.of("awk", "cat", "date", "grep", "paste", "sed", "sleep", "sort", "tr");
 
-  /** Logs each write, and kills the calling script after one that contains $INTERRUPT. */
+  /**
+   * Logs each write, and kills the calling script after one that contains $INTERRUPT. It first runs
+   * the file {@code wrapper}, if a test has written one.
+   */
   private static final String KUBECTL =
       """
       #!/bin/sh
-      case "$*" in *"delete --raw"*) body=$(cat) ;; *) body= ;; esac
-      run() { if [ -n "$body" ]; then echo "$body" | "$REAL_KUBECTL" "$@"; else "$REAL_KUBECTL" "$@"; fi; }
-      case " $* $body" in
-        *" get "* | *" can-i "* | *--dry-run=[cs]* | *dryRun*) run "$@"; exit ;;
+      [ ! -e "$HOME/wrapper" ] || . "$HOME/wrapper"
+      case " $*" in
+        *" get "* | *" can-i "* | *--dry-run=[cs]*) exec "$REAL_KUBECTL" "$@" ;;
       esac
       echo "$*" >>"$WRITES"
-      run "$@" || exit
+      "$REAL_KUBECTL" "$@" || exit
       case "$*" in *"${INTERRUPT:-never}"*) kill -KILL "$SCRIPT_PID" ;; esac
       """;
 
