@@ -5,6 +5,7 @@ import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Suppliers;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
@@ -183,14 +184,16 @@ public final class ClusterView {
    * then no decision is safe, so reading a {@link ClusterSnapshot} would be wasted.
    */
   public synchronized boolean isSynced() {
+    return areClaimsListed() && includes(listed, Resource.VOLUMES, "");
+  }
+
+  private boolean areClaimsListed() {
     boolean hasClaims =
         includes(listed, Resource.CLAIMS, "")
             || (!options.namespaces.isEmpty()
                 && options.namespaces.stream()
                     .allMatch(namespace -> includes(listed, Resource.CLAIMS, namespace)));
-    return hasClaims
-        && includes(listed, Resource.VOLUMES, "")
-        && listing.stream().noneMatch(each -> each.resource == Resource.CLAIMS);
+    return hasClaims && listing.stream().noneMatch(each -> each.resource == Resource.CLAIMS);
   }
 
   private static boolean includes(Set<Listing> lists, Resource resource, String namespace) {
@@ -483,9 +486,8 @@ public final class ClusterView {
       Instant now) {
     requireCovered(namespace);
     String key = ObservedClaims.key(namespace, name);
-    if (!isSynced()) {
-      Decision unsynced = withoutSync(key, policy, now);
-      return () -> unsynced;
+    if (!areClaimsListed()) {
+      return Suppliers.ofInstance(withoutSync(key, policy, now));
     }
     Claim claim = claims.get(key).orElse(null);
     if (claim == null) {
@@ -498,6 +500,9 @@ public final class ClusterView {
           Decisions.of(
               Reason.NO_CLAIM,
               "The PVC is being deleted. Waiting until it is gone and has been created again");
+    }
+    if (!isSynced()) {
+      return Suppliers.ofInstance(withoutSync(key, policy, now));
     }
     ReplacementRule rule = rule(claim, policy, snapshot, now);
     Optional<Objection> objection = objection(rule, claim);

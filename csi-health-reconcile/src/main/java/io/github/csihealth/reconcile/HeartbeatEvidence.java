@@ -29,15 +29,10 @@ import java.util.function.Predicate;
  * heartbeat can block a decision, and none can support it.
  */
 final class HeartbeatEvidence {
-  private static final Decision AWAITS_POLL =
-      Decisions.soon(
-          Reason.STALE,
-          WaitPhrases.AWAITS_MONITOR + " poll of the health monitor to confirm the failure");
+  private static final Decision AWAITS_POLL = Decisions.soon(Reason.STALE, WaitPhrases.AWAITS_POLL);
 
   private static final Decision AWAITS_RENEWAL =
-      Decisions.soon(
-          Reason.STALE,
-          WaitPhrases.AWAITS_MONITOR + " heartbeat, which shows that the monitor still runs");
+      Decisions.soon(Reason.STALE, WaitPhrases.AWAITS_HEARTBEAT);
 
   private static final Decision WITHOUT_POLL_TIME =
       Decisions.soon(

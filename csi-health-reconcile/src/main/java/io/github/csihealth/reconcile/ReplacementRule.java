@@ -178,8 +178,7 @@ final class ReplacementRule {
   private Optional<Decision> checkCurrentView() {
     return unless(
         claims.areAsNewAs(list(CLAIMS)),
-        Decisions.soon(
-            Reason.INCOMPLETE_VIEW, WaitPhrases.AWAITS_WATCH + " to catch up with the API server"));
+        Decisions.soon(Reason.INCOMPLETE_VIEW, WaitPhrases.AWAITS_WATCH));
   }
 
   /**

@@ -85,7 +85,9 @@ public record ReplacementStep(
     }
     return switch (reason) {
       case SAFE, NOT_FAILED, TOO_EARLY, SETTLING, NO_CLAIM -> false;
-      case STALE -> !message.contains(WaitPhrases.AWAITS_MONITOR);
+      case STALE ->
+          !message.contains(WaitPhrases.AWAITS_POLL)
+              && !message.contains(WaitPhrases.AWAITS_HEARTBEAT);
       case INCOMPLETE_VIEW -> !message.contains(WaitPhrases.AWAITS_WATCH) && !isRetriedAtOnce();
       case OTHER_REPLACEMENT -> message.contains(WaitPhrases.OTHER_IS_STALLED);
       default -> true;

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
+import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -112,5 +114,15 @@ class ReplacementAttentionTest extends ReplacementEngineFixture {
     pass(600);
     assertThat(expect("data-db-1", Kind.WAITING).needsAttention()).isTrue();
     assertThat(expect(DATA, Kind.BLOCKED).needsAttention()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "STALE, Waiting for the next maintenance window",
+    "INCOMPLETE_VIEW, Waiting for the watch of PVCs to be repaired"
+  })
+  void aMessageThatOnlyBeginsLikeAnOrdinaryWaitDoes(Reason reason, String message) {
+    decision = new Decision(reason, message, Optional.empty());
+    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isTrue();
   }
 }

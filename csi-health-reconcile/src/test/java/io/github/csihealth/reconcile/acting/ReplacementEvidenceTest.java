@@ -412,4 +412,18 @@ class ReplacementEvidenceTest extends ReplacementFixture {
     shop.view.setVolumesForbidden();
     assertDecision(shop.check(DATA, policy), Reason.INCOMPLETE_VIEW, "RBAC");
   }
+
+  @Test
+  void aMissingOrTerminatingPvcIsRecognizedWithoutPvs() {
+    shop.view = new ClusterView(shop.trusted, Duration.ZERO);
+    shop.view.setVolumesForbidden();
+    assertDecision(shop.check("new", policy), Reason.INCOMPLETE_VIEW);
+
+    shop.view.listEnded(CLAIMS, shop.now);
+    assertDecision(shop.check("new", policy), Reason.NO_CLAIM);
+    fail();
+    assertDecision(shop.check(DATA, policy), Reason.INCOMPLETE_VIEW, "RBAC");
+    shop.terminate(CLAIMS, DATA);
+    assertDecision(shop.check(DATA, policy), Reason.NO_CLAIM, "being deleted");
+  }
 }

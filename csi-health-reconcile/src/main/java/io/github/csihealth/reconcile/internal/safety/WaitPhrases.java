@@ -1,17 +1,24 @@
 package io.github.csihealth.reconcile.internal.safety;
 
 /**
- * The phrases that tell an ordinary wait from one that needs a person.
+ * The sentences that tell an ordinary wait from one that needs a person.
  *
- * <p>Some reasons cover both, and callers rely on the reasons and delays as they are. Only the
- * message differs, so those messages are built from these phrases.
+ * <p>Some reasons cover both, and callers rely on the reasons and delays as they are, so only the
+ * message differs. Each constant is a whole sentence, because a user's own decision may begin with
+ * the same words.
  */
 public final class WaitPhrases {
-  /** The monitor works, and its next poll or heartbeat ends the wait. */
-  public static final String AWAITS_MONITOR = "Waiting for the next";
+  /** The monitor works, and its next poll ends the wait. */
+  public static final String AWAITS_POLL =
+      "Waiting for the next poll of the health monitor to confirm the failure";
+
+  /** The monitor works, and its next heartbeat ends the wait. */
+  public static final String AWAITS_HEARTBEAT =
+      "Waiting for the next heartbeat, which shows that the monitor still runs";
 
   /** The watch works, and is only a moment behind. */
-  public static final String AWAITS_WATCH = "Waiting for the watch of PVCs";
+  public static final String AWAITS_WATCH =
+      "Waiting for the watch of PVCs to catch up with the API server";
 
   /** The replacement that this one waits for has passed its deadline. */
   public static final String OTHER_IS_STALLED = "That replacement shows no recent progress";
