@@ -4,12 +4,14 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.csi.driver.HealthSource;
 import io.github.csihealth.csi.internal.calls.SharedCalls;
 import io.github.csihealth.csi.internal.calls.SharedCalls.TimeLimit;
 import io.github.csihealth.csi.internal.calls.SourceThreads;
+import io.github.csihealth.csi.internal.calls.TaskOffer;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.time.Duration;
 import java.util.List;
@@ -24,17 +26,24 @@ import java.util.function.Function;
 /**
  * The source of {@link MountHealth#and}. The driver's check has a thread of its own, so that this
  * source ends even if that check ignores its interrupt, and the next request checks the mount
- * again.
+ * again. Within a service, that thread is from the service's executor, on whose thread-local state
+ * the check may rely.
  */
 final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>> {
 
-  /** Not the service's executor, on which the driver's check could queue behind its own caller. */
+  /** Runs the driver's check if there is no service, or its executor cannot. */
   private static final Executor THREADS =
       Executors.newCachedThreadPool(
           new ThreadFactoryBuilder().setDaemon(true).setNameFormat("driver-health-%d").build());
 
   /** The timeout of the driver's check outside a service: how long the kubelet waits for an RPC. */
   private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(2);
+
+  /** How long the executor may take to start the check, before the calling thread runs it. */
+  private static final Duration BRIEF_WAIT = Duration.ofMillis(20);
+
+  /** How long the executor may take to start the check, before the check has to do without it. */
+  private static final Duration LONG_WAIT = Duration.ofMillis(200);
 
   private final SharedCalls<HealthRequest, Optional<VolumeHealthReport>> driverChecks;
   private final Function<HealthRequest, VolumeHealthReport> mountChecks;
@@ -59,19 +68,34 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
   @Override
   public Optional<VolumeHealthReport> get(HealthRequest request) throws Exception {
     Optional<TimeLimit> limit = SharedCalls.currentLimit();
+    Duration timeout = limit.map(TimeLimit::timeout).orElse(DEFAULT_TIMEOUT);
+    Optional<Executor> ofService = SharedCalls.currentExecutor();
+    var offer = new TaskOffer(ofService.orElse(THREADS));
     Future<Optional<VolumeHealthReport>> ofDriver =
-        driverChecks.get(request, limit.map(TimeLimit::timeout).orElse(DEFAULT_TIMEOUT));
+        driverChecks.get(request, timeout, ofService.isPresent() ? offer : THREADS);
     try {
       VolumeHealthReport ofMounts = mountChecks.apply(request);
       if (ofMounts.conditions().isEmpty()) {
+        // This thread is the executor's too, and has nothing to report without the check.
+        offer.withdrawAfter(BRIEF_WAIT).ifPresent(offer::runOnCaller);
         return resultOf(ofDriver).map(report -> combine(report, ofMounts));
       }
-      Duration wait = limit.map(CombinedSource::untilShortlyBefore).orElse(mountTimeout);
-      return Optional.of(combine(reportWithin(wait, ofDriver), ofMounts));
+      // This thread must stay free to report the fault, in case the check hangs.
+      Duration timeToStart = Comparators.min(LONG_WAIT, timeLeft(limit).dividedBy(2));
+      offer.withdrawAfter(timeToStart).ifPresent(THREADS::execute);
+      return Optional.of(combine(reportWithin(timeLeft(limit), ofDriver), ofMounts));
     } catch (InterruptedException e) {
       driverChecks.timeOut(request);
       throw e;
+    } finally {
+      // Later requests share the call, so it must run even if the mount checks have thrown.
+      offer.withdraw().ifPresent(THREADS::execute);
     }
+  }
+
+  /** How long a fault of the mount may wait for the driver's check. */
+  private Duration timeLeft(Optional<TimeLimit> limit) {
+    return limit.map(CombinedSource::untilShortlyBefore).orElse(mountTimeout);
   }
 
   /** Leaves a tenth of the timeout for responding. */

@@ -251,9 +251,14 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
    * timeout have passed, or for the {@linkplain #withTimeout timeout of the mount checks} if you
    * call it yourself. If the mount has no fault, the outcome of the driver's check decides.
    *
-   * @param own the driver's check, which returns empty if the volume does not exist. It runs on
-   *     another thread, in the caller's gRPC {@code Context}. Its hung calls are interrupted,
-   *     retried and limited like those of any source
+   * <p>Within a {@code HealthService}, the driver's check runs on the service's executor, on a
+   * second thread if one is free. There is one exception: if the mount has a fault and no second
+   * thread is free, the check runs outside the executor, so that it cannot hold up that fault. It
+   * also runs on a thread of this library if you call the source yourself.
+   *
+   * @param own the driver's check, which returns empty if the volume does not exist. It runs in the
+   *     caller's gRPC {@code Context}. Its hung calls are interrupted, retried and limited like
+   *     those of any source
    */
   public HealthSource<Optional<VolumeHealthReport>> and(
       HealthSource<Optional<VolumeHealthReport>> own) {

@@ -30,6 +30,8 @@ public final class SharedCalls<K, T> {
 
   private static final Context.Key<TimeLimit> TIME_LIMIT = Context.key("csi-health-time-limit");
 
+  private static final Context.Key<Executor> EXECUTOR = Context.key("csi-health-executor");
+
   /**
    * Calls the driver's code, which may hang, and returns what turns its result into a response.
    * That second step runs only if the call ends in time, so it may update what later calls use.
@@ -79,6 +81,11 @@ public final class SharedCalls<K, T> {
     return Optional.ofNullable(TIME_LIMIT.get());
   }
 
+  /** Returns the executor of the call that the current thread runs, if it runs one. */
+  public static Optional<Executor> currentExecutor() {
+    return Optional.ofNullable(EXECUTOR.get());
+  }
+
   /**
    * Separate calls of the same source on at most this many threads. Queueing counts toward the
    * timeout. Retries do not use these threads, or a few hung volumes would take them all.
@@ -90,11 +97,21 @@ public final class SharedCalls<K, T> {
 
   /** Returns the source's result. It fails with what the source threw, or a TimeoutException. */
   public CompletableFuture<T> get(K request, Duration timeout) {
-    Call call =
-        latest.compute(
-            request, (key, last) -> last == null ? new Call(request, timeout, 1) : last.orRetry());
-    call.startOnce();
+    Call call = callFor(request, timeout);
+    call.startOnce(call.isRetry() ? threads.executor() : firstCalls);
     return call.response;
+  }
+
+  /** Returns the source's result. If that takes a new call, it runs on the given executor. */
+  public CompletableFuture<T> get(K request, Duration timeout, Executor executor) {
+    Call call = callFor(request, timeout);
+    call.startOnce(executor);
+    return call.response;
+  }
+
+  private Call callFor(K request, Duration timeout) {
+    return latest.compute(
+        request, (key, last) -> last == null ? new Call(request, timeout, 1) : last.orRetry());
   }
 
   /** Ends the running call for a request, as if its time were up. */
@@ -131,20 +148,26 @@ public final class SharedCalls<K, T> {
           : this;
     }
 
-    void startOnce() {
+    boolean isRetry() {
+      return backoffInTimeouts > 1;
+    }
+
+    void startOnce(Executor executor) {
       if (isStarted.getAndSet(true)) {
         return;
       }
       // A fork keeps the caller's values, but not its cancellation, since others may share the
       // call.
       Context context =
-          Context.current().fork().withValue(TIME_LIMIT, new TimeLimit(timeout, System.nanoTime()));
+          Context.current()
+              .fork()
+              .withValue(TIME_LIMIT, new TimeLimit(timeout, System.nanoTime()))
+              .withValue(EXECUTOR, threads.executor());
       var task = new FutureTask<>(context.wrap(this::callSource));
       threads.failAfter(result, timeout);
       var unused = result.whenComplete((finish, error) -> respond(finish, error, task));
-      boolean isRetry = backoffInTimeouts > 1;
       try {
-        (isRetry ? threads.executor() : firstCalls).execute(() -> run(task));
+        executor.execute(() -> run(task));
       } catch (Throwable e) { // Also an Error, such as that there can be no more threads.
         latest.remove(request, this);
         result.completeExceptionally(e);
