@@ -19,6 +19,8 @@ final class Boundaries {
         .withDistribution(RandomDistribution.uniform())
         .edgeCases(
             cases -> {
+              // jqwik uses only so many edge cases, and its own would be duplicates.
+              cases.filter(builtIn -> false);
               for (int index = 0; index < values.size(); index++) {
                 cases.add(index);
               }

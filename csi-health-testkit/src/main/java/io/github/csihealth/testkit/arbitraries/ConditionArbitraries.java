@@ -106,7 +106,14 @@ record ConditionArbitraries<C extends HealthCondition<C>>(
   }
 
   Arbitrary<C> valid() {
-    return withTexts(templates, limits.reasons(), limits.messages());
+    Arbitrary<C> boundaries =
+        Combinators.combine(templates, Boundaries.of(limits.boundaryTexts()))
+            .as((template, texts) -> template.with(texts.reason(), texts.message()));
+    return Arbitraries.frequencyOf(Tuple.of(99, withoutEdgeCases()), Tuple.of(1, boundaries));
+  }
+
+  private Arbitrary<C> withoutEdgeCases() {
+    return withTexts(templates, limits.reasons(), limits.messages()).withoutEdgeCases();
   }
 
   Arbitrary<C> invalid() {
@@ -191,8 +198,7 @@ record ConditionArbitraries<C extends HealthCondition<C>>(
   }
 
   private Arbitrary<List<C>> few(int min) {
-    return valid()
-        .withoutEdgeCases()
+    return withoutEdgeCases()
         .list()
         .ofMinSize(min)
         .ofMaxSize(3)

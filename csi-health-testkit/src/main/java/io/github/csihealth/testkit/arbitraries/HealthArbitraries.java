@@ -84,10 +84,10 @@ import net.jqwik.api.Tuple;
  *       lacks a time.
  * </ul>
  *
- * <p>Four in five reasons and messages are among a few, so that conditions often share one. The
- * others cover all characters and lengths that the API allows. The shortest and longest texts, and
- * lists of 0, 1, 15 and 16 conditions, are jqwik edge cases of the generators of conditions and of
- * their lists.
+ * <p>About six in seven reasons and messages are among a few, so that conditions often share one.
+ * The others cover all characters and lengths that the API allows. The shortest and longest texts,
+ * and lists of 0, 1, 15 and 16 conditions, are jqwik edge cases of the generators of conditions and
+ * of their lists.
  *
  * <p>Boundary cases, such as 16 conditions or texts at their size limit, are frequent. Every field
  * that is optional in the API is sometimes missing, so a transition time can be null. Otherwise it

@@ -137,4 +137,10 @@ public final class HealthProvider implements ArbitraryProvider {
     Choice choice = Objects.requireNonNull(choices.get(type.getRawType()));
     return Set.of(type.isAnnotated(Invalid.class) ? choice.invalid() : choice.valid());
   }
+
+  /** Returns less than the default, so that a user's provider for the same type wins. */
+  @Override
+  public int priority() {
+    return -1;
+  }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Iterables;
 import java.util.List;
+import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -29,7 +30,10 @@ enum TextLimit {
     this.messageBytes = messageBytes;
   }
 
-  /** Most reasons are among a few, so that independent conditions often share one. */
+  /**
+   * Most reasons are among a few, so that independent conditions often share one. jqwik fails a
+   * property whose assumption holds in fewer than one of seven tries.
+   */
   Arbitrary<String> reasons() {
     return mix(commonReasons(), anyReasons(), boundaryReasons());
   }
@@ -38,19 +42,32 @@ enum TextLimit {
     return mix(commonMessages(), anyMessages(), boundaryMessages());
   }
 
+  record Texts(String reason, String message) {}
+
+  /**
+   * The texts of the edge cases. Each pairs a boundary with a common text, because jqwik spends
+   * about a quarter of its tries on edge cases, which should often share a text too.
+   */
+  List<Texts> boundaryTexts() {
+    return Stream.concat(
+            boundaryReasons().stream().map(reason -> new Texts(reason, "")),
+            boundaryMessages().stream().map(message -> new Texts("ReplicaDown", message)))
+        .toList();
+  }
+
   private static Arbitrary<String> mix(
       Arbitrary<String> common, Arbitrary<String> any, List<String> boundaries) {
     return Arbitraries.frequencyOf(
-        Tuple.of(20, common.withoutEdgeCases()),
-        Tuple.of(4, any.withoutEdgeCases()),
+        Tuple.of(43, common.withoutEdgeCases()),
+        Tuple.of(6, any.withoutEdgeCases()),
         Tuple.of(1, Boundaries.of(boundaries)));
   }
 
   private Arbitrary<String> commonReasons() {
     return Arbitraries.frequency(
-        Tuple.of(6, "ReplicaDown"),
-        Tuple.of(6, "PathsLost"),
-        Tuple.of(6, "DiskSlow"),
+        Tuple.of(16, "ReplicaDown"),
+        Tuple.of(11, "PathsLost"),
+        Tuple.of(11, "DiskSlow"),
         Tuple.of(1, "R"),
         Tuple.of(1, "replicaDown"),
         Tuple.of(1, this == CSI ? "Raid5" : "raid:5,disk_"),
@@ -130,9 +147,9 @@ enum TextLimit {
 
   private Arbitrary<String> commonMessages() {
     return Arbitraries.frequency(
-        Tuple.of(6, ""),
-        Tuple.of(5, "1 of 3 replicas is down"),
-        Tuple.of(5, "2 of 3 replicas are down"),
+        Tuple.of(14, ""),
+        Tuple.of(11, "1 of 3 replicas is down"),
+        Tuple.of(11, "2 of 3 replicas are down"),
         Tuple.of(2, "\"sda\" für 5 s 💾"),
         Tuple.of(1, " <path> & C:\\100%\n\tfailed "),
         Tuple.of(1, "m".repeat(messageBytes)),

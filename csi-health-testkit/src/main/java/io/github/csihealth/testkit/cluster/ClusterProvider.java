@@ -42,4 +42,10 @@ public final class ClusterProvider implements ArbitraryProvider {
   public Set<Arbitrary<?>> provideFor(TypeUsage type, SubtypeProvider subtypes) {
     return Set.of(Objects.requireNonNull(ARBITRARIES.get(type.getRawType())));
   }
+
+  /** Returns less than the default, so that a user's provider for the same type wins. */
+  @Override
+  public int priority() {
+    return -1;
+  }
 }

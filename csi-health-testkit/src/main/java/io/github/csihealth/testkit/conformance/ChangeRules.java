@@ -99,7 +99,7 @@ final class ChangeRules {
 
   private void reportsAnEarlierFault() throws Exception {
     String volumeId = addFaultyVolume();
-    Optional<String> wrong = await(trial.lag(view));
+    Optional<String> wrong = await(volumeIds, trial.lag(view));
     if (wrong.isEmpty()) {
       return;
     }
@@ -123,14 +123,16 @@ final class ChangeRules {
     String second = requireNeighbor();
     beginWithAFault();
     degrade(second, "after a fault of both volumes");
-    repair(first, "after the repair of only " + first);
+    endFault(first);
+    expectNoInterference("after the repair of only " + first);
     degrade(first, "after a fault of both volumes");
-    repair(second, "after the repair of only " + second);
+    endFault(second);
+    expectNoInterference("after the repair of only " + second);
   }
 
   private void survivesOutages() throws Exception {
     requireVolume();
-    if (view.call() == HealthCall.LIST) {
+    if (view.call() == HealthCall.LIST && !trial.faultsInterfere()) {
       // A list can lose any part of its volumes, so as many as possible get a fault.
       requireNeighbor();
       if (trial.givenVolumes().size() != 2) {
@@ -141,7 +143,7 @@ final class ChangeRules {
     for (String neighbor : volumeIds.subList(1, volumeIds.size())) {
       degrade(neighbor, "after a fault of " + neighbor);
     }
-    if (view.isPerVolume() && trial.givenVolumes().isEmpty()) {
+    if (view.isPerVolume() && trial.givenVolumes().isEmpty() && !trial.faultsInterfere()) {
       // Only a new volume is certain to have no last known health that the driver may repeat.
       addFaultyVolume();
     }
@@ -209,14 +211,16 @@ final class ChangeRules {
 
   /** Polls the healthy volumes, and then injects a fault into the first. */
   private void beginWithAFault() throws Exception {
-    Optional<String> wrong = await(trial.lag(view));
+    Optional<String> wrong = await(volumeIds, trial.lag(view));
     if (wrong.isPresent()) {
       throw inconclusive("before any fault, " + wrong.get());
     }
     trial.trustGivenVolumes();
-    inject(volumeIds.get(0));
-    wrong = await(trial.lag(view));
+    String first = volumeIds.get(0);
+    inject(first);
+    wrong = await(List.of(first), trial.lag(view));
     if (wrong.isEmpty()) {
+      expectNoInterference("after a fault of only " + first);
       return;
     }
     if (view.mayMissFaults() && looksHealthy() && !seesFaultOfAnotherVolume()) {
@@ -238,12 +242,16 @@ final class ChangeRules {
 
   private void degrade(String volumeId, String when) throws Exception {
     inject(volumeId);
-    expect(when, trial.lag(view));
+    if (faults.size() == 1) { // An injector may be unable to hold a second fault.
+      expect(List.of(volumeId), when, trial.lag(view));
+    }
+    expectNoInterference(when);
   }
 
   private void repair(String volumeId, String when) throws Exception {
     endFault(volumeId);
-    expect(when, trial.lag(view));
+    expect(List.of(volumeId), when, trial.lag(view));
+    expectNoInterference(when);
   }
 
   /** Disconnects the backend, for a list between two pages, and later reconnects it. */
@@ -264,7 +272,7 @@ final class ChangeRules {
       }
     } while (polls < OUTAGE_POLLS && time.elapsed(NANOSECONDS) < trial.lag(view).toNanos());
     outage.end();
-    expect("after the backend has returned", trial.recoveryTime(view));
+    expect(volumeIds, "after the backend has returned", trial.recoveryTime(view));
   }
 
   /** Changes the first volume's health while the backend is unreachable. */
@@ -276,12 +284,12 @@ final class ChangeRules {
     } catch (RuleEndedException e) {
       outage.end();
       trial.recoverIfDegraded(view.call(), volumeIds.get(0));
-      await(trial.recoveryTime(view)); // The next rule needs a driver that works again.
+      await(volumeIds, trial.recoveryTime(view)); // The next rule needs a driver that works again.
       throw notEnabled(
           "needs %s during a backend outage, but %s".formatted(description, e.getMessage()));
     }
     outage.end();
-    Optional<String> wrong = await(trial.recoveryTime(view));
+    Optional<String> wrong = await(volumeIds, trial.recoveryTime(view));
     if (wrong.isPresent()) {
       throw failed(
           "after %s during a backend outage, %s. Read the current health again when the backend returns"
@@ -304,27 +312,46 @@ final class ChangeRules {
     }
   }
 
-  private void expect(String when, Duration limit) throws RuleEndedException {
-    Optional<String> wrong = await(limit);
+  private void expect(List<String> polled, String when, Duration limit) throws RuleEndedException {
+    Optional<String> wrong = await(polled, limit);
     if (wrong.isPresent()) {
       throw failed(when + ", " + wrong.get());
     }
   }
 
-  /** Polls until all volumes look as they are. If time runs out, it returns what is still wrong. */
-  private Optional<String> await(Duration limit) throws RuleEndedException {
+  /** Ends the rule with a warning unless each of several volumes has its own health. */
+  private void expectNoInterference(String when) throws RuleEndedException {
+    if (volumeIds.size() == 1) {
+      return;
+    }
+    Optional<String> wrong = pollUntilRight(volumeIds, trial.lag(view));
+    if (wrong.isPresent()) {
+      throw trial.recordInterference(when + ", " + wrong.get());
+    }
+  }
+
+  /** Waits for a change that the RPC must show. If it does not, later rules no longer wait. */
+  private Optional<String> await(List<String> polled, Duration limit) throws RuleEndedException {
+    Optional<String> wrong = pollUntilRight(polled, limit);
+    if (wrong.isPresent()) {
+      trial.stopWaitingFor(view);
+    }
+    return wrong;
+  }
+
+  /** Polls until the volumes look as they are. If time runs out, it returns what is still wrong. */
+  private Optional<String> pollUntilRight(List<String> polled, Duration limit)
+      throws RuleEndedException {
     var time = Stopwatch.createStarted();
     int rightPolls = 0;
     while (rightPolls < STABLE_POLLS) {
-      Optional<String> wrong =
-          find(view.poll(trial, volumeIds), (id, state) -> state != actual(id));
+      Optional<String> wrong = find(view.poll(trial, polled), (id, state) -> state != actual(id));
       if (wrong.isEmpty()) {
         rightPolls++;
       } else if (time.elapsed(NANOSECONDS) < limit.toNanos()) {
         rightPolls = 0;
         pause();
       } else {
-        trial.stopWaitingFor(view);
         return wrong;
       }
     }

@@ -9,6 +9,10 @@ package io.github.csihealth.testkit.conformance;
  * throws, the rule is {@link Verdict#INCONCLUSIVE}. Neither applies to a change during a
  * {@linkplain #disconnectBackend backend outage}.
  *
+ * <p>If you can, break and repair each volume independently. With an injector that affects several
+ * volumes at once, or holds only one fault at a time, the rules that need independent volumes end
+ * as {@link Verdict#WARN}.
+ *
  * <p>{@link #disconnectBackend} and {@link #reconnectBackend} are optional. Without them, the rules
  * about backend outages are not enabled.
  */

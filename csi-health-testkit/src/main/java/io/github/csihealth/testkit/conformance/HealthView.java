@@ -144,7 +144,8 @@ record HealthView(HealthCall call, @Nullable LegacyCall legacy) {
         volumeIds);
   }
 
-  private Sighting get(Trial trial, String volumeId) throws RuleEndedException {
+  /** Calls an RPC that is not a list. */
+  Sighting get(Trial trial, String volumeId) throws RuleEndedException {
     if (legacy == LegacyCall.GET) {
       return read(LegacyCall.get(trial, volumeId), response -> ofLegacy(response.getStatus()));
     }

@@ -6,7 +6,9 @@ import static io.github.csihealth.testkit.conformance.RuleEndedException.inconcl
 import com.google.common.collect.Iterables;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.testkit.conformance.HealthView.State;
 import io.grpc.Status;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -103,14 +105,33 @@ final class ListRules {
     for (int maxEntries : new int[] {0, 1}) {
       var pages = trial.pages(maxEntries);
       Paging.requireEnd(maxEntries, Iterables.getLast(pages).getNextToken());
-      requireTwo(listed(pages));
+      requireTwo(trial, listed(pages));
     }
   }
 
-  private static void requireTwo(Set<String> listed) throws RuleEndedException {
+  private static void requireTwo(Trial trial, Set<String> listed) throws RuleEndedException {
     if (listed.size() < 2) {
+      warnIfGetSeesOneFault(trial);
       throw inconclusive("two volumes have a fault, but fewer are listed");
     }
+  }
+
+  /** If Get also reports just one of two faults, the other may really be gone. */
+  private static void warnIfGetSeesOneFault(Trial trial) throws RuleEndedException {
+    var states = EnumSet.noneOf(State.class);
+    for (String volumeId : trial.degradedVolumes()) {
+      states.add(stateByGet(trial, volumeId));
+    }
+    if (states.equals(EnumSet.of(State.HEALTHY, State.FAULTY))) {
+      throw trial.recordInterference("after a fault of two volumes, only one looks faulty");
+    }
+  }
+
+  private static State stateByGet(Trial trial, String volumeId) throws RuleEndedException {
+    if (!trial.offers(HealthCall.GET)) {
+      return State.UNKNOWN;
+    }
+    return new HealthView(HealthCall.GET, null).get(trial, volumeId).state();
   }
 
   private static void keepsToMaxEntries(Trial trial) throws Exception {
@@ -118,7 +139,7 @@ final class ListRules {
     degradedVolume(trial);
     var pages = pages(trial, 1);
     Paging.requireOneEntryEach(pages, page -> page.getEntriesCount());
-    requireTwo(listed(pages));
+    requireTwo(trial, listed(pages));
   }
 
   private static void listsTheSameWithAnyMaxEntries(Trial trial) throws Exception {
@@ -134,6 +155,7 @@ final class ListRules {
       throw inconclusive("two volumes have a fault, but none is listed");
     }
     if (!onOnePage.equals(sick) || !onManyPages.equals(sick)) {
+      warnIfGetSeesOneFault(trial);
       throw failed(
           "of two volumes with a fault, %d are listed with max_entries 0 and %d with max_entries 1"
               .formatted(onOnePage.size(), onManyPages.size()));
@@ -155,6 +177,7 @@ final class ListRules {
             .filter(token -> !token.isEmpty())
             .toList();
     if (tokens.isEmpty()) {
+      warnIfGetSeesOneFault(trial);
       throw inconclusive("two volumes have a fault, but no page has a next_token");
     }
     return tokens;
@@ -192,17 +215,31 @@ final class ListRules {
   }
 
   private static void reportsNothingOfAHealthyVolume(Trial trial) throws Exception {
-    String healthy = trial.volume();
-    requireListed(trial, degradedVolume(trial));
+    String healthy = healthyVolumeBesideAFault(trial);
     ReportRules.requireHealthy(trial.reports(HealthCall.LIST, healthy), "the volume has no fault");
   }
 
   private static void leavesOutHealthyVolumes(Trial trial) throws Exception {
-    String healthy = trial.volume();
-    requireListed(trial, degradedVolume(trial));
+    String healthy = healthyVolumeBesideAFault(trial);
     if (!trial.listed(healthy).isEmpty()) {
       throw failed("the healthy volume " + healthy + " is listed, but should be omitted");
     }
+  }
+
+  /** Injects a fault, and returns another volume. It warns if the fault reaches that volume too. */
+  private static String healthyVolumeBesideAFault(Trial trial) throws RuleEndedException {
+    String healthy = trial.volume();
+    String degraded = trial.volume();
+    Trial.Fault fault = trial.degrade(HealthCall.LIST, degraded);
+    requireListed(trial, degraded);
+    if (stateByGet(trial, healthy) == State.FAULTY) {
+      fault.end();
+      if (stateByGet(trial, healthy) == State.HEALTHY) {
+        throw trial.recordInterference(
+            "during a fault of only %s, volume %s looks faulty too".formatted(degraded, healthy));
+      }
+    }
+    return healthy;
   }
 
   /** What is missing in a list says something only if the list has what it should have. */

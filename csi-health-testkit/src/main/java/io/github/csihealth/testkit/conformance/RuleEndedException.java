@@ -34,6 +34,11 @@ final class RuleEndedException extends Exception {
         Verdict.WARN, true, "not checked, because only " + other + " reports the injected fault");
   }
 
+  /** The driver may be at fault, but that is not certain. */
+  static RuleEndedException warning(String detail) {
+    return new RuleEndedException(Verdict.WARN, false, detail);
+  }
+
   static RuleEndedException unseen() {
     return inconclusive(
         "no RPC reports the injected fault: fix the driver, or inject a fault that this plugin can see");

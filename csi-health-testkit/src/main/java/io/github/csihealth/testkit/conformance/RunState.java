@@ -14,6 +14,9 @@ final class RunState {
   /** The RPCs that have missed a change. Later rules do not wait for them. */
   final Set<HealthView> missedAChange = new HashSet<>();
 
+  /** Whether the faults of different volumes have affected each other. */
+  boolean faultsInterfere;
+
   /** Records a failed clean-up, unless the same step has failed after an earlier rule. */
   void addCleanUpFailure(String step, String detail) {
     firstByStep.putIfAbsent(step, detail);

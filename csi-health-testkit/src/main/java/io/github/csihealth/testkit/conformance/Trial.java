@@ -4,6 +4,7 @@ import static io.github.csihealth.testkit.conformance.RuleEndedException.inconcl
 import static io.github.csihealth.testkit.conformance.RuleEndedException.notEnabled;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.notSetUp;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.skipped;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.warning;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.Lists;
@@ -55,6 +56,7 @@ final class Trial {
   private final DriverClient caller;
   private final TrialVolumes volumes = new TrialVolumes(this);
   private final Deque<CleanUpStep> undos = new ArrayDeque<>();
+  private final List<String> degradedVolumes = new ArrayList<>();
 
   private Trial(DriverConformance driver, RunState run) {
     this.driver = driver;
@@ -348,9 +350,49 @@ final class Trial {
     if (call == HealthCall.STORAGE) {
       inject(faults::degradeStorage);
     } else {
-      inject(() -> faults.degradeVolume(volumeId));
+      degradeVolume(faults, volumeId);
     }
-    return new Fault(recovery(call, volumeId));
+    Undo recovery = recovery(call, volumeId);
+    return new Fault(
+        () -> {
+          degradedVolumes.remove(volumeId);
+          recovery.run();
+        });
+  }
+
+  private void degradeVolume(FaultInjector faults, String volumeId) throws RuleEndedException {
+    try {
+      inject(() -> faults.degradeVolume(volumeId));
+    } catch (RuleEndedException e) {
+      if (degradedVolumes.isEmpty() || Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      run.faultsInterfere = true;
+      throw warning("not checked, because it needs two faults at once, and " + e.getMessage());
+    }
+    degradedVolumes.add(volumeId);
+  }
+
+  /** The volumes whose fault has been injected, and not yet ended. */
+  List<String> degradedVolumes() {
+    return List.copyOf(degradedVolumes);
+  }
+
+  /**
+   * Records that one volume's fault has affected another volume, and returns the warning for that.
+   * It is no failure, because the suite cannot tell whether the driver or the injector caused it.
+   */
+  RuleEndedException recordInterference(String observation) {
+    run.faultsInterfere = true;
+    return warning(
+        observation
+            + ". Either the driver mixes up volumes, or the FaultInjector (--inject) cannot break"
+            + " and repair each volume independently");
+  }
+
+  /** Whether an earlier rule has found that the faults of different volumes affect each other. */
+  boolean faultsInterfere() {
+    return run.faultsInterfere;
   }
 
   /** Removes a fault that may or may not exist, because the injector failed during a change. */

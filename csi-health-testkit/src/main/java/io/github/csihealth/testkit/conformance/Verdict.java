@@ -7,7 +7,7 @@ public enum Verdict {
 
   /**
    * The driver violates an optional rule, or reports the injected fault only through a different
-   * RPC.
+   * RPC. Or the faults of two volumes affect each other, which the {@link FaultInjector} may cause.
    */
   WARN,
 

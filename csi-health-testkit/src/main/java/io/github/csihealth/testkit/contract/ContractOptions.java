@@ -46,6 +46,10 @@ public final class ContractOptions {
   final Set<ContractRule> rules = EnumSet.allOf(ContractRule.class);
   String driverName = FakeDriver.DEFAULT_NAME;
   Duration timeout = Duration.ofSeconds(15);
+
+  /** How much longer a controller in real time may pause after an outage, without failing. */
+  Duration longPause = Duration.ofMinutes(2);
+
   @Nullable Integer histories;
   long seed = Long.getLong(SEED_PROPERTY, ThreadLocalRandom.current().nextInt(1_000_000));
   boolean limitsConditions;

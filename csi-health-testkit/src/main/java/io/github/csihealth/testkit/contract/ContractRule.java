@@ -205,9 +205,9 @@ public enum ContractRule {
   RECOVERY_NEEDS_NO_GET(Source.SDK),
 
   /**
-   * Every bound PVC of the driver gets health: whatever its volume handle looks like, whether its
-   * PV is static or provisioned, and also while it is Terminating or being expanded. If a
-   * controller keeps this rule, the tests of the other rules use such PVCs too.
+   * Every bound PVC of the driver gets health: whether its PV is static or provisioned, and also
+   * while it is Terminating or being expanded. If a controller keeps this rule, the tests of the
+   * other rules use such PVCs too.
    */
   ALL_VOLUMES_IN_USE_ARE_MONITORED(Source.IMPLIED),
 
@@ -223,7 +223,15 @@ public enum ContractRule {
    * overwrites them with older ones. This holds even if the outage began before the controller
    * started, or lasted for days.
    */
-  API_OUTAGES_ARE_SURVIVED(Source.IMPLIED);
+  API_OUTAGES_ARE_SURVIVED(Source.IMPLIED),
+
+  /**
+   * Optional, because a controller for one driver meets only that driver's handles: a PVC gets
+   * health whatever its volume handle looks like. The handles have the forms of real drivers, with
+   * characters such as {@code /}, {@code #} and spaces. Enable it if your controller is meant for
+   * any driver. If a controller keeps this rule, the tests of the other rules use such handles too.
+   */
+  ANY_VOLUME_HANDLE_IS_SUPPORTED(Source.SDK);
 
   private static final class Source {
     static final String RECONCILIATION = "KEP-1432, Reconciliation contract";

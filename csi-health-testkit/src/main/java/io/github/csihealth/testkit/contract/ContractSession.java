@@ -6,6 +6,7 @@ import static io.github.csihealth.testkit.contract.ContractRule.NEW_MESSAGES_ARE
 import static io.github.csihealth.testkit.contract.ContractRule.WATCHES_ARE_RESUMED;
 
 import io.github.csihealth.testkit.contract.HistoryPlayer.Outcome;
+import io.github.csihealth.testkit.internal.VolumeVariant.Aspect;
 import io.github.csihealth.testkit.internal.backend.Backend;
 import io.github.csihealth.testkit.internal.history.History;
 import io.github.csihealth.testkit.internal.history.Scenarios;
@@ -74,7 +75,9 @@ final class ContractSession {
     }
     assumeExercised(rule);
     if (rule == ContractRule.ALL_VOLUMES_IN_USE_ARE_MONITORED) {
-      player.varyVolumes();
+      player.varyVolumes(Aspect.STATE);
+    } else if (rule == ContractRule.ANY_VOLUME_HANDLE_IS_SUPPORTED) {
+      player.varyVolumes(Aspect.HANDLE);
     }
   }
 

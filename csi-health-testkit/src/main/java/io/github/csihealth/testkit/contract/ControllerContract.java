@@ -44,8 +44,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  *       volume. PVCs are bound late, are recreated, or share a name across namespaces.
  *   <li>Watches end, expire and send bookmarks. API lists have short and empty pages, and reads
  *       fail.
- *   <li>Volume handles have the forms of real drivers. PVs are static or provisioned, and PVCs may
- *       be Terminating or being expanded while they are in use.
+ *   <li>PVs are static or provisioned, and PVCs may be Terminating or being expanded while they are
+ *       in use.
  *   <li>On a simulated clock, 10 seconds to 11 minutes pass between polls, and up to a day during
  *       an outage.
  * </ul>
@@ -55,6 +55,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * stepped controller on the simulated clock meets every combination. Other controllers meet the
  * hardest ones, for about 1.5 seconds each. A controller may back off. It may also exit during an
  * outage that lasts or precedes its start, and is then restarted, as Kubernetes would do.
+ *
+ * <p>In real time, a controller has three {@linkplain ContractOptions#timeout(java.time.Duration)
+ * timeouts} to resume after an outage. The test then waits for up to two more minutes before it
+ * fails. If the controller resumes that late, as with a circuit breaker, the test is skipped.
  *
  * <p>A failure names the rule and its source, the requests that the server rejected, and the end of
  * a process's output. It has the history, shrunk and with its {@linkplain ContractOptions#seed
@@ -69,7 +73,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 public abstract class ControllerContract {
   /** The other tests vary their volumes only if the controller has kept these rules. */
   private static final Set<ContractRule> FIRST_RULES =
-      Set.of(ContractRule.REPORTS_ARE_STORED, ContractRule.ALL_VOLUMES_IN_USE_ARE_MONITORED);
+      Set.of(
+          ContractRule.REPORTS_ARE_STORED,
+          ContractRule.ALL_VOLUMES_IN_USE_ARE_MONITORED,
+          ContractRule.ANY_VOLUME_HANDLE_IS_SUPPORTED);
 
   private @Nullable ContractSession session;
 

@@ -6,11 +6,14 @@ import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH
 
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Assumptions;
 
 /** Waits until the controller has stored what the volumes report, and has stopped writing. */
 final class Convergence {
   /** It doubles with each retry, so a cache may lag by a second and a half. */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+
+  private static final int WAITS_AFTER_AN_OUTAGE = 3;
 
   private final ContractEnvironment environment;
   private final ControllerRunner controller;
@@ -31,12 +34,26 @@ final class Convergence {
     this.options = options;
   }
 
-  /** Waits three times as long as usual, since the controller may be backing off. */
+  /** Waits several times as long as usual, since the controller may be backing off. */
   void awaitTruthAfterBackoff() throws Exception {
-    if (awaitWrites(false).isPresent()) {
-      awaitWrites(false);
+    Optional<TestClaim> outdated = awaitWrites(false);
+    for (int waits = 1; waits < WAITS_AFTER_AN_OUTAGE && outdated.isPresent(); waits++) {
+      outdated = awaitWrites(false);
+    }
+    if (outdated.isPresent()) {
+      skipIfItResumesLate();
+      throw missingWrite(rule, claims.outdated(false).orElse(outdated.get()));
     }
     awaitTruth();
+  }
+
+  /** A long pause is correct, but waiting for it after every outage would take too long. */
+  private void skipIfItResumesLate() throws Exception {
+    if (!environment.isTimeSimulated()
+        && controller.await(rule, () -> claims.outdated(false).isEmpty(), options.longPause)) {
+      Assumptions.abort(
+          "the controller resumed after an outage, but too late to test the other outages. For this test, shorten its pause, such as its backoff or the wait of its circuit breaker, to less than a second");
+    }
   }
 
   void awaitTruth() throws Exception {

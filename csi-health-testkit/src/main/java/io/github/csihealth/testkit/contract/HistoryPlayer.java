@@ -6,14 +6,17 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.github.csihealth.testkit.contract.Violation.Symptom;
 import io.github.csihealth.testkit.internal.VolumeVariant;
+import io.github.csihealth.testkit.internal.VolumeVariant.Aspect;
 import io.github.csihealth.testkit.internal.history.History;
 import io.github.csihealth.testkit.internal.history.Step;
 import io.github.csihealth.testkit.internal.history.Step.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Plays histories against the controller, and finds out which rule a violation really breaks. */
@@ -33,6 +36,7 @@ final class HistoryPlayer {
   private final ContractEnvironment environment;
   private final ControllerRunner controller;
   private final ContractOptions options;
+  private final Set<Aspect> variedAspects = EnumSet.noneOf(Aspect.class);
   private boolean hasPassedAStep;
   private int histories;
 
@@ -55,9 +59,10 @@ final class HistoryPlayer {
     }
   }
 
-  /** From now on, histories use all variants of volumes in turn. */
-  void varyVolumes() {
-    variants = new ArrayList<>(VolumeVariant.ALL);
+  /** From now on, the volumes of all histories also differ in this aspect. */
+  void varyVolumes(Aspect aspect) {
+    variedAspects.add(aspect);
+    variants = new ArrayList<>(VolumeVariant.varying(variedAspects));
   }
 
   Outcome play(History history) throws Exception {

@@ -8,6 +8,7 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.internal.VolumeVariant.Aspect;
 import io.github.csihealth.testkit.internal.backend.Backend;
 import io.github.csihealth.testkit.internal.backend.Backend.Mode;
 import io.github.csihealth.testkit.internal.backend.EndlessLists;
@@ -149,15 +150,16 @@ final class StepPlayer {
           gaps.recover(claim(), Status.Code.UNIMPLEMENTED, ContractRule.RECOVERY_NEEDS_NO_GET);
       case DRIVER_OUTAGE, API_OUTAGE ->
           new OutagePlayer(environment, controller, claims, convergence, step).play();
-      case ALL_VARIANTS -> reportForAllVariants();
+      case ALL_HANDLES -> reportForAllVariants(Aspect.HANDLE);
+      case ALL_STATES -> reportForAllVariants(Aspect.STATE);
     }
   }
 
   /**
    * Two halves take turns, so that each volume has a similar handle beside it with other health.
    */
-  private void reportForAllVariants() throws Exception {
-    List<TestClaim> all = claims.addAllVariants();
+  private void reportForAllVariants(Aspect aspect) throws Exception {
+    List<TestClaim> all = claims.addAllVariants(aspect);
     List<TestClaim> first = all.subList(0, all.size() / 2);
     List<TestClaim> second = all.subList(all.size() / 2, all.size());
     first.forEach(claim -> claim.report(step.report()));

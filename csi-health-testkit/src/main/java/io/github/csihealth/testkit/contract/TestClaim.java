@@ -316,10 +316,11 @@ final class TestClaim {
   }
 
   private String describeVariant(ContractRule rule) {
-    if (rule != ContractRule.ALL_VOLUMES_IN_USE_ARE_MONITORED) {
-      return "";
-    }
-    return "\n%s, and has the volume handle %s".formatted(variant, handle);
+    return switch (rule) {
+      case ALL_VOLUMES_IN_USE_ARE_MONITORED -> "\n" + variant;
+      case ANY_VOLUME_HANDLE_IS_SUPPORTED -> "\nIts PV has the volume handle " + handle;
+      default -> "";
+    };
   }
 
   private String describeWrongState(ContractRule rule, VolumeHealthStatus stored) {

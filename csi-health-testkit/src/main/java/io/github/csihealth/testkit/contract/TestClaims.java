@@ -8,6 +8,7 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.internal.VolumeVariant;
+import io.github.csihealth.testkit.internal.VolumeVariant.Aspect;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -76,10 +78,10 @@ final class TestClaims {
     return claim;
   }
 
-  /** Adds a healthy PVC of each variant. */
-  synchronized List<TestClaim> addAllVariants() {
+  /** Adds a healthy PVC of each variant of this aspect. */
+  synchronized List<TestClaim> addAllVariants(Aspect aspect) {
     var added = new ArrayList<TestClaim>();
-    for (VolumeVariant variant : VolumeVariant.ALL) {
+    for (VolumeVariant variant : VolumeVariant.varying(Set.of(aspect))) {
       String name = "data-" + added.size();
       variantByName.put(name, variant);
       added.add(get(name));

@@ -6,6 +6,7 @@ import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The ways in which the bound PVCs and PVs of real clusters differ. A pod can use each of them, so
@@ -32,11 +33,6 @@ public record VolumeVariant(String handlePattern, boolean isProvisioned, State s
           "smb.example.com/Büro$#%s#data", // SMB
           "%s:data");
 
-  /**
-   * Each state and form of handle occurs twice: first with provisioned PVs, then with static ones.
-   */
-  public static final List<VolumeVariant> ALL = combine();
-
   /** What is special about a PVC that is in use. */
   public enum State {
     ORDINARY("in no special state"),
@@ -56,13 +52,30 @@ public record VolumeVariant(String handlePattern, boolean isProvisioned, State s
     }
   }
 
-  private static List<VolumeVariant> combine() {
+  /** A way in which variants can differ from {@link #PLAIN}. */
+  public enum Aspect {
+    HANDLE,
+    /** The {@link State}, and whether the PV is provisioned. */
+    STATE
+  }
+
+  /**
+   * Returns variants that differ only in these aspects. Each state and form of handle occurs once
+   * in each half of the list. If the states vary, the first half has provisioned PVs.
+   */
+  public static List<VolumeVariant> varying(Set<Aspect> aspects) {
+    List<String> patterns =
+        aspects.contains(Aspect.HANDLE) ? HANDLE_PATTERNS : List.of(PLAIN.handlePattern);
     var variants = new ArrayList<VolumeVariant>();
     for (boolean isProvisioned : List.of(true, false)) {
       int nextPattern = isProvisioned ? 0 : 3; // So that a state meets two forms of handle.
       for (State state : State.values()) {
-        String pattern = HANDLE_PATTERNS.get(nextPattern++ % HANDLE_PATTERNS.size());
-        variants.add(new VolumeVariant(pattern, isProvisioned, state));
+        String pattern = patterns.get(nextPattern++ % patterns.size());
+        if (aspects.contains(Aspect.STATE)) {
+          variants.add(new VolumeVariant(pattern, isProvisioned, state));
+        } else {
+          variants.add(new VolumeVariant(pattern, PLAIN.isProvisioned, PLAIN.state));
+        }
       }
     }
     return List.copyOf(variants);

@@ -13,6 +13,7 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.cluster.ClusterProvider;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import java.util.Collections;
 import java.util.List;
@@ -24,6 +25,8 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Shrinkable;
+import net.jqwik.api.providers.ArbitraryProvider;
+import net.jqwik.api.providers.TypeUsage;
 import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 
@@ -65,6 +68,37 @@ class VarietyTest {
                 .map(each -> bytes(Character.toString(each)))
                 .distinct())
         .containsExactlyInAnyOrder(1, 2, 3, 4);
+  }
+
+  /** An assumption must hold in one of seven tries, which include the edge cases. */
+  @Property(tries = 1000, seed = "1")
+  void aPropertyMayAssumeThatTwoConditionsShareAText(
+      @ForAll VolumeHealthCondition one, @ForAll VolumeHealthCondition other) {
+    Statistics.label("reason")
+        .collect(one.reason().equals(other.reason()))
+        .coverage(shared -> shared.check(true).percentage(percent -> percent > 18));
+    Statistics.label("message")
+        .collect(one.message().equals(other.message()))
+        .coverage(shared -> shared.check(true).percentage(percent -> percent > 18));
+  }
+
+  @Example
+  void aUsersProviderHasAHigherPriority() {
+    var own =
+        new ArbitraryProvider() {
+          @Override
+          public boolean canProvideFor(TypeUsage type) {
+            return true;
+          }
+
+          @Override
+          public Set<Arbitrary<?>> provideFor(TypeUsage type, SubtypeProvider subtypes) {
+            return Set.of();
+          }
+        };
+    assertThat(own.priority())
+        .isGreaterThan(new HealthProvider().priority())
+        .isGreaterThan(new ClusterProvider().priority());
   }
 
   @Example

@@ -165,7 +165,15 @@ class LegacyDriversTest {
                     () ->
                         assertThat(broken.get(rule.name()))
                             .extracting(conformance -> conformance.check(rule).verdict())
-                            .containsOnly(rule.isRequired() ? FAIL : WARN)));
+                            .containsOnly(expectedVerdict(rule))));
+  }
+
+  /** In the rules with two volumes, the fault spreads, which an injector could cause too. */
+  private static Verdict expectedVerdict(Rule rule) {
+    boolean hasTwoVolumes =
+        rule.name().endsWith(LyingDriversTest.APART)
+            || rule.name().equals("ListVolumes " + LyingDriversTest.OUTAGE);
+    return rule.isRequired() && !hasTwoVolumes ? FAIL : WARN;
   }
 
   private static Multimap<String, ClientInterceptor> brokenConditions(LegacyCall call) {

@@ -221,7 +221,11 @@ class LyingDriversTest {
                     // Without time to wait, an outage ends after its first poll.
                     boolean isLate = bug.name.matches("gives up.*|refreshes.*");
                     conformance.maxWait = isLate ? Duration.ofMinutes(1) : Duration.ZERO;
-                    assertVerdict(check(conformance, view, bug.rule), Verdict.FAIL);
+                    // An injector can cause the same, unless the faulty volume looks healthy.
+                    boolean isAmbiguous = bug.rule.equals(APART) && !bug.name.startsWith("blames");
+                    assertVerdict(
+                        check(conformance, view, bug.rule),
+                        isAmbiguous ? Verdict.WARN : Verdict.FAIL);
                   }));
         }
       }

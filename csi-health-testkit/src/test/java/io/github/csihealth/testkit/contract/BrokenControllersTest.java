@@ -434,4 +434,21 @@ class BrokenControllersTest {
       assertThatCode(() -> session.check(rule)).doesNotThrowAnyException();
     }
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "CUTS_THE_HANDLE_AT_A_SLASH, ALL_VOLUMES_IN_USE_ARE_MONITORED",
+    "SKIPS_TERMINATING_PVCS, ANY_VOLUME_HANDLE_IS_SUPPORTED"
+  })
+  void handlesAndStatesVaryIndependently(Bug bug, ContractRule kept) throws Exception {
+    options.enable(kept).histories(3);
+    open(env -> PlainController.stepped(env, Set.of(bug), false));
+    assertThatCode(
+            () -> {
+              session.check(kept);
+              session.check(REPORTS_ARE_STORED);
+              session.checkRandomHistories();
+            })
+        .doesNotThrowAnyException();
+  }
 }

@@ -12,10 +12,12 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.opentest4j.TestAbortedException;
 
 /** Controllers may back off, wait or exit during an outage, as long as they resume after it. */
 @Tag("slow")
 class CautiousControllersTest {
+  private Duration longPause = Duration.ofMillis(100);
   private ContractSession session;
 
   private interface Starter {
@@ -59,6 +61,7 @@ class CautiousControllersTest {
         new ContractOptions()
             .timeout(Duration.ofSeconds(2))
             .disable(ContractRule.DRIVERS_WITHOUT_LIST_ARE_POLLED, ContractRule.HUNG_RPCS_TIME_OUT);
+    options.longPause = longPause;
     session = new ContractSession(contract, options);
     session.check(ContractRule.DRIVER_OUTAGES_ARE_SURVIVED);
   }
@@ -141,5 +144,29 @@ class CautiousControllersTest {
 
     assertThatThrownBy(() -> checkDriverOutages(idling))
         .hasMessageContainingAll("DRIVER_OUTAGES_ARE_SURVIVED is violated", "The outage is over");
+  }
+
+  @Test
+  void aCircuitBreakerThatOutlastsThreeTimeoutsSkipsTheRule() {
+    longPause = new ContractOptions().longPause;
+    Starter pausing =
+        env ->
+            ControllerUnderTest.loop(
+                () -> {
+                  while (true) {
+                    try (var controller = new PlainController(env, Set.of(), false)) {
+                      while (true) {
+                        controller.poll();
+                        Thread.sleep(5);
+                      }
+                    } catch (StatusRuntimeException e) {
+                      Thread.sleep(12_000);
+                    }
+                  }
+                });
+
+    assertThatThrownBy(() -> checkDriverOutages(pausing))
+        .isInstanceOf(TestAbortedException.class)
+        .hasMessageContaining("shorten its pause");
   }
 }

@@ -92,7 +92,8 @@ public final class Scenarios {
       case ENDLESS_LISTS_ARE_ABANDONED -> endlessList();
       case HUNG_API_REQUESTS_TIME_OUT -> List.of(step(Kind.WRITE_HANGS, one));
       case EMPTY_RESPONSES_CLEAR_NOTHING -> emptyResponses();
-      case ALL_VOLUMES_IN_USE_ARE_MONITORED -> List.of(step(Kind.ALL_VARIANTS, one));
+      case ALL_VOLUMES_IN_USE_ARE_MONITORED -> List.of(step(Kind.ALL_STATES, one));
+      case ANY_VOLUME_HANDLE_IS_SUPPORTED -> List.of(step(Kind.ALL_HANDLES, one));
       default -> throw new IllegalArgumentException(rule + " has no history of its own");
     };
   }

@@ -198,9 +198,12 @@ public record Step(
         "the volume of PVC %s recovers, while Get is unimplemented and lists skip those of PVCs a and b in turn"),
     DRIVER_OUTAGE(ContractRule.DRIVER_OUTAGES_ARE_SURVIVED, ""),
     API_OUTAGE(ContractRule.API_OUTAGES_ARE_SURVIVED, ""),
-    ALL_VARIANTS(
+    ALL_HANDLES(
+        ContractRule.ANY_VOLUME_HANDLE_IS_SUPPORTED,
+        "the driver reports %2$s for PVCs with all kinds of volume handles; then they recover, and similar ones fail"),
+    ALL_STATES(
         ContractRule.ALL_VOLUMES_IN_USE_ARE_MONITORED,
-        "the driver reports %2$s for PVCs with all kinds of handles, PVs and states; then they recover, and similar ones fail");
+        "the driver reports %2$s for PVCs with all kinds of PVs and states; then they recover, and similar ones fail");
 
     public final ContractRule rule;
     private final String text;
@@ -250,7 +253,7 @@ public record Step(
 
     /** Whether it needs more volumes than the two that random histories have. */
     public boolean needsManyVolumes() {
-      return EnumSet.range(SKIPPED_IN_TURN, ALL_VARIANTS).contains(this);
+      return EnumSet.range(SKIPPED_IN_TURN, ALL_STATES).contains(this);
     }
 
     public boolean needsCsi() {
@@ -278,7 +281,7 @@ public record Step(
 
   /** The steps that ask the same of the controller, without what this step's rule is about. */
   List<Step> withoutFault() {
-    if (outage.isPresent() || kind == Kind.ALL_VARIANTS) {
+    if (outage.isPresent() || kind == Kind.ALL_HANDLES || kind == Kind.ALL_STATES) {
       return basicSteps();
     }
     var simpler = new Step(kind.withoutFault(), pvc, report);
