@@ -60,12 +60,13 @@ groups:
           description: >-
             {{ if $labels.persistentvolumeclaim }}Set the PV to Retain, stop the workload, and take a snapshot{{ else }}Copy out what you can{{ end }} before you repair or restore anything.
             For the reason, even if the pod is gone, run
-            "kubectl get events -n {{ $labels.exported_namespace }} --field-selector type=Warning | grep -e {{ or $labels.persistentvolumeclaim $labels.pod }} -e FailedMount -e FailedAttach".
+            "kubectl get events -n {{ $labels.exported_namespace }} --field-selector type=Warning | grep -e {{ or $labels.persistentvolumeclaim $labels.pod }} -e FailedMount -e FailedAttach -e FailedMapVolume".
             With the plugin, "kubectl volume-health -n {{ $labels.exported_namespace }}" also lists the affected pods.
           runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/docs/alerts.md#csivolumedataloss
-      # The volume was Inaccessible in 5 of the last 10 minutes.
+      # The volume was Inaccessible in 7 of the last 15 minutes. One list of the sidecar is not enough,
+      # although its result stands for 5 minutes by default.
       - alert: CsiVolumeInaccessible
-        expr: count_over_time(csi_volume_health_status{status="Inaccessible"}[10m:1m]) >= 5
+        expr: count_over_time(csi_volume_health_status{status="Inaccessible"}[15m:1m]) >= 7
         labels:
           severity: critical
         annotations:
@@ -73,7 +74,7 @@ groups:
           description: >-
             If many volumes are inaccessible, check the storage backend first.
             For the reason, even if the pod is gone, run
-            "kubectl get events -n {{ $labels.exported_namespace }} --field-selector type=Warning | grep -e {{ or $labels.persistentvolumeclaim $labels.pod }} -e FailedMount -e FailedAttach".
+            "kubectl get events -n {{ $labels.exported_namespace }} --field-selector type=Warning | grep -e {{ or $labels.persistentvolumeclaim $labels.pod }} -e FailedMount -e FailedAttach -e FailedMapVolume".
             With the plugin, "kubectl volume-health -n {{ $labels.exported_namespace }}" also lists the affected pods.
           runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/docs/alerts.md#csivolumeinaccessible
       # The volume was Degraded in 15 of the last 30 minutes.
@@ -86,7 +87,7 @@ groups:
           description: >-
             The volume is full, slower or less redundant. Repair it before another fault occurs.
             For the reason, even if the pod is gone, run
-            "kubectl get events -n {{ $labels.exported_namespace }} --field-selector type=Warning | grep -e {{ or $labels.persistentvolumeclaim $labels.pod }} -e FailedMount -e FailedAttach".
+            "kubectl get events -n {{ $labels.exported_namespace }} --field-selector type=Warning | grep -e {{ or $labels.persistentvolumeclaim $labels.pod }} -e FailedMount -e FailedAttach -e FailedMapVolume".
             With the plugin, "kubectl volume-health -n {{ $labels.exported_namespace }}" also lists the affected pods.
           runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/docs/alerts.md#csivolumedegraded
       # The volume was Unknown in 15 of the last 30 minutes.
@@ -154,6 +155,7 @@ groups:
           runbook_url: https://github.com/csihealth/csi-health-sdk/blob/main/docs/alerts.md#volumehealthunknowncondition
       - alert: VolumeHealthProbesFailing
         # The second part is for monitors that poll hourly. A single failure does not fire.
+        # Nor do the calls that stood in for a failed list, once they have ended and lists work again.
         expr: >-
           (
             sum by (driver_name, method) (increase(csi_volume_health_probe_total{result="error"}[30m]))
@@ -165,6 +167,10 @@ groups:
             == 1
           )
           and sum by (driver_name, method) (increase(csi_volume_health_probe_total{result="error"}[3h])) > 1.5
+          unless (
+            sum by (driver_name, method) (increase(csi_volume_health_probe_total{result="error"}[10m])) == 0
+            and on (driver_name) increase(csi_volume_health_probe_total{method=~".*List.*", result="success"}[10m]) > 0
+          )
         for: 15m
         labels:
           severity: warning

@@ -24,6 +24,8 @@ spec:
   {{- end }}
   {{- $rules = regexReplaceAll $alert $rules "" }}
   {{- end }}
+  {{- /* A group that has lost all its alerts needs an empty list, because null is invalid. */}}
+  {{- $rules = regexReplaceAll "    rules:\n(?: *#.*\n)*(  - name:|$)" $rules "    rules: []\n${1}" }}
   {{- with .Values.prometheusRule.runbookUrl }}
   {{- $rules = regexReplaceAllLiteral "runbook_url: [^#\n]*" $rules (print "runbook_url: " .) }}
   {{- end }}

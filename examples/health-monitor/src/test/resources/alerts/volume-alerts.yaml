@@ -36,7 +36,24 @@ tests:
       - expr: count by (persistentvolumeclaim) (ALERTS{alertname="CsiVolumeInaccessible"})
         eval_time: 49m
         exp_samples: [{labels: '{persistentvolumeclaim="dead"}', value: 1}]
-      - {expr: 'ALERTS{alertname="CsiVolumeInaccessible"}', eval_time: 56m, exp_samples: []}
+      - {expr: 'ALERTS{alertname="CsiVolumeInaccessible"}', eval_time: 58m, exp_samples: []}
+
+  # At minute 12, a list fails for each driver, and so do the calls for single volumes that follow.
+  - name: failed calls raise an alert unless they have ended and lists work
+    interval: 1m
+    input_series:
+      - {series: 'csi_volume_health_probe_total{driver_name="blip", method="ControllerListVolumeHealth", result="success"}', values: 1+0.2x60}
+      - {series: 'csi_volume_health_probe_total{driver_name="blip", method="ControllerGetVolumeHealth", result="error"}', values: 0x11 60x48}
+      - {series: 'csi_volume_health_probe_total{driver_name="broken-get", method="ControllerListVolumeHealth", result="success"}', values: 1+0.2x60}
+      - {series: 'csi_volume_health_probe_total{driver_name="broken-get", method="ControllerGetVolumeHealth", result="error"}', values: 0x11 60+1x48}
+      - {series: 'csi_volume_health_probe_total{driver_name="hourly", method="ControllerListVolumeHealth", result="success"}', values: 1x60}
+      - {series: 'csi_volume_health_probe_total{driver_name="hourly", method="ControllerGetVolumeHealth", result="error"}', values: 0x11 60x48}
+    promql_expr_test:
+      - expr: count by (driver_name) (count_over_time(ALERTS{alertname="VolumeHealthProbesFailing", alertstate="firing"}[1h]))
+        eval_time: 1h
+        exp_samples:
+          - {labels: '{driver_name="broken-get"}', value: 1}
+          - {labels: '{driver_name="hourly"}', value: 1}
 
   - name: a backend has one alert per node, whoever reports it, and through a gap
     interval: 1m

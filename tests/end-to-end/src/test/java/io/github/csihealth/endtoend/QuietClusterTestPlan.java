@@ -160,7 +160,7 @@ class QuietClusterTestPlan {
     awaitFailedMount("ledger-next", "pv-ledger");
     assertThat(reasons()).containsExactly("MountFailed");
     history.record(60);
-    history.assertOneAlertFrom(5, folder);
+    history.assertOneAlertFrom(6, folder);
     assertThat(cluster.status(DOCUMENTED_FLAGS))
         .containsPattern("ledger-next .*MountFailed +agent +\\d+[sm] +MountVolume")
         .endsWith("exit 13\n");
@@ -190,7 +190,7 @@ class QuietClusterTestPlan {
     awaitFailedMount("shared-next", "applyFSGroup");
     assertThat(reasons()).containsExactly("MountDisconnected");
     history.record(60);
-    history.assertOneAlertFrom(5, folder);
+    history.assertOneAlertFrom(6, folder);
     assertThat(cluster.status(DOCUMENTED_FLAGS))
         .containsPattern("shared-next .*MountDisconnected")
         .endsWith("exit 13\n");

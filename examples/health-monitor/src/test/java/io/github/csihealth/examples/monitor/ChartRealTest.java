@@ -228,6 +228,21 @@ class ChartRealTest {
     assertThat(rule.findValuesAsText("description")).hasSameSizeAs(alerts);
   }
 
+  @ParameterizedTest
+  @CsvSource({"alerts.yaml, .*", "volume-alerts.yaml, .*", "volume-alerts.yaml, VolumeHealth.*"})
+  void allAlertsOfAGroupCanBeDisabled(String file, String pattern) throws Exception {
+    Map<Boolean, List<String>> byIsDisabled =
+        byKind(Files.readString(Path.of("chart", file))).get("").findValuesAsText("alert").stream()
+            .collect(Collectors.partitioningBy(name -> name.matches(pattern)));
+    String values =
+        "--set 'prometheusRule.enabled=true,prometheusRule.volumeAlerts=%s,prometheusRule.disabledAlerts={%s}'"
+            .formatted(file.startsWith("volume"), String.join(",", byIsDisabled.get(true)));
+    JsonNode rule = byKind(shell.run(TEMPLATE + IMAGE + values)).get("PrometheusRule");
+
+    assertThat(rule.findValues("rules")).isNotEmpty().allMatch(JsonNode::isArray);
+    assertThat(rule.findValuesAsText("alert")).isEqualTo(byIsDisabled.get(false));
+  }
+
   /** Git on Windows checks the chart out with CRLF line endings. */
   @Test
   void aChartWithCrlfLineEndingsRendersTheSameObjects(@TempDir Path copy) throws Exception {

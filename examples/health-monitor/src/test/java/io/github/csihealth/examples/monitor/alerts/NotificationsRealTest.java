@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.alerts;
 
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -34,7 +35,7 @@ class NotificationsRealTest {
   private static final Duration MINUTE = Duration.ofSeconds(5);
   private static final int RESTART_OF_PROMETHEUS = 16;
   private static final int REPAIR = 22;
-  private static final int END = 35;
+  private static final int END = 38;
   private static final List<String> TARGETS = List.of("sidecar", "a", "b", "restarted", "lossy");
 
   /** A series that a target exports from one minute until before another. */
@@ -68,6 +69,7 @@ class NotificationsRealTest {
           new Fault("data-loss", "sidecar", "", "DataLoss", "", REPAIR - 1, REPAIR),
           new Fault("rolling-update", "b", "api-2", "Unknown", "VolumeInUse", 2, REPAIR),
           new Fault("drained", "b", "db-4", "Inaccessible", "MountFailed", 5, 8),
+          new Fault("one-list", "sidecar", "", 3, 8),
           new Fault("blips", "a", "db-5", 4, 5),
           new Fault("blips", "a", "db-5", 8, 9));
 
@@ -102,6 +104,34 @@ class NotificationsRealTest {
             "both", "recreated", "moved", "agent-restarts", "scrapes-are-lost", "data-loss")
         .allSatisfy(
             (pvc, received) -> assertThat(received).as(pvc).containsExactly("firing", "resolved"));
+  }
+
+  /** Alertmanager sends one notification per group. */
+  @Test
+  void theRouteOfTheGuideGroupsAllNamespaces(@TempDir Path folder) throws Exception {
+    String guide = Files.readString(Path.of("../../docs/alerts.md"));
+    int start = guide.indexOf("route:\n");
+    String route = guide.substring(start, guide.indexOf("```", start));
+    write(folder.resolve("config.yaml"), route + "receivers: [{name: Default}, {name: Critical}]");
+    var alerts = new JsonMapper().createArrayNode();
+    for (int i = 0; i < 50; i++) {
+      alerts
+          .addObject()
+          .putObject("labels")
+          .put("alertname", "CsiVolumeInaccessible")
+          .put("severity", "critical")
+          .put("namespace", "shop-" + i);
+    }
+
+    try (var server = new ToolServer("alertmanager", folder, "--cluster.listen-address=")) {
+      assertThat(server.send("POST", "/api/v2/alerts", alerts.toString()).statusCode())
+          .isEqualTo(200);
+      String groups = "/api/v2/alerts/groups";
+      eventually(
+          "all are grouped", () -> server.get(groups).findValues("fingerprint").size() == 50);
+      assertThat(server.get(groups)).hasSize(1);
+      assertThat(server.get(groups).at("/0/receiver/name").asText()).isEqualTo("Critical");
+    }
   }
 
   private static ToolServer startAlertmanager(Path folder, String receiver) throws IOException {

@@ -64,9 +64,9 @@ class VolumeAlertsRealTest {
     assertAlert(
         "Inaccessible",
         """
-        old pod  xxxxx
-        new pod  ..........xxxxxxxxxx
-        alert    ....#####################
+        old pod  xxxxxxx
+        new pod  ...............xxxxxxxxxx
+        alert    ......###########################
         """);
   }
 
@@ -76,7 +76,7 @@ class VolumeAlertsRealTest {
         "Inaccessible",
         """
         pod    xxxxxxxxx.xxxx...xx.xxxxxxxxx
-        alert  ....##############################
+        alert  ......###############################
         """);
   }
 
@@ -88,6 +88,19 @@ class VolumeAlertsRealTest {
         new pod  ...xxxx
         alert    .......
         """);
+  }
+
+  /** Its result stands for five minutes, and for a sixth if the next list is slow. */
+  @Test
+  void aFaultThatOnlyOneListSawStaysQuiet() throws Exception {
+    for (String status : List.of("Inaccessible", "Degraded", "Unknown")) {
+      assertAlert(
+          status,
+          """
+          sidecar  ..xxxxxx
+          alert    ........
+          """);
+    }
   }
 
   @Test
