@@ -43,7 +43,6 @@ public final class BackendLoad {
 
   private enum Trouble {
     NONE,
-    REFUSES_EVERYTHING,
     FAILS_ONE_PAGE_ONCE,
     NEEDS_12_SECONDS_FOR_A_LIST,
     /** The driver scans once between two polls, and its list source returns that snapshot. */
@@ -106,14 +105,14 @@ public final class BackendLoad {
     }
   }
 
-  private Optional<VolumeHealthReport> get() throws IOException {
-    request();
+  private Optional<VolumeHealthReport> get() {
+    requests.incrementAndGet();
     return Optional.of(VolumeHealthReport.HEALTHY);
   }
 
   private Map<String, VolumeHealthReport> list() throws IOException, InterruptedException {
     for (int page = 0; page < REQUESTS_PER_LIST; page++) {
-      request();
+      requests.incrementAndGet();
       if (trouble == Trouble.FAILS_ONE_PAGE_ONCE && page == 10 && !hasFailedAPage.getAndSet(true)) {
         throw new IOException("HTTP 503");
       }
@@ -123,13 +122,6 @@ public final class BackendLoad {
       }
     }
     return Map.of();
-  }
-
-  private void request() throws IOException {
-    requests.incrementAndGet();
-    if (trouble == Trouble.REFUSES_EVERYTHING) {
-      throw new IOException("HTTP 429");
-    }
   }
 
   private static final class Controller extends ControllerGrpc.ControllerImplBase {

@@ -24,6 +24,7 @@ import java.util.function.Supplier;
  * @param onReport receives each report as soon as it is certain
  * @param onFailure receives each volume whose per-volume call has failed
  * @param isCentral whether the controller knows all polled volumes
+ * @param time paces the per-volume calls
  */
 public record Options(
     Duration timeout,
@@ -33,7 +34,8 @@ public record Options(
     Supplier<Map<String, String>> listSecrets,
     BiConsumer<String, VolumeHealthReport> onReport,
     Consumer<String> onFailure,
-    boolean isCentral) {
+    boolean isCentral,
+    GetCalls.Time time) {
 
   /** The longest deadline that gRPC supports. Much longer durations overflow as nanoseconds. */
   private static final Duration FOREVER = Duration.ofDays(100 * 365);
@@ -47,6 +49,10 @@ public record Options(
   }
 
   public Options(Duration timeout) {
+    this(timeout, GetCalls.Time.SYSTEM);
+  }
+
+  public Options(Duration timeout, GetCalls.Time time) {
     this(
         timeout,
         32,
@@ -55,7 +61,8 @@ public record Options(
         Map::of,
         (volume, report) -> {},
         volume -> {},
-        false);
+        false,
+        time);
   }
 
   private static Duration clamp(Duration time) {
@@ -69,33 +76,36 @@ public record Options(
 
   public Options withMaxCalls(int value) {
     return new Options(
-        timeout, value, spread, secrets, listSecrets, onReport, onFailure, isCentral);
+        timeout, value, spread, secrets, listSecrets, onReport, onFailure, isCentral, time);
   }
 
   public Options withSpread(Duration value) {
     return new Options(
-        timeout, maxCalls, value, secrets, listSecrets, onReport, onFailure, isCentral);
+        timeout, maxCalls, value, secrets, listSecrets, onReport, onFailure, isCentral, time);
   }
 
   public Options withSecrets(Function<String, Map<String, String>> value) {
     return new Options(
-        timeout, maxCalls, spread, value, listSecrets, onReport, onFailure, isCentral);
+        timeout, maxCalls, spread, value, listSecrets, onReport, onFailure, isCentral, time);
   }
 
   public Options withListSecrets(Supplier<Map<String, String>> value) {
-    return new Options(timeout, maxCalls, spread, secrets, value, onReport, onFailure, isCentral);
+    return new Options(
+        timeout, maxCalls, spread, secrets, value, onReport, onFailure, isCentral, time);
   }
 
   public Options withOnReport(BiConsumer<String, VolumeHealthReport> value) {
     return new Options(
-        timeout, maxCalls, spread, secrets, listSecrets, value, onFailure, isCentral);
+        timeout, maxCalls, spread, secrets, listSecrets, value, onFailure, isCentral, time);
   }
 
   public Options withOnFailure(Consumer<String> value) {
-    return new Options(timeout, maxCalls, spread, secrets, listSecrets, onReport, value, isCentral);
+    return new Options(
+        timeout, maxCalls, spread, secrets, listSecrets, onReport, value, isCentral, time);
   }
 
   public Options withCentral(boolean value) {
-    return new Options(timeout, maxCalls, spread, secrets, listSecrets, onReport, onFailure, value);
+    return new Options(
+        timeout, maxCalls, spread, secrets, listSecrets, onReport, onFailure, value, time);
   }
 }

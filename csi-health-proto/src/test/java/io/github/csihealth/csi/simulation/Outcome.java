@@ -1,0 +1,48 @@
+package io.github.csihealth.csi.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import java.util.List;
+
+/**
+ * What a simulation has measured, with assertions on it.
+ *
+ * @param longestWait how long a new fault of a watched volume could go unnoticed
+ */
+record Outcome(Scenario scenario, double longestWait, List<Poll> polls) {
+  record Poll(double start, int calls, int failures, boolean hasListed) {}
+
+  @CanIgnoreReturnValue
+  Outcome checksWithin(double minutes) {
+    assertThat(longestWait).as("longest wait with %s", scenario).isLessThanOrEqualTo(minutes);
+    return this;
+  }
+
+  /** Leaves out the polls that began before this minute. */
+  Outcome fromMinute(double minute) {
+    return new Outcome(
+        scenario, longestWait, polls.stream().filter(poll -> poll.start >= minute).toList());
+  }
+
+  @CanIgnoreReturnValue
+  Outcome failsPerPollAtMost(double calls) {
+    double most = polls.stream().mapToInt(Poll::failures).max().orElseThrow();
+    assertThat(most).as("most failed calls with %s", scenario).isLessThanOrEqualTo(calls);
+    return this;
+  }
+
+  @CanIgnoreReturnValue
+  Outcome failsOnAverageAtMost(double calls) {
+    double mean = polls.stream().mapToInt(Poll::failures).average().orElseThrow();
+    assertThat(mean).as("mean of failed calls with %s", scenario).isLessThanOrEqualTo(calls);
+    return this;
+  }
+
+  void onlyLists() {
+    assertThat(polls)
+        .as("polls with %s", scenario)
+        .isNotEmpty()
+        .allMatch(poll -> poll.hasListed && poll.calls == 1);
+  }
+}

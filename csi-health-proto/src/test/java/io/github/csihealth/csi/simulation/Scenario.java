@@ -1,0 +1,98 @@
+package io.github.csihealth.csi.simulation;
+
+import static io.grpc.Status.Code.OK;
+
+import io.grpc.Status.Code;
+import java.util.List;
+import java.util.function.DoubleFunction;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/** A driver, its backend and its poller. By default, the sidecar polls a driver without lists. */
+final class Scenario {
+  static final int SEED = Integer.getInteger("csihealth.pollerSeed", 1);
+
+  /** Decides how the call for a volume ends. */
+  interface Backend {
+    Code respond(int volume, double minute);
+  }
+
+  /** Selects volumes, depending on the time. */
+  interface Volumes {
+    boolean include(int volume, double minute);
+  }
+
+  private final List<Object> parameters;
+  final int size;
+  Rpcs rpcs = Rpcs.GET;
+  Host host = Host.SIDECAR;
+  Backend gets = (volume, minute) -> OK;
+  DoubleFunction<Code> lists = minute -> OK;
+  Volumes bound = (volume, minute) -> true;
+  IntPredicate isInDoubt = volume -> false;
+  IntPredicate isWatched = volume -> true;
+
+  /** Creates a scenario with this many volumes. The parameters only name it in a failure. */
+  Scenario(int size, Object... parameters) {
+    this.size = size;
+    this.parameters = List.of(parameters);
+  }
+
+  Scenario offering(Rpcs value) {
+    rpcs = value;
+    return this;
+  }
+
+  Scenario polledBy(Host value) {
+    host = value;
+    return this;
+  }
+
+  Scenario gets(Backend value) {
+    gets = value;
+    return this;
+  }
+
+  /** Fails the calls for these volumes, and lets all others succeed. */
+  Scenario failing(Code code, Volumes down) {
+    return gets((volume, minute) -> down.include(volume, minute) ? code : OK);
+  }
+
+  /** Sets how a list ends at each minute. */
+  Scenario lists(DoubleFunction<Code> value) {
+    lists = value;
+    return this;
+  }
+
+  /** Limits the volumes that have a PVC, and are therefore polled. */
+  Scenario bound(Volumes value) {
+    bound = value;
+    return this;
+  }
+
+  /** Gives these volumes a stored fault, and omits them from lists. */
+  Scenario inDoubt(IntPredicate value) {
+    isInDoubt = value;
+    return this;
+  }
+
+  /** Limits the volumes whose waits are measured. */
+  Scenario watching(IntPredicate value) {
+    isWatched = value;
+    return this;
+  }
+
+  /** Polls from minute 0, and measures the waits for faults that begin between these minutes. */
+  Outcome measure(double from, double to) {
+    return new Simulation(this, from, to).run();
+  }
+
+  List<String> handles(IntPredicate included) {
+    return IntStream.range(0, size).filter(included).mapToObj(Integer::toString).toList();
+  }
+
+  @Override
+  public String toString() {
+    return "%d volumes, %s, %s, %s, seed %d".formatted(size, rpcs, host, parameters, SEED);
+  }
+}

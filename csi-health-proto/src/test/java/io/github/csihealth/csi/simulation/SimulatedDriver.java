@@ -1,0 +1,198 @@
+package io.github.csihealth.csi.simulation;
+
+import static com.google.common.base.Verify.verify;
+import static io.grpc.Status.Code.DEADLINE_EXCEEDED;
+import static io.grpc.Status.Code.OK;
+
+import io.github.csihealth.csi.HealthMapping;
+import io.github.csihealth.csi.internal.poll.Options;
+import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
+import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
+import io.github.csihealth.csi.v1.ControllerGetVolumeRequest;
+import io.github.csihealth.csi.v1.ControllerGetVolumeResponse;
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
+import io.github.csihealth.csi.v1.ListVolumesResponse;
+import io.github.csihealth.csi.v1.NodeGetCapabilitiesResponse;
+import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
+import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
+import io.github.csihealth.csi.v1.NodeServiceCapability;
+import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status.Code;
+import java.util.BitSet;
+import java.util.Random;
+
+/** A driver whose calls end as its scenario says. The handle of a volume is its number. */
+final class SimulatedDriver extends Channel {
+  private static final double TIMEOUT = Options.DEFAULT_TIMEOUT.toSeconds() / 60.0;
+  private static final double MIN_LATENCY = 0.02 / 60;
+
+  /** What the driver has seen of one poll. */
+  static final class Traffic {
+    final BitSet called = new BitSet();
+    final BitSet succeeded = new BitSet();
+    int calls;
+    int failures;
+    boolean hasListed;
+  }
+
+  private final Scenario scenario;
+  private final VirtualTime time;
+  private final Random jitter = new Random(Scenario.SEED);
+  private Traffic traffic = new Traffic();
+
+  SimulatedDriver(Scenario scenario, VirtualTime time) {
+    this.scenario = scenario;
+    this.time = time;
+  }
+
+  /** These volumes have a fault throughout, which no poll may clear. */
+  static boolean hasFault(int volume) {
+    return volume % 50 == 3;
+  }
+
+  Traffic beginPoll() {
+    traffic = new Traffic();
+    return traffic;
+  }
+
+  @Override
+  public String authority() {
+    return "simulated";
+  }
+
+  @Override
+  public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+    return new Call<>(method.getBareMethodName());
+  }
+
+  private static VolumeHealth healthOf(String handle) {
+    var health = VolumeHealth.newBuilder().setVolumeId(handle);
+    if (hasFault(Integer.parseInt(handle))) {
+      health
+          .addHealthStatusesBuilder()
+          .setStatus(VolumeHealthErrorType.DATA_LOSS)
+          .setReason("Lost");
+    }
+    return health.build();
+  }
+
+  private ControllerListVolumeHealthResponse healthList() {
+    var list = ControllerListVolumeHealthResponse.newBuilder();
+    scenario
+        .handles(volume -> hasFault(volume) && !scenario.isInDoubt.test(volume))
+        .forEach(handle -> list.addEntries(healthOf(handle)));
+    return list.build();
+  }
+
+  private ListVolumesResponse volumeList() {
+    var list = ListVolumesResponse.newBuilder();
+    for (String handle : scenario.handles(scenario.isInDoubt.negate())) {
+      var entry = list.addEntriesBuilder();
+      entry.getVolumeBuilder().setVolumeId(handle);
+      entry.getStatusBuilder().setUnknownFields(HealthMapping.toVolumeCondition(healthOf(handle)));
+    }
+    return list.build();
+  }
+
+  private final class Call<Q, R> extends ClientCall<Q, R> {
+    private final String method;
+    private Listener<R> listener;
+
+    Call(String method) {
+      this.method = method;
+    }
+
+    @Override
+    public void start(Listener<R> listener, Metadata headers) {
+      this.listener = listener;
+    }
+
+    @Override
+    public void sendMessage(Q request) {
+      switch (method) {
+        case "ControllerGetCapabilities" -> end(OK, scenario.rpcs.capabilities);
+        case "NodeGetCapabilities" -> {
+          var response = NodeGetCapabilitiesResponse.newBuilder();
+          response
+              .addCapabilitiesBuilder()
+              .getRpcBuilder()
+              .setType(NodeServiceCapability.RPC.Type.GET_VOLUME_HEALTH);
+          end(OK, response.build());
+        }
+        case "ControllerListVolumeHealth" -> list(healthList());
+        case "ListVolumes" -> list(volumeList());
+        case "ControllerGetVolumeHealth" -> {
+          String handle = ((ControllerGetVolumeHealthRequest) request).getVolumeId();
+          get(
+              handle,
+              ControllerGetVolumeHealthResponse.newBuilder()
+                  .setVolumeHealth(healthOf(handle))
+                  .build());
+        }
+        case "ControllerGetVolume" -> {
+          String handle = ((ControllerGetVolumeRequest) request).getVolumeId();
+          var response = ControllerGetVolumeResponse.newBuilder();
+          response
+              .getStatusBuilder()
+              .setUnknownFields(HealthMapping.toVolumeCondition(healthOf(handle)));
+          get(handle, response.build());
+        }
+        case "NodeGetVolumeHealth" -> {
+          String handle = ((NodeGetVolumeHealthRequest) request).getVolumeId();
+          get(
+              handle,
+              NodeGetVolumeHealthResponse.newBuilder().setVolumeHealth(healthOf(handle)).build());
+        }
+        default -> throw new AssertionError(method);
+      }
+    }
+
+    private void list(Object response) {
+      Code code = scenario.lists.apply(time.minute());
+      traffic.calls++;
+      traffic.hasListed |= code == OK;
+      time.pass(latency(code)); // The poller blocks during a list.
+      end(code, response);
+    }
+
+    private void get(String handle, Object response) {
+      int volume = Integer.parseInt(handle);
+      verify(
+          !traffic.called.get(volume), "%s: volume %s got two calls in a poll", scenario, volume);
+      Code code = scenario.gets.respond(volume, time.minute());
+      traffic.calls++;
+      traffic.called.set(volume);
+      traffic.succeeded.set(volume, code == OK);
+      time.schedule(latency(code), () -> end(code, response));
+    }
+
+    private double latency(Code code) {
+      return code == DEADLINE_EXCEEDED ? TIMEOUT : MIN_LATENCY * (1 + jitter.nextDouble());
+    }
+
+    @SuppressWarnings("unchecked") // The name of the method has determined the type.
+    private void end(Code code, Object response) {
+      if (code == OK) {
+        listener.onMessage((R) response);
+      } else {
+        traffic.failures++;
+      }
+      listener.onClose(code.toStatus(), new Metadata());
+    }
+
+    @Override
+    public void request(int count) {}
+
+    @Override
+    public void halfClose() {}
+
+    @Override
+    public void cancel(String message, Throwable cause) {}
+  }
+}

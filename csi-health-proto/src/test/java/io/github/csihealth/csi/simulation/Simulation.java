@@ -1,0 +1,144 @@
+package io.github.csihealth.csi.simulation;
+
+import static com.google.common.base.Verify.verify;
+
+import io.github.csihealth.csi.HealthPoller;
+import io.github.csihealth.csi.NodeHealthPoller;
+import io.github.csihealth.csi.VirtualPollers;
+import io.github.csihealth.model.VolumeHealthReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/** Runs a real poller through a scenario, and checks after each poll what must always hold. */
+final class Simulation {
+  /** A volume that has waited this long after the measured time counts as never checked. */
+  private static final double MAX_WAIT = 500;
+
+  private final VirtualTime time = new VirtualTime();
+  private final Scenario scenario;
+  private final double from;
+  private final double to;
+  private final SimulatedDriver driver;
+  private final HealthPoller controllerPoller;
+  private final NodeHealthPoller nodePoller;
+  private final double[] lastChecks;
+  private final List<Outcome.Poll> polls = new ArrayList<>();
+  private SimulatedDriver.Traffic traffic;
+  private double longestWait;
+
+  Simulation(Scenario scenario, double from, double to) {
+    this.scenario = scenario;
+    this.from = from;
+    this.to = to;
+    lastChecks = new double[scenario.size];
+    driver = new SimulatedDriver(scenario, time);
+    nodePoller = VirtualPollers.ofNode(driver, time).withMaxCalls(scenario.host.maxCalls);
+    controllerPoller =
+        VirtualPollers.ofController(driver, time)
+            .withMaxCalls(scenario.host.maxCalls)
+            .spreadOver(Duration.ofSeconds(Math.round(60 * scenario.host.perVolumeInterval)))
+            .onReport((handle, report) -> recordIfNew(Integer.parseInt(handle)));
+  }
+
+  Outcome run() {
+    while (time.minute() <= to || isAnyVolumeWaiting()) {
+      double start = time.minute();
+      verify(start < to + MAX_WAIT, "%s: a volume is never checked", scenario);
+      traffic = driver.beginPoll();
+      IntPredicate isBound = volume -> scenario.bound.include(volume, start);
+      if (scenario.rpcs == Rpcs.NODE) {
+        pollNode(isBound);
+      } else {
+        pollController(isBound);
+      }
+      polls.add(new Outcome.Poll(start, traffic.calls, traffic.failures, traffic.hasListed));
+      time.pass(pauseAfterPoll(start));
+    }
+    return new Outcome(scenario, longestWait, polls);
+  }
+
+  /** A copy of the pause of the runtime's {@code DriverSource}, which this module cannot use. */
+  private double pauseAfterPoll(double start) {
+    if (controllerPoller.lists()) {
+      return scenario.host.listInterval;
+    }
+    if (polls.size() == 1 && scenario.rpcs != Rpcs.NODE) {
+      return 0;
+    }
+    return Math.max(0, start + scenario.host.perVolumeInterval - time.minute());
+  }
+
+  private void pollController(IntPredicate isBound) {
+    List<String> handles = scenario.handles(isBound);
+    List<String> unhealthy =
+        scenario.handles(isBound.and(scenario.isInDoubt.or(SimulatedDriver::hasFault)));
+    Map<String, VolumeHealthReport> reports =
+        polls.isEmpty()
+            ? controllerPoller.pollNow(handles, unhealthy)
+            : controllerPoller.poll(handles, unhealthy);
+    for (String handle : handles) {
+      int volume = Integer.parseInt(handle);
+      boolean isListed = traffic.hasListed && !scenario.isInDoubt.test(volume);
+      if (isListed) {
+        recordCheck(volume);
+      }
+      boolean isChecked = isListed || traffic.succeeded.get(volume);
+      verifyResult(volume, isChecked, controllerPoller.isConfirmed(handle), reports.get(handle));
+    }
+  }
+
+  private void pollNode(IntPredicate isBound) {
+    List<NodeHealthPoller.Volume> mounts =
+        scenario.handles(isBound).stream()
+            .map(handle -> new NodeHealthPoller.Volume(handle, "/" + handle, ""))
+            .toList();
+    var reports = nodePoller.poll(mounts).volumes();
+    for (NodeHealthPoller.Volume mount : mounts) {
+      int volume = Integer.parseInt(mount.id());
+      verifyResult(
+          volume, traffic.succeeded.get(volume), reports.containsKey(mount), reports.get(mount));
+    }
+    traffic.succeeded.stream().forEach(this::recordCheck);
+  }
+
+  /** Only a checked volume is confirmed, and only a response can make a volume healthy. */
+  private void verifyResult(
+      int volume, boolean isChecked, boolean isConfirmed, VolumeHealthReport report) {
+    verify(isConfirmed == isChecked, "%s: volume %s has the wrong confirmation", scenario, volume);
+    if (report != null && report.isHealthy()) {
+      boolean wasEverChecked = isChecked || lastChecks[volume] > 0;
+      verify(
+          wasEverChecked && !SimulatedDriver.hasFault(volume),
+          "%s: volume %s is cleared",
+          scenario,
+          volume);
+    }
+  }
+
+  /** After a failed list, the poller also repeats earlier reports. */
+  private void recordIfNew(int volume) {
+    if (traffic.succeeded.get(volume)) {
+      recordCheck(volume);
+    }
+  }
+
+  /** At worst, a fault has begun just after the volume's last check. */
+  private void recordCheck(int volume) {
+    if (isWaiting(volume)) {
+      longestWait = Math.max(longestWait, time.minute() - Math.max(from, lastChecks[volume]));
+    }
+    lastChecks[volume] = time.minute();
+  }
+
+  private boolean isAnyVolumeWaiting() {
+    return IntStream.range(0, scenario.size).anyMatch(this::isWaiting);
+  }
+
+  private boolean isWaiting(int volume) {
+    return scenario.isWatched.test(volume) && lastChecks[volume] <= to;
+  }
+}
