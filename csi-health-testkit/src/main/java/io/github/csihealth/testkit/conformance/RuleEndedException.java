@@ -34,6 +34,14 @@ final class RuleEndedException extends Exception {
         Verdict.WARN, true, "not checked, because only " + other + " reports the injected fault");
   }
 
+  /** An injector may hold only one fault at a time. */
+  static RuleEndedException noSecondFault(RuleEndedException failure) {
+    return new RuleEndedException(
+        Verdict.WARN,
+        true,
+        "not checked, because it needs two faults at once, and " + failure.getMessage());
+  }
+
   /** The driver may be at fault, but that is not certain. */
   static RuleEndedException warning(String detail) {
     return new RuleEndedException(Verdict.WARN, false, detail);

@@ -368,7 +368,7 @@ final class Trial {
         throw e;
       }
       run.faultsInterfere = true;
-      throw warning("not checked, because it needs two faults at once, and " + e.getMessage());
+      throw RuleEndedException.noSecondFault(e);
     }
     degradedVolumes.add(volumeId);
   }

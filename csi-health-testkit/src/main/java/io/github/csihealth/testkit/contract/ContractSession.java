@@ -65,7 +65,9 @@ final class ContractSession {
     start();
     assumeApplicable(rule);
     List<History> histories = playableHistories(rule);
-    Assumptions.assumeFalse(histories.isEmpty(), "none of its faults applies to this controller");
+    Assumptions.assumeFalse(
+        histories.isEmpty(),
+        "none of its faults applies to this controller, or the rules about those faults are disabled");
     for (History history : histories) {
       List<Failure> failures = playScenario(rule, history);
       failIfViolated(rule);

@@ -323,6 +323,9 @@ class GoBackRealTest {
     String data = db.createOldVolume("data");
     assertThat(succeeds(data).output()).contains("newer data: " + db.claimName("wal") + "\n");
     assertThat(succeeds(data, db.createOldVolume("wal")).output()).doesNotContain("Warning");
+
+    db.createClaim(db.claimName("unused"), "labels: {}", ONE_GI);
+    assertThat(succeeds(db.createOldVolume("unused")).output()).contains("other PVCs are unknown");
   }
 
   @Test
