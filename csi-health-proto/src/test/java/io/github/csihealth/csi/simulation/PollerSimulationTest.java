@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,11 +28,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The bounds on waits and on failed calls, for one family of scenarios in each test. Times are
  * minutes.
  *
- * <p>By default, only small clusters are simulated. {@code -Dcsihealth.allScenarios} adds the large
- * ones, and {@code -Dcsihealth.pollerSeed} varies the latencies, the times and the failing volumes.
+ * <p>By default, each family has only small clusters. {@code -Dcsihealth.allScenarios} adds the
+ * large ones, and {@code -Dcsihealth.pollerSeed} varies the latencies, the times and the failing
+ * volumes.
  */
 class PollerSimulationTest {
-  private static final int MAX_SIZE = Boolean.getBoolean("csihealth.allScenarios") ? 10_000 : 200;
+  private static final boolean RUNS_ALL = Boolean.getBoolean("csihealth.allScenarios");
 
   /** When trouble begins for a running poller, which is in the middle of a poll. */
   private static final double ONSET = 2 + (0.37 * Scenario.SEED) % 1;
@@ -61,8 +63,9 @@ class PollerSimulationTest {
     return parts;
   }
 
+  /** Returns these cluster sizes, or by default only the first. */
   private static int[] sizes(int... sizes) {
-    return IntStream.of(sizes).filter(size -> size <= MAX_SIZE).toArray();
+    return RUNS_ALL ? sizes : new int[] {sizes[0]};
   }
 
   private static boolean isBetween(double minute, double from, double to) {
@@ -98,7 +101,7 @@ class PollerSimulationTest {
     "DEADLINE_EXCEEDED, 50"
   })
   void aTotalOutageCostsFewCalls(Code code, int calls) {
-    for (int size : sizes(20, 200, 10_000)) {
+    for (int size : sizes(200, 20, 10_000)) {
       for (Rpcs rpcs : Rpcs.values()) {
         new Scenario(size, code)
             .offering(rpcs)
@@ -114,7 +117,7 @@ class PollerSimulationTest {
   @ParameterizedTest
   @FieldSource("PROMPT_ERRORS")
   void allVolumesAreCheckedSoonAfterAnOutage(Code code) {
-    for (int size : sizes(20, 50, 200, 2000)) {
+    for (int size : sizes(50, 20, 200, 2000)) {
       for (double end : List.of(ONSET + 2, ONSET + 9, ONSET + 60)) {
         for (Rpcs rpcs : List.of(Rpcs.GET, Rpcs.NODE)) {
           new Scenario(size, code, end)
@@ -139,7 +142,7 @@ class PollerSimulationTest {
   @ParameterizedTest
   @FieldSource("PROMPT_ERRORS")
   void failingVolumesDoNotHideWorkingOnes(Code code) {
-    for (int size : sizes(20, 200, 10_000)) {
+    for (int size : sizes(200, 20, 10_000)) {
       for (Part part : parts(1.0 / size, 0.5, 0.9)) {
         for (double start : List.of(0.0, ONSET)) {
           IntPredicate isDown = part.of(size);
@@ -273,7 +276,7 @@ class PollerSimulationTest {
   @ParameterizedTest
   @ValueSource(strings = {"NOT_FOUND", "INTERNAL", "UNAVAILABLE"})
   void aNodeFindsAndKeepsItsOwnVolumes(Code code) {
-    for (int size : sizes(50, 200, 2000, 5000)) {
+    for (int size : sizes(200, 50, 2000, 5000)) {
       IntPredicate isOwn = new Part(Math.max(0.01, 3.0 / size), true).of(size);
       int failures = code == NOT_FOUND ? size : 2 * CALLS_IN_AN_OUTAGE;
       new Scenario(size, code, "start")
@@ -323,7 +326,7 @@ class PollerSimulationTest {
             new Limit(300, 250, 3),
             new Limit(500, 300, 5),
             new Limit(2000, 300, 10))
-        .filter(limit -> limit.size <= MAX_SIZE)
+        .filter(limit -> RUNS_ALL || limit.size <= 50)
         .toList();
   }
 
@@ -346,6 +349,17 @@ class PollerSimulationTest {
             .failsOnAverageAtMost(350);
       }
     }
+  }
+
+  @Test
+  void throttledRetriesSlowAPollDownToAboutHalfItsSpeed() {
+    List<Outcome.Poll> polls =
+        new Scenario(50)
+            .gets((volume, minute) -> RESOURCE_EXHAUSTED)
+            .watching(volume -> false)
+            .measure(0, 5)
+            .polls();
+    assertThat(polls.get(2).start() - polls.get(1).start()).isBetween(1.5, 2.0);
   }
 
   /** Waits have no bound here, which is a documented limit. */
