@@ -5,7 +5,6 @@ import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.base.Suppliers;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
@@ -487,7 +486,8 @@ public final class ClusterView {
     requireCovered(namespace);
     String key = ObservedClaims.key(namespace, name);
     if (!areClaimsListed()) {
-      return Suppliers.ofInstance(withoutSync(key, policy, now));
+      Decision unsynced = withoutSync(key, policy, now);
+      return () -> unsynced;
     }
     Claim claim = claims.get(key).orElse(null);
     if (claim == null) {
@@ -502,7 +502,8 @@ public final class ClusterView {
               "The PVC is being deleted. Waiting until it is gone and has been created again");
     }
     if (!isSynced()) {
-      return Suppliers.ofInstance(withoutSync(key, policy, now));
+      Decision unsynced = withoutSync(key, policy, now);
+      return () -> unsynced;
     }
     ReplacementRule rule = rule(claim, policy, snapshot, now);
     Optional<Objection> objection = objection(rule, claim);
