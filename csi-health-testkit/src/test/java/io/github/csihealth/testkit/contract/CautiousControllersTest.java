@@ -147,6 +147,7 @@ class CautiousControllersTest {
   }
 
   @Test
+  @Tag("nightly")
   void aCircuitBreakerThatOutlastsThreeTimeoutsSkipsTheRule() {
     longPause = new ContractOptions().longPause;
     Starter pausing =
