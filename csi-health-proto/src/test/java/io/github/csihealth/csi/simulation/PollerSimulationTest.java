@@ -436,7 +436,8 @@ class PollerSimulationTest {
           .measure(20, 40)
           .checksWithin(12)
           .fromMinute(20)
-          .failsPerPollAtMost(CALLS_IN_AN_OUTAGE);
+          .failsOnAverageAtMost(150)
+          .failsPerPollAtMost(250);
     }
   }
 
