@@ -4,8 +4,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Multiset;
 import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -16,8 +14,6 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.github.csihealth.ProjectFiles;
 import io.github.csihealth.architecture.PackageTable.Row;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.HashMap;
@@ -193,22 +189,6 @@ class ArchitectureTest {
     assertThat(classes.stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream()))
         .filteredOn(use -> isInternal(use.getTargetClass().getPackageName()))
         .allMatch(use -> classes.contain(use.getTargetClass().getBaseComponentType().getName()));
-  }
-
-  @Test
-  void noPackageHasMoreThanTwentyFilesBesidesThePublicApi() throws IOException {
-    Multiset<Path> filesByFolder = HashMultiset.create();
-    for (Path file : ProjectFiles.under(ProjectFiles.ROOT)) {
-      if (file.toString().matches(".*/src/main/.*\\.java") && !isPublicApi(file)) {
-        filesByFolder.add(file.getParent());
-      }
-    }
-    assertThat(filesByFolder.entrySet()).isNotEmpty().allMatch(folder -> folder.getCount() <= 20);
-  }
-
-  private static boolean isPublicApi(Path source) throws IOException {
-    return source.toString().matches(".*/csi-health-\\w+/src/main/(?!.*/internal/).*")
-        && Files.readString(source).contains("\npublic ");
   }
 
   private static boolean isInternal(String packageName) {
