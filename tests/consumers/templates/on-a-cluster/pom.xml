@@ -33,6 +33,19 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>example</groupId>
+      <artifactId>driver</artifactId>
+      <version>1.0</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- Its Netty would clash with that of the operator. The testkit has a transport. -->
+        <exclusion>
+          <groupId>io.grpc</groupId>
+          <artifactId>grpc-netty</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.github.csihealth</groupId>
       <artifactId>csi-health-testkit</artifactId>
       <scope>test</scope>

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DiskDriverTest extends DriverConformanceTest {
 
+  private final List<String> volumes = List.of("disk-1", "disk-2", "disk-3");
   private final Map<String, VolumeHealthReport> disks = new ConcurrentHashMap<>();
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private volatile boolean isDisconnected;
@@ -37,7 +39,7 @@ class DiskDriverTest extends DriverConformanceTest {
   @BeforeEach
   void start(@TempDir Path temp) throws Exception {
     UnixEndpoint endpoint = UnixEndpoint.parse(temp.resolve("csi.sock").toString());
-    server = new DiskDriver(this::readDisks).start(endpoint, threads);
+    server = new DiskDriver(this::readDisks, Set.copyOf(volumes)).start(endpoint, threads);
     channel = UnixChannel.dial(endpoint);
   }
 
@@ -64,7 +66,6 @@ class DiskDriverTest extends DriverConformanceTest {
 
   @Override
   protected DriverConformance driver() {
-    List<String> volumes = List.of("disk-1", "disk-2", "disk-3");
     volumes.forEach(volume -> disks.put(volume, VolumeHealthReport.HEALTHY));
     return DriverConformance.of(channel.channel()).volumes(volumes).faults(new BadSectors());
   }

@@ -230,4 +230,39 @@ class MissingVolumesTest {
     driver.lists(page("", health("v3")));
     assertThat(missingAfter(8)).containsExactlyInAnyOrder("v1", "v2");
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void withoutAListOnlyACentralControllerProvesADeletion(boolean isCentral) {
+    poller = poller.withCentralController(isCentral);
+    driver.capabilities = List.of(GET);
+    driver.answers.putAll(Map.of("v1", health("v1"), "v2", health("v2")));
+    missingAfter(1);
+    driver.answers.put("v1", Status.NOT_FOUND);
+    assertThat(missingAfter(1)).isEmpty();
+    assertThat(missingAfter(1)).isEqualTo(isCentral ? Set.of("v1") : Set.of());
+    assertThat(driver.gets).hasSize(3 * VOLUMES.size());
+    driver.answers.put("v1", health("v1"));
+    assertThat(missingAfter(2)).isEmpty();
+  }
+
+  @Test
+  void aLegacyDriverWithoutAListProvesNoDeletion() {
+    poller = poller.withCentralController(true);
+    driver.capabilities = List.of(OLD_CONDITION, OLD_GET);
+    assertThat(missingAfter(30)).isEmpty();
+  }
+
+  @Test
+  void anOutageThatBeginsAndEndsWithinPollsProvesNoDeletion() {
+    poller = poller.withCentralController(true);
+    driver.capabilities = List.of(GET);
+    driver.answers.put("v2", health("v2"));
+    assertThat(missingAfter(1)).isEmpty();
+    driver.answers.put("v2", Status.NOT_FOUND);
+    assertThat(missingAfter(1)).isEmpty();
+    driver.answers.put("v2", health("v2"));
+    assertThat(missingAfter(2)).as("one of these polls calls for v1").isEmpty();
+    assertThat(missingAfter(8)).containsExactly("v1");
+  }
 }

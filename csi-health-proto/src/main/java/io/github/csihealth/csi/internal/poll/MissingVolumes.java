@@ -124,11 +124,8 @@ final class MissingVolumes {
    */
   boolean notFound(Set<String> volumes, boolean foundOthers) {
     List<Evidence> notFound =
-        volumes.stream()
-            .filter(this::shouldExist)
-            .map(volume -> suspects.computeIfAbsent(volume, key -> new Evidence()))
-            .toList();
-    boolean isOutage = !foundOthers && having(evidence -> !evidence.isMissing).count() > 1;
+        volumes.stream().filter(this::shouldExist).map(this::suspect).toList();
+    boolean isOutage = isOutage(foundOthers);
     boolean needsList = false;
     for (Evidence evidence : notFound) {
       evidence.notFound = IntMath.saturatedAdd(evidence.notFound, 1);
@@ -137,6 +134,32 @@ final class MissingVolumes {
       needsList |= evidence.notFound == NOT_FOUND_AS_PROOF && !evidence.isUnlisted;
     }
     return needsList;
+  }
+
+  /**
+   * Records the NOT_FOUND responses of a central controller that has no health list. Such a list
+   * would add little evidence, because it omits healthy volumes too.
+   */
+  void notFoundWithoutList(Set<String> volumes, boolean foundOthers) {
+    List<Evidence> notFound = volumes.stream().map(this::suspect).toList();
+    if (isOutage(foundOthers)) {
+      // The calls are spread over the poll, so the poll in which an outage ends finds some volumes
+      // and misses others. Earlier responses must not complete the proof for those.
+      suspects.values().forEach(evidence -> evidence.notFound = 0);
+      return;
+    }
+    for (Evidence evidence : notFound) {
+      evidence.notFound = IntMath.saturatedAdd(evidence.notFound, 1);
+      evidence.isMissing |= evidence.notFound >= NOT_FOUND_AS_PROOF;
+    }
+  }
+
+  private Evidence suspect(String volume) {
+    return suspects.computeIfAbsent(volume, key -> new Evidence());
+  }
+
+  private boolean isOutage(boolean foundOthers) {
+    return !foundOthers && having(evidence -> !evidence.isMissing).count() > 1;
   }
 
   Set<String> missing() {

@@ -255,7 +255,9 @@ final class RunCommand implements Callable<Integer> {
   @Option(
       names = "--leader-election-retry-period",
       defaultValue = "5s",
-      description = "Interval between attempts to acquire or renew the Lease." + DEFAULT)
+      description =
+          "Interval between attempts to acquire or renew the Lease. The leader renews at least three times per renew deadline."
+              + DEFAULT)
   private Duration retryPeriod;
 
   @Option(
@@ -346,6 +348,7 @@ final class RunCommand implements Callable<Integer> {
     return new Sidecar.Flags(
         csiAddress,
         driverWait,
+        new Sidecar.DeletedVolumes(centralController, missingVolumeCondition),
         kubeconfigFlag.path(),
         claimSelector,
         this::monitor,

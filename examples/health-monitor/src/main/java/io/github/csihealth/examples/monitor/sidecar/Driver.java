@@ -21,6 +21,7 @@ import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -44,6 +45,7 @@ public final class Driver {
   private final UnixChannel socket;
   private final Duration timeout;
   private final String name;
+  private final Set<Integer> capabilities;
 
   /**
    * Waits until the driver is ready, then reads its name and checks its capabilities.
@@ -56,6 +58,7 @@ public final class Driver {
     try {
       awaitReady();
       name = readName();
+      capabilities = readCapabilities();
       checkCapabilities();
     } catch (StatusRuntimeException e) {
       if (Thread.interrupted()) {
@@ -127,15 +130,17 @@ public final class Driver {
         .getName();
   }
 
+  private Set<Integer> readCapabilities() {
+    return ControllerGrpc.newBlockingStub(socket.channel())
+        .withDeadlineAfter(timeout)
+        .controllerGetCapabilities(ControllerGetCapabilitiesRequest.getDefaultInstance())
+        .getCapabilitiesList()
+        .stream()
+        .map(capability -> capability.getRpc().getTypeValue())
+        .collect(Collectors.toSet());
+  }
+
   private void checkCapabilities() throws ExitException {
-    Set<Integer> capabilities =
-        ControllerGrpc.newBlockingStub(socket.channel())
-            .withDeadlineAfter(timeout)
-            .controllerGetCapabilities(ControllerGetCapabilitiesRequest.getDefaultInstance())
-            .getCapabilitiesList()
-            .stream()
-            .map(capability -> capability.getRpc().getTypeValue())
-            .collect(Collectors.toSet());
     boolean tellsVolumes =
         capabilities.contains(RPC.Type.LIST_VOLUMES_VALUE)
             || capabilities.contains(RPC.Type.GET_VOLUME_VALUE);
@@ -181,6 +186,28 @@ public final class Driver {
             .formatted(socket.endpoint())
         : "no driver listens on %s (%s): is it running, and is --csi-address correct?"
             .formatted(socket.endpoint(), reason);
+  }
+
+  /** Says why the flags that are set cannot report a deleted volume of this driver, if so. */
+  Optional<String> whyIneffective(Sidecar.DeletedVolumes flags) {
+    if (capabilities.contains(RPC.Type.GET_VOLUME_HEALTH_VALUE)) {
+      boolean canDetect =
+          flags.isCentral() || capabilities.contains(RPC.Type.LIST_VOLUME_HEALTH_VALUE);
+      if (flags.storesCondition() && !canDetect) {
+        return Optional.of(
+            "--missing-volume-condition has no effect, because driver %s cannot list health: if its controller knows all volumes, also set --central-controller"
+                .formatted(name));
+      }
+      return Optional.empty();
+    }
+    boolean canDetect =
+        capabilities.containsAll(Set.of(RPC.Type.LIST_VOLUMES_VALUE, RPC.Type.GET_VOLUME_VALUE));
+    if ((flags.isCentral() || flags.storesCondition()) && !canDetect) {
+      return Optional.of(
+          "--central-controller and --missing-volume-condition have no effect with driver %s: to detect deleted volumes, it needs GET_VOLUME_HEALTH, or both LIST_VOLUMES and GET_VOLUME"
+              .formatted(name));
+    }
+    return Optional.empty();
   }
 
   public String name() {

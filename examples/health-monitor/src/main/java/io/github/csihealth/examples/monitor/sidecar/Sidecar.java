@@ -60,6 +60,9 @@ public final class Sidecar {
   public record Election(
       String leaseName, Duration leaseDuration, Duration renewDeadline, Duration retryPeriod) {}
 
+  /** The values of {@code --central-controller} and {@code --missing-volume-condition}. */
+  public record DeletedVolumes(boolean isCentral, boolean storesCondition) {}
+
   /**
    * The values of the flags of the {@code run} command.
    *
@@ -70,6 +73,7 @@ public final class Sidecar {
   public record Flags(
       UnixEndpoint csiAddress,
       DriverWait driverWait,
+      DeletedVolumes deletedVolumes,
       @Nullable Path kubeconfig,
       String claimSelector,
       MonitorFactory monitorFactory,
@@ -118,8 +122,10 @@ public final class Sidecar {
                     this::liveness,
                     this::readiness);
         var socket = UnixChannel.dial(flags.csiAddress)) {
-      String driver = awaitDriver(socket).name();
+      Driver ready = awaitDriver(socket);
+      String driver = ready.name();
       LOG.info("driver {} is on {}", driver, flags.csiAddress);
+      ready.whyIneffective(flags.deletedVolumes).ifPresent(problem -> LOG.warn("{}", problem));
       var failure = new CompletableFuture<MonitorException>();
       HealthMonitor.Builder options =
           flags.monitor(connection.api(), driver, socket.channel()).onFailure(failure::complete);

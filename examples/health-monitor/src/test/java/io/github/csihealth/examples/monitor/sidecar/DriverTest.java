@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import com.google.common.base.Splitter;
 import io.github.csihealth.csi.unix.UnixChannel;
+import io.github.csihealth.csi.v1.ControllerGetCapabilitiesResponse;
+import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.DriverFault;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.Status;
@@ -20,6 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A driver that is not there yet. */
 @Timeout(120)
@@ -98,5 +104,36 @@ class DriverTest {
     assumeThat(Files.isWritable(path)).as("this user may do everything").isFalse();
     assertThatThrownBy(() -> new Driver(socket, SHORT))
         .hasMessageContainingAll("permission", path.toString(), "fsGroup");
+  }
+
+  /** The capabilities 3, 11 and 12 are LIST_VOLUMES, VOLUME_CONDITION and GET_VOLUME. */
+  @ParameterizedTest
+  @CsvSource({
+    "get list, false, true,  false",
+    "get,      false, false, false",
+    "get,      false, true,  true",
+    "get,      true,  true,  false",
+    "11 3 12,  true,  true,  false",
+    "11 3,     true,  false, true",
+    "11 12,    false, true,  true",
+    "11 12,    false, false, false"
+  })
+  void flagsThatCannotReportADeletedVolumeAreNamed(
+      String offered, boolean isCentral, boolean storesCondition, boolean warns) throws Exception {
+    var capabilities = ControllerGetCapabilitiesResponse.newBuilder();
+    for (String name : Splitter.on(' ').split(offered)) {
+      int number =
+          switch (name) {
+            case "get" -> RPC.Type.GET_VOLUME_HEALTH_VALUE;
+            case "list" -> RPC.Type.LIST_VOLUME_HEALTH_VALUE;
+            default -> Integer.parseInt(name);
+          };
+      capabilities.addCapabilitiesBuilder().getRpcBuilder().setTypeValue(number);
+    }
+    fake.answer(CsiMethods.CONTROLLER_GET_CAPABILITIES, request -> capabilities.build());
+
+    var flags = new Sidecar.DeletedVolumes(isCentral, storesCondition);
+    assertThat(Driver.await(socket, SHORT, why -> {}).whyIneffective(flags).isPresent())
+        .isEqualTo(warns);
   }
 }
