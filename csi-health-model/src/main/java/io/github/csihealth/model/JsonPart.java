@@ -190,17 +190,25 @@ record JsonPart(JsonNode node, String path, List<String> problems) {
 
   /** The conditions of a health object, without the one by which Kubernetes v1.38 says healthy. */
   List<JsonPart> conditions() {
-    return objects(conditionsField()).stream().filter(item -> !item.saysHealthy()).toList();
+    return allConditions().stream().filter(item -> !item.saysHealthy()).toList();
   }
 
   /** The condition that says healthy. Call this only if there are no others. */
   Optional<JsonPart> healthyCondition() {
-    return objects(conditionsField()).stream().filter(JsonPart::saysHealthy).findFirst();
+    return allConditions().stream().filter(JsonPart::saysHealthy).findFirst();
   }
 
-  private String conditionsField() {
-    // "conditions" is the name in the drafts of the API.
-    return has("healthConditions") ? "healthConditions" : "conditions";
+  /**
+   * The KEP names the list "conditions", and has none in a CSINode, whose entries are conditions.
+   */
+  private List<JsonPart> allConditions() {
+    if (has("healthConditions")) {
+      return objects("healthConditions");
+    }
+    if (has("conditions") || statusText().isEmpty()) {
+      return objects("conditions");
+    }
+    return List.of(this);
   }
 
   private boolean saysHealthy() {

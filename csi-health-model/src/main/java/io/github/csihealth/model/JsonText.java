@@ -10,12 +10,16 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ServiceLoader;
+import java.util.regex.Pattern;
 
 /** Reads JSON, and YAML where people write an object by hand. */
 final class JsonText {
 
   private static final ObjectMapper JSON =
       KubernetesJson.newMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+  private static final Pattern YAML_FIELD =
+      Pattern.compile("(?m)^[ {-]*+(?:apiVersion|kind|metadata|spec|status):");
 
   private JsonText() {}
 
@@ -30,7 +34,18 @@ final class JsonText {
    *     the parser takes
    */
   static JsonNode read(String text) {
-    return read(JSON, withoutMark(text));
+    String content = withoutMark(text);
+    try {
+      return read(JSON, content);
+    } catch (IllegalArgumentException e) {
+      if (!YAML_FIELD.matcher(content).find()) {
+        throw e;
+      }
+      throw new IllegalArgumentException(
+          e.getMessage()
+              + ". The text looks like YAML: read it with Jackson's YAMLMapper, and pass the tree to fromTree",
+          e);
+    }
   }
 
   /**

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,6 +107,21 @@ public record StorageHealthCondition(
         json.constant("volumeMode", VolumeMode.values(), VolumeMode::value),
         json.time("lastTransitionTime"),
         json.statusText());
+  }
+
+  /** Reads a condition once for each of its {@code accessModes}, which only the KEP's form has. */
+  static Stream<StorageHealthCondition> readPerAccessMode(JsonPart json) {
+    StorageHealthCondition condition = read(json);
+    if (json.node().path("accessModes").isEmpty()) {
+      return Stream.of(condition);
+    }
+    return json.constants("accessModes", AccessMode.values(), AccessMode::value).stream()
+        .map(condition::withAccessMode);
+  }
+
+  private StorageHealthCondition withAccessMode(AccessMode mode) {
+    return new StorageHealthCondition(
+        status, reason, message, mode, volumeMode, lastTransitionTime, statusText);
   }
 
   /** Whether this applies to a volume with these modes. An unrecognized mode may apply to any. */

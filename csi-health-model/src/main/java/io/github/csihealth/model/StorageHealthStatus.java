@@ -67,7 +67,8 @@ public record StorageHealthStatus(
   }
 
   static StorageHealthStatus read(JsonPart json) {
-    var conditions = json.conditions().stream().map(StorageHealthCondition::read).toList();
+    var conditions =
+        json.conditions().stream().flatMap(StorageHealthCondition::readPerAccessMode).toList();
     return conditions.isEmpty()
         ? json.healthyCondition()
             .map(healthy -> reportedHealthy(healthy.time("lastTransitionTime")))

@@ -34,6 +34,16 @@ class HealthMappingTest {
     assertThat(HealthMapping.toReport(health).conditions()).singleElement().hasToString(condition);
   }
 
+  /** The KEP's text numbers the statuses differently. */
+  @Test
+  void noStatusNumberOfTheKepReadsAsHealthy() {
+    for (int status = 0; status <= 3; status++) {
+      VolumeHealth health = ScriptedDriver.health("v1", ScriptedDriver.entry(status, "X", ""));
+      assertThat(HealthMapping.toReport(health).isHealthy()).isFalse();
+      assertThat(storage(status, VolumeCapability.newBuilder()).isHealthy()).isFalse();
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"0", "4", "99", "-1"})
   void anUnrecognizedStatusIsUnknown(int status) {

@@ -54,6 +54,7 @@ class ModelGuideTest {
       import io.kubernetes.client.util.PatchUtils;
       import java.time.Instant;
       import java.util.List;
+      import java.util.Map;
 
       public class Guide {
         public static void run(%s) throws Exception {
