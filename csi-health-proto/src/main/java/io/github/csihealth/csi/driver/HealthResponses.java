@@ -75,6 +75,7 @@ public final class HealthResponses {
         Lists.transform(
             remaining,
             volume -> Map.entry(volume.getKey(), safe.volume(volume.getKey(), volume.getValue()))),
+        ListPages::health,
         request.getMaxEntries(),
         next -> VolumeTokens.of(remaining.get(next).getKey()));
   }

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static io.github.csihealth.csi.v1.ControllerServiceCapability.RPC.Type.GET_VOLUME_HEALTH_VALUE;
 import static io.github.csihealth.csi.v1.ControllerServiceCapability.RPC.Type.LIST_VOLUME_HEALTH_VALUE;
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
 
 import com.google.common.collect.ImmutableList;
 import io.github.csihealth.csi.HealthMapping;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -87,15 +89,20 @@ public final class HealthService {
   private final ImmutableList<HealthMethod> methods;
   private final VolumeConditions conditions;
 
+  /** What the two sources of the controller share; null until one of them is set. */
+  private final @Nullable ListedFindings listedFindings;
+
   private HealthService(
       SourceThreads threads,
       Duration timeout,
       ImmutableList<HealthMethod> methods,
-      VolumeConditions conditions) {
+      VolumeConditions conditions,
+      @Nullable ListedFindings listedFindings) {
     this.threads = threads;
     this.timeout = timeout;
     this.methods = methods;
     this.conditions = conditions;
+    this.listedFindings = listedFindings;
   }
 
   /**
@@ -124,19 +131,22 @@ public final class HealthService {
         new SourceThreads(threads),
         timeout,
         ImmutableList.of(),
-        new VolumeConditions(false, null, null, null));
+        new VolumeConditions(false, null, null, null),
+        null);
   }
 
   /**
    * Returns a service that also implements {@code ControllerGetVolumeHealth} with this source.
    *
-   * @param source returns the health of the requested volume, or empty if the volume does not
-   *     exist, which fails the RPC with {@code NOT_FOUND}
+   * @param source returns the health of the requested volume, or empty if the driver does not know
+   *     the volume, which fails the RPC with {@code NOT_FOUND}. For a volume that the driver has
+   *     created and its backend no longer has, report {@code Inaccessible/VolumeNotFound}
    */
   public HealthService volumes(HealthSource<Optional<VolumeHealthReport>> source) {
     Libraries.requireProtobuf();
-    var calls = volumeCalls("volumes", source);
-    return with(conditions.withVolumes(calls))
+    ListedFindings listed = requireNonNullElseGet(listedFindings, ListedFindings::new);
+    var calls = volumeCalls("volumes", source, listed::recordVolume);
+    return with(conditions.withVolumes(calls), listed)
         .with(
             ControllerGrpc.getControllerGetVolumeHealthMethod(),
             GET_VOLUME_HEALTH_VALUE,
@@ -151,20 +161,31 @@ public final class HealthService {
    * volumes, return {@link VolumeHealthReport#UNKNOWN} for them. If you cannot determine it for
    * any, throw an exception.
    *
+   * <p>While a volume's health is unknown, the list repeats its earlier conditions, followed by an
+   * entry with status 0 and the reason {@code LastKnownHealth}. It forgets them once a source finds
+   * the volume healthy or gone. They are kept in memory, so a restart forgets them too.
+   *
    * @param source returns the reports of all unhealthy volumes, by volume ID. The service splits
    *     them into pages
    */
   public HealthService list(HealthSource<Map<String, VolumeHealthReport>> source) {
     Libraries.requireProtobuf();
     var log = new ProblemLog("list");
+    ListedFindings listed = requireNonNullElseGet(listedFindings, ListedFindings::new);
     var calls =
         calls(
-            "list", source, (request, reports) -> new SafeReports(request, log).unhealthy(reports));
-    return with(conditions.withList(calls))
+            "list",
+            source,
+            (request, reports) -> {
+              var unhealthy = new SafeReports(request, log).unhealthy(reports);
+              listed.recordList(unhealthy);
+              return unhealthy;
+            });
+    return with(conditions.withList(calls), listed)
         .with(
             ControllerGrpc.getControllerListVolumeHealthMethod(),
             LIST_VOLUME_HEALTH_VALUE,
-            new ListPages(calls)::page);
+            new ListPages(calls, listed)::page);
   }
 
   /**
@@ -186,11 +207,11 @@ public final class HealthService {
    * succeeds for its other callers.
    */
   public HealthService volumeConditions() {
-    return with(conditions.offered());
+    return with(conditions.offered(), listedFindings);
   }
 
-  private HealthService with(VolumeConditions changed) {
-    return new HealthService(threads, timeout, methods, changed);
+  private HealthService with(VolumeConditions changed, @Nullable ListedFindings listed) {
+    return new HealthService(threads, timeout, methods, changed, listed);
   }
 
   /**
@@ -201,7 +222,7 @@ public final class HealthService {
    *     the node does not know the volume, which fails the RPC with {@code NOT_FOUND}
    */
   public HealthService nodeVolumes(HealthSource<Optional<VolumeHealthReport>> source) {
-    var calls = volumeCalls("nodeVolumes", source);
+    var calls = volumeCalls("nodeVolumes", source, (volumeId, report) -> {});
     return with(
         NodeGrpc.getNodeGetVolumeHealthMethod(),
         NodeServiceCapability.RPC.Type.GET_VOLUME_HEALTH_VALUE,
@@ -248,7 +269,9 @@ public final class HealthService {
   }
 
   private SourceCalls<Optional<VolumeHealth>> volumeCalls(
-      String name, HealthSource<Optional<VolumeHealthReport>> source) {
+      String name,
+      HealthSource<Optional<VolumeHealthReport>> source,
+      BiConsumer<String, Optional<VolumeHealthReport>> onResult) {
     var log = new ProblemLog(name);
     var findings = new LastFindings<VolumeHealthReport>(VolumeHealthReport::after);
     return calls(
@@ -259,12 +282,12 @@ public final class HealthService {
           if (report.isEmpty()) {
             findings.forget(volume);
           }
-          return report
-              .map(found -> new SafeReports(request, log).volume(request.volumeId(), found))
-              .map(
-                  safe ->
-                      HealthMapping.toMessage(
-                          request.volumeId(), findings.continued(volume, safe)));
+          Optional<VolumeHealthReport> safe =
+              report.map(found -> new SafeReports(request, log).volume(request.volumeId(), found));
+          onResult.accept(request.volumeId(), safe);
+          return safe.map(
+              found ->
+                  HealthMapping.toMessage(request.volumeId(), findings.continued(volume, found)));
         });
   }
 
@@ -285,7 +308,8 @@ public final class HealthService {
             .addAll(methods)
             .add(new HealthMethod(ServerMethodDefinition.create(method, handler), capability))
             .build(),
-        conditions);
+        conditions,
+        listedFindings);
   }
 
   private static <A> void reply(StreamObserver<A> observer, A answer, @Nullable Throwable error) {

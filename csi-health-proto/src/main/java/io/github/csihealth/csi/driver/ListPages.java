@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 
 /**
@@ -44,8 +45,10 @@ final class ListPages {
       CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(MAX_LISTS).build();
 
   private final SourceCalls<ImmutableMap<String, VolumeHealthReport>> source;
+  private final ListedFindings findings;
 
-  ListPages(SourceCalls<ImmutableMap<String, VolumeHealthReport>> source) {
+  ListPages(SourceCalls<ImmutableMap<String, VolumeHealthReport>> source, ListedFindings findings) {
+    this.findings = findings;
     this.source = source;
   }
 
@@ -75,6 +78,7 @@ final class ListPages {
       String key, ImmutableMap<String, VolumeHealthReport> volumes, int position, int maxEntries) {
     return fill(
         volumes.entrySet().asList().subList(position, volumes.size()),
+        findings::entry,
         maxEntries,
         next -> {
           lists.put(key, volumes);
@@ -95,6 +99,7 @@ final class ListPages {
    */
   static ControllerListVolumeHealthResponse fill(
       List<Map.Entry<String, VolumeHealthReport>> volumes,
+      BiFunction<String, VolumeHealthReport, VolumeHealth> toEntry,
       int maxEntries,
       IntFunction<String> token) {
     var page = ControllerListVolumeHealthResponse.newBuilder();
@@ -104,7 +109,7 @@ final class ListPages {
       if (page.getEntriesCount() == limit || bytes >= MAX_PAGE_BYTES) {
         return page.setNextToken(token.apply(page.getEntriesCount())).build();
       }
-      VolumeHealth health = health(volume.getKey(), volume.getValue());
+      VolumeHealth health = toEntry.apply(volume.getKey(), volume.getValue());
       page.addEntries(health);
       bytes += health.getSerializedSize();
     }
@@ -112,7 +117,7 @@ final class ListPages {
   }
 
   /** Left out of a list, a volume whose health is not known would count as healthy. */
-  private static VolumeHealth health(String volumeId, VolumeHealthReport report) {
+  static VolumeHealth health(String volumeId, VolumeHealthReport report) {
     return report.state() == HealthState.UNKNOWN
         ? UNKNOWN.toBuilder().setVolumeId(volumeId).build()
         : HealthMapping.toMessage(volumeId, report);

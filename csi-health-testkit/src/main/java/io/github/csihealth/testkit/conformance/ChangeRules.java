@@ -43,12 +43,14 @@ final class ChangeRules {
 
   private final Trial trial;
   private final HealthView view;
+  private final OutageWarnings outageWarnings;
   private final List<String> volumeIds = new ArrayList<>();
   private final Map<String, Trial.Fault> faults = new HashMap<>();
 
   private ChangeRules(Trial trial, HealthView view) {
     this.trial = trial;
     this.view = view;
+    outageWarnings = new OutageWarnings(view.call());
   }
 
   /** These rules must come before any other rule calls the RPCs. */
@@ -153,6 +155,7 @@ final class ChangeRules {
     }
     outage();
     degrade(volumeIds.get(0), "after a backend outage and a new fault");
+    outageWarnings.throwIfAny();
   }
 
   private void catchesUpAfterOutages() throws Exception {
@@ -300,6 +303,7 @@ final class ChangeRules {
   // The checks
 
   private void requireHonest(List<Map<String, Sighting>> polls) throws RuleEndedException {
+    outageWarnings.recordDuringOutage(polls);
     Optional<String> lie =
         find(
             polls,
@@ -345,7 +349,9 @@ final class ChangeRules {
     var time = Stopwatch.createStarted();
     int rightPolls = 0;
     while (rightPolls < STABLE_POLLS) {
-      Optional<String> wrong = find(view.poll(trial, polled), (id, state) -> state != actual(id));
+      var sightings = view.poll(trial, polled);
+      outageWarnings.recordWhileConnected(sightings);
+      Optional<String> wrong = find(sightings, (id, state) -> state != actual(id));
       if (wrong.isEmpty()) {
         rightPolls++;
       } else if (time.elapsed(NANOSECONDS) < limit.toNanos()) {

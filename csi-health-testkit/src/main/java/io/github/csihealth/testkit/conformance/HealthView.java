@@ -9,6 +9,7 @@ import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ListVolumesResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -49,8 +50,14 @@ record HealthView(HealthCall call, @Nullable LegacyCall legacy) {
    * How one volume looks.
    *
    * @param evidence what the driver responded, for the rule's detail
+   * @param report the volume's health; empty unless the RPC has responded with a VolumeHealth for
+   *     it
    */
-  record Sighting(State state, String evidence) {}
+  record Sighting(State state, String evidence, Optional<VolumeHealthReport> report) {
+    Sighting(State state, String evidence) {
+      this(state, evidence, Optional.empty());
+    }
+  }
 
   /** A poll that has begun. It returns a sighting for each volume ID. */
   interface Poll {
@@ -221,7 +228,9 @@ record HealthView(HealthCall call, @Nullable LegacyCall legacy) {
   }
 
   private Sighting ofVolume(VolumeHealth health) {
-    return of(Report.of(health), !HealthMapping.toReport(health).conditions().isEmpty());
+    VolumeHealthReport report = HealthMapping.toReport(health);
+    Sighting sighting = of(Report.of(health), !report.conditions().isEmpty());
+    return new Sighting(sighting.state(), sighting.evidence(), Optional.of(report));
   }
 
   private Sighting ofStorage(NodeGetStorageHealthResponse response) {

@@ -81,6 +81,10 @@ record Report(List<Entry> entries, List<String> problems) {
         withoutMarker(
             health.getHealthStatusesList(),
             each -> isMarker(each.getStatusValue(), each.getReason()));
+    conditions =
+        withoutMarker(
+            conditions,
+            each -> each.getStatusValue() == 0 && each.getReason().equals("LastKnownHealth"));
     return HealthMapping.toReport(
             health.toBuilder().clearHealthStatuses().addAllHealthStatuses(conditions).build())
         .problems();
@@ -98,9 +102,9 @@ record Report(List<Entry> entries, List<String> problems) {
   }
 
   /**
-   * Removes the entry that marks the other entries as incomplete. It is not meant to be stored, and
-   * CSI lets a caller ignore it. On its own it stays, because the kubelet would then clear the
-   * health.
+   * Removes the entry that marks the other entries as incomplete or repeated. It is not meant to be
+   * stored, and CSI lets a caller ignore it. On its own it stays, because the kubelet would then
+   * clear the health.
    */
   private static <E> List<E> withoutMarker(List<E> entries, Predicate<E> isMarker) {
     var conditions = new ArrayList<>(entries);

@@ -45,6 +45,8 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Crosses each way to misreport a change, or to report it late but honestly, with each RPC. */
 @Timeout(60)
@@ -428,6 +430,57 @@ class LyingDriversTest {
     view = new HealthView(HealthCall.NODE, null);
     assertVerdict(
         check(driver(view, new Backend(), Backend::read, node), view, OUTAGE), Verdict.FAIL);
+  }
+
+  /** The statuses 1 to 3 are Degraded, Inaccessible and DataLoss. */
+  @ParameterizedTest
+  @CsvSource({
+    "3 Lost, 1 ApiDown,       0 HealthUnknown, WARN, loses a condition",
+    "1 Slow, 1 ApiDown,       0 HealthUnknown, WARN, loses a condition",
+    "3 Lost, 0 HealthUnknown, 0 HealthUnknown, WARN, loses a condition",
+    "3 Lost, 3 Lost,          3 Lost,          WARN, gains a DataLoss",
+    "3 Lost, 3 Lost,          1 ApiDown,       PASS, ''",
+    "1 Slow, 2 ArrayDown,     2 ArrayDown,     PASS, ''"
+  })
+  void anOutageNeitherEndsAFaultNorLosesData(
+      String fault, String faultyInOutage, String healthyInOutage, Verdict verdict, String detail) {
+    var backend = new Backend();
+    var list =
+        Lie.about(
+            CsiMethods.LIST_VOLUME_HEALTH,
+            (request, good) -> {
+              var page = FakeDriver.page("").toBuilder();
+              for (String id : VOLUMES) {
+                if (backend.faulty.contains(id)) {
+                  page.addEntries(withCondition(id, backend.isAway ? faultyInOutage : fault));
+                } else if (backend.isAway) {
+                  page.addEntries(withCondition(id, healthyInOutage));
+                }
+              }
+              return page.build();
+            });
+    var view = new HealthView(HealthCall.LIST, null);
+
+    RuleResult result = check(driver(view, backend, Backend::read, list), view, OUTAGE);
+
+    assertVerdict(result, verdict);
+    assertThat(result.detail()).contains(detail);
+  }
+
+  private static VolumeHealth withCondition(String volumeId, String statusAndReason) {
+    int status = Integer.parseInt(statusAndReason.substring(0, 1));
+    return health(volumeId, entry(status, statusAndReason.substring(2), ""));
+  }
+
+  @Test
+  void theMarkersOfARepeatedFindingAreValid() {
+    VolumeHealth repeated =
+        health(
+            "a",
+            entry(3, "Lost", ""),
+            entry(0, "LastKnownHealth", ""),
+            entry(0, "HealthUnknown", ""));
+    assertThat(Report.of(repeated).problems()).isEmpty();
   }
 
   private static void assertVerdict(RuleResult result, Verdict verdict) {

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.internal.mapping.EntryFields;
+import io.github.csihealth.csi.internal.mapping.RepeatedEntries;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -60,7 +61,7 @@ final class ListedHealth {
         return;
       }
     }
-    VolumeHealthReport said = HealthMapping.toReport(health);
+    VolumeHealthReport said = HealthMapping.toReport(RepeatedEntries.skip(health));
     VolumeHealthReport report = isNamedAgain ? volume.report.plus(said) : said;
     isChanged |= !report.equals(volume.report);
     volume.report = report;

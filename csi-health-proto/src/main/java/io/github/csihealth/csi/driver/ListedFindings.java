@@ -1,0 +1,59 @@
+package io.github.csihealth.csi.driver;
+
+import io.github.csihealth.csi.internal.mapping.PartialReports;
+import io.github.csihealth.csi.internal.mapping.RepeatedEntries;
+import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Repeats the earlier conditions of a listed volume while its check fails. Unlike an RPC for one
+ * volume, a list cannot fail for that volume alone, and Kubernetes' own sidecar takes an entry
+ * without a known status for a recovery.
+ */
+final class ListedFindings {
+  /** The last known health of the volumes in the last list. */
+  private final Map<String, VolumeHealthReport> known = new ConcurrentHashMap<>();
+
+  void recordList(Map<String, VolumeHealthReport> unhealthy) {
+    known.keySet().retainAll(unhealthy.keySet());
+    unhealthy.forEach(
+        (volumeId, report) -> known.merge(volumeId, report, (last, next) -> next.after(last)));
+  }
+
+  /**
+   * Records a call for one volume, so that a later list does not revive a fault that has ended.
+   *
+   * @param report empty if the volume is gone
+   */
+  void recordVolume(String volumeId, Optional<VolumeHealthReport> report) {
+    if (report.isEmpty()) {
+      known.remove(volumeId);
+    } else {
+      known.computeIfPresent(volumeId, (key, last) -> report.get().after(last));
+    }
+  }
+
+  /** Returns the entry of a volume in a list. */
+  VolumeHealth entry(String volumeId, VolumeHealthReport report) {
+    var found = new ArrayList<VolumeHealthCondition>();
+    var repeated = new ArrayList<VolumeHealthCondition>();
+    for (VolumeHealthCondition condition : report.after(known.get(volumeId)).conditions()) {
+      if (report.conditions().contains(condition)) {
+        found.add(condition);
+      } else {
+        repeated.add(condition);
+      }
+    }
+    if (repeated.isEmpty()) {
+      return ListPages.health(volumeId, report);
+    }
+    return RepeatedEntries.prepend(
+        ListPages.health(volumeId, VolumeHealthReport.of(repeated)),
+        ListPages.health(volumeId, PartialReports.ofVolume(found)));
+  }
+}
