@@ -96,7 +96,8 @@ public final class LeaderElection {
    * @param leaseDuration how long after its last renewal another replica may take the Lease, in
    *     whole seconds
    * @param renewDeadline how long a leader that cannot renew its Lease keeps writing
-   * @param retryPeriod the delay between attempts to acquire or renew the Lease
+   * @param retryPeriod the delay between attempts to acquire or renew the Lease. A leader renews
+   *     sooner if a third of {@code renewDeadline} is shorter
    * @throws IllegalArgumentException unless {@code leaseDuration} is whole seconds and longer than
    *     {@code renewDeadline}, {@code renewDeadline} is longer than 1.2 times {@code retryPeriod},
    *     and {@code retryPeriod} is positive

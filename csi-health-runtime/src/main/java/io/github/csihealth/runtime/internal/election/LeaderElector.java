@@ -24,7 +24,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Competes for a Lease, and renews it.
@@ -41,10 +43,14 @@ public final class LeaderElector implements AutoCloseable {
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSX", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
 
+  /** With three, a request may take two thirds of the deadline, as when etcd pauses. */
+  private static final int RENEWALS_PER_DEADLINE = 3;
+
   /** How many attempts fit between a due renewal and the renew deadline, at least. */
   private static final int RENEW_ATTEMPTS = 5;
 
   private static final int RELEASE_ATTEMPTS = 3;
+  private static final int CONFLICT = 409;
 
   private final ApiCaller api;
   private final ElectionSettings election;
@@ -60,6 +66,9 @@ public final class LeaderElector implements AutoCloseable {
 
   /** The renew deadline, by the ticker. */
   private final AtomicLong deadline;
+
+  /** The Lease as the last write returned it, until a renewal takes it. */
+  private final AtomicReference<@Nullable ObjectNode> lastWritten = new AtomicReference<>();
 
   /** Whether the Lease may name this replica, even if no response said so. */
   private volatile boolean mayBeHolder;
@@ -176,10 +185,14 @@ public final class LeaderElector implements AutoCloseable {
     }
   }
 
+  /** Renews with a single request. Only after one that has failed or is late, it reads first. */
   private void renew() {
     long before = deadline.get();
     try {
-      ObjectNode lease = read();
+      ObjectNode lease = lastWritten.getAndSet(null);
+      if (lease == null) {
+        lease = read();
+      }
       if (isHeldByAnother(lease)) {
         lose();
       } else if (isHeld() && deadline.get() == before) {
@@ -204,9 +217,11 @@ public final class LeaderElector implements AutoCloseable {
     spec.put("renewTime", now).put("leaseDurationSeconds", election.leaseDuration().toSeconds());
     mayBeHolder = true;
     long next = ticker.read() + election.renewDeadline().toNanos();
-    if (write(lease) && next - ticker.read() > 0) {
+    ApiAnswer response = write(lease);
+    if (response.status() != CONFLICT && next - ticker.read() > 0) {
       candidate.confirm(now);
       deadline.updateAndGet(last -> next - last > 0 ? next : last);
+      lastWritten.set(parse("PUT", response));
     }
   }
 
@@ -226,7 +241,10 @@ public final class LeaderElector implements AutoCloseable {
   }
 
   private long renewWindow() {
-    return election.renewDeadline().minus(election.retryPeriod()).toNanos();
+    Duration renewPeriod =
+        Comparators.min(
+            election.retryPeriod(), election.renewDeadline().dividedBy(RENEWALS_PER_DEADLINE));
+    return election.renewDeadline().minus(renewPeriod).toNanos();
   }
 
   /**
@@ -243,7 +261,9 @@ public final class LeaderElector implements AutoCloseable {
         mustRelease = !tryRelease();
       }
     } catch (IOException | RuntimeException e) {
-      warn(e);
+      log.warn(
+          "%s was not released (%s), so a standby must wait until it expires. Keep the Kubernetes client open until the monitor is closed: with the Java Operator SDK, set withCloseClientOnStop(false)"
+              .formatted(election.describeLease(), ApiException.of(e).getMessage()));
     } catch (InterruptedException e) {
       isInterrupted = true;
     }
@@ -258,7 +278,7 @@ public final class LeaderElector implements AutoCloseable {
       return true;
     }
     objectAt(lease, "/spec").put("leaseDurationSeconds", 1).remove("holderIdentity");
-    return write(lease);
+    return write(lease).status() != CONFLICT;
   }
 
   private boolean isHeldByAnother(JsonNode lease) {
@@ -277,7 +297,7 @@ public final class LeaderElector implements AutoCloseable {
   private ObjectNode read() throws IOException, InterruptedException {
     ApiAnswer response = send("GET", "/" + name, "", 404);
     if (response.status() != 404) {
-      return parse(response);
+      return parse("GET", response);
     }
     ObjectNode lease =
         ApiCaller.JSON
@@ -288,7 +308,7 @@ public final class LeaderElector implements AutoCloseable {
     return lease;
   }
 
-  private ObjectNode parse(ApiAnswer response) throws ApiException {
+  private ObjectNode parse(String method, ApiAnswer response) throws ApiException {
     try {
       if (ApiCaller.JSON.readTree(response.body()) instanceof ObjectNode stored) {
         return stored;
@@ -296,17 +316,16 @@ public final class LeaderElector implements AutoCloseable {
       throw new IOException("the response is not a Lease");
     } catch (IOException e) {
       throw ApiException.of(e)
-          .forRequest("GET", ApiCaller.leases(election.namespace()) + "/" + name);
+          .forRequest(method, ApiCaller.leases(election.namespace()) + "/" + name);
     }
   }
 
-  /** Returns false on a conflict. The RBAC of the upstream sidecar allows no patch. */
-  private boolean write(JsonNode lease) throws IOException, InterruptedException {
-    ApiAnswer response =
-        exists(lease)
-            ? send("PUT", "/" + name, lease.toString(), 409)
-            : send("POST", "", lease.toString(), 409);
-    return response.status() != 409;
+  /** A conflict is a response, not an error. The RBAC of the upstream sidecar allows no patch. */
+  private ApiAnswer write(JsonNode lease) throws IOException, InterruptedException {
+    if (exists(lease)) {
+      return send("PUT", "/" + name, lease.toString(), CONFLICT);
+    }
+    return send("POST", "", lease.toString(), CONFLICT);
   }
 
   private ApiAnswer send(String method, String suffix, String body, int expectedError)

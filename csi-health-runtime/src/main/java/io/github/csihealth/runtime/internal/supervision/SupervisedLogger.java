@@ -4,7 +4,10 @@ import java.util.ResourceBundle;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** A user's logger, which may throw or block. Its first failure goes to standard error. */
+/**
+ * A user's logger, which may throw or block. Its first failure goes to standard error, and so does
+ * a warning that it would lose during a shutdown.
+ */
 final class SupervisedLogger implements System.Logger {
   private final System.Logger logger;
   private final Supervisor supervisor;
@@ -40,6 +43,22 @@ final class SupervisedLogger implements System.Logger {
   public void log(
       Level level, @Nullable ResourceBundle bundle, String message, Object @Nullable ... unused) {
     supervise(() -> logger.log(level, message));
+    if (level.compareTo(Level.WARNING) >= 0 && mayHaveLostItsHandlers()) {
+      System.err.println("csi-health: " + message);
+    }
+  }
+
+  /** {@code java.util.logging} removes its handlers as soon as the JVM begins to shut down. */
+  private boolean mayHaveLostItsHandlers() {
+    if (!"java.logging".equals(logger.getClass().getModule().getName())) {
+      return false;
+    }
+    try {
+      Runtime.getRuntime().removeShutdownHook(new Thread(() -> {}));
+      return false;
+    } catch (IllegalStateException isShuttingDown) {
+      return true;
+    }
   }
 
   @SuppressWarnings("try") // The task is watched while it is open.

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,7 +110,6 @@ class LeaderElectorTest {
     }
   }
 
-  /** As with the default times, the second regular renewal would come too late. */
   @Test
   void aLeaderSurvivesAFailedRenewal() throws Exception {
     Duration renewDeadline = Duration.ofSeconds(4);
@@ -123,6 +123,12 @@ class LeaderElectorTest {
               compete(election(name, Duration.ofSeconds(6), renewDeadline, Duration.ofSeconds(2)));
           leaders.add(leader);
           leader.await(() -> true);
+          if (verb.equals("get")) { // A renewal reads only after a failure.
+            server.failNext(
+                1,
+                request -> request.verb().equals("update") && request.name().equals(name),
+                Fault.status(409, "Conflict"));
+          }
           server.failNext(
               1, request -> request.verb().equals(verb) && request.name().equals(name), fault);
         }
@@ -132,6 +138,34 @@ class LeaderElectorTest {
       assertThat(server.unusedFaults()).isEmpty();
     } finally {
       leaders.forEach(LeaderElector::close);
+    }
+  }
+
+  /** The default times. All further requests fail, so the one slow request must be enough. */
+  @Test
+  void aLeaderSurvivesARenewalThatTakesSixSeconds() throws Exception {
+    var defaults =
+        election("lease", Duration.ofSeconds(15), Duration.ofSeconds(10), Duration.ofSeconds(5));
+    try (LeaderElector leadership = compete(defaults, ticker)) {
+      leadership.await(() -> true);
+      var isFirst = new AtomicBoolean(true);
+      server.failNext(
+          Integer.MAX_VALUE,
+          request -> {
+            if (isFirst.getAndSet(false)) {
+              ticker.advance(Duration.ofSeconds(6));
+              return false;
+            }
+            return true;
+          },
+          Fault.status(503, "ServiceUnavailable"));
+      ticker.advance(Duration.ofMillis(3400));
+      eventually("the next renewal", () -> server.requestCount("update", "leases", "") > 1);
+
+      ticker.advance(Duration.ofMillis(3999));
+      assertThat(leadership.isHeld()).isTrue();
+      ticker.advance(Duration.ofMillis(1));
+      assertThat(leadership.isHeld()).as("the deadline counts from before the request").isFalse();
     }
   }
 

@@ -19,7 +19,10 @@ import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
+import io.javaoperatorsdk.operator.processing.event.source.EventSourceStartPriority;
 import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
+import io.javaoperatorsdk.operator.processing.event.source.polling.PollingConfiguration;
+import io.javaoperatorsdk.operator.processing.event.source.polling.PollingEventSource;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 import java.io.IOException;
 import java.net.URI;
@@ -31,13 +34,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A Java Operator SDK reconciler that writes health to PVCs. It emits no Events.
- *
- * <p>The Operator SDK does not reconcile a Terminating PVC, so that PVC keeps its last health
- * although a pod may still use it. {@link Fabric8Controller} has no such gap. Do not close it with
- * {@code triggerReconcilerOnAllEvents}: version 5.3 then loses a PVC that is recreated at once.
- */
+/** A Java Operator SDK reconciler that writes health to PVCs. It emits no Events. */
 @ControllerConfiguration(generationAwareEventProcessing = false) // Health is in the status.
 @GradualRetry(maxAttempts = -1, maxInterval = 30_000) // By default, it gives up after five retries.
 final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
@@ -87,7 +84,30 @@ final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
         InformerEventSourceConfiguration.from(PersistentVolume.class, PersistentVolumeClaim.class)
             .withSecondaryToPrimaryMapper(ClaimReconciler::claimOf)
             .build();
-    return List.of(new InformerEventSource<>(volumes, context));
+    var volumeSource = new InformerEventSource<>(volumes, context);
+    // It must have started before the first poll of the Terminating PVCs.
+    volumeSource.setEventSourcePriority(EventSourceStartPriority.RESOURCE_STATE_LOADER);
+    return List.of(volumeSource, terminatingClaims(context, volumeSource));
+  }
+
+  /**
+   * Updates the Terminating PVCs, which the Operator SDK does not reconcile although a pod may
+   * still use them. Its {@code triggerReconcilerOnAllEvents} is no alternative, because version 5.3
+   * then loses a PVC that is recreated at once.
+   */
+  private EventSource<?, PersistentVolumeClaim> terminatingClaims(
+      EventSourceContext<PersistentVolumeClaim> context,
+      EventSource<PersistentVolume, PersistentVolumeClaim> volumes) {
+    PollingEventSource.GenericResourceFetcher<String> updateAll =
+        () -> {
+          context
+              .getPrimaryCache()
+              .list(PersistentVolumeClaim::isMarkedForDeletion)
+              .forEach(claim -> update(claim, volumes.getSecondaryResources(claim)));
+          return Map.of();
+        };
+    return new PollingEventSource<>(
+        String.class, new PollingConfiguration<>("terminating", updateAll, interval, id -> id));
   }
 
   private static Set<ResourceID> claimOf(PersistentVolume volume) {
@@ -98,16 +118,21 @@ final class ClaimReconciler implements Reconciler<PersistentVolumeClaim> {
   @Override
   public UpdateControl<PersistentVolumeClaim> reconcile(
       PersistentVolumeClaim claim, Context<PersistentVolumeClaim> context) {
+    Duration next = update(claim, context.getSecondaryResources(PersistentVolume.class));
+    return UpdateControl.<PersistentVolumeClaim>noUpdate().rescheduleAfter(next);
+  }
+
+  /** Writes the health of a PVC, and returns when to do that again. */
+  private Duration update(PersistentVolumeClaim claim, Set<PersistentVolume> volumes) {
     // A PV that was retained after a PVC of the same name was deleted also references this PVC.
     Duration next =
-        context.getSecondaryResources(PersistentVolume.class).stream()
+        volumes.stream()
             .filter(
                 volume -> volume.getMetadata().getName().equals(claim.getSpec().getVolumeName()))
             .findFirst()
             .flatMap(
                 volume -> health.reconcile(json.asJson(claim), json.asJson(volume), reports.get()))
             .orElse(interval);
-    return UpdateControl.<PersistentVolumeClaim>noUpdate()
-        .rescheduleAfter(Comparators.min(next, interval));
+    return Comparators.min(next, interval);
   }
 }

@@ -4,8 +4,6 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.testkit.contract.ContractEnvironment;
-import io.github.csihealth.testkit.contract.ContractOptions;
-import io.github.csihealth.testkit.contract.ContractRule;
 import io.javaoperatorsdk.operator.Operator;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
@@ -21,13 +19,6 @@ class ControllersTest {
   @Nested
   @Execution(ExecutionMode.CONCURRENT)
   class OperatorSdk extends VendorContract {
-    @Override
-    protected void configure(ContractOptions options) {
-      super.configure(options);
-      // The Operator SDK skips Terminating PVCs, as the Javadoc of ClaimReconciler explains.
-      options.disable(ContractRule.ALL_VOLUMES_IN_USE_ARE_MONITORED);
-    }
-
     @Override
     void run(ContractEnvironment env, KubernetesClient client, VendorApi vendor) throws Exception {
       var operator = new Operator(options -> options.withKubernetesClient(client));

@@ -1,0 +1,37 @@
+package io.github.csihealth.examples.controller;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.runtime.Fabric8;
+import io.github.csihealth.runtime.HealthMonitor;
+import io.github.csihealth.runtime.MonitorException;
+import io.javaoperatorsdk.operator.Operator;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import java.time.Duration;
+
+/**
+ * Runs a {@link HealthMonitor} beside a reconciler of the Java Operator SDK, on the same client.
+ */
+final class OperatorWithMonitor {
+
+  private OperatorWithMonitor() {}
+
+  @SuppressWarnings("SystemExitOutsideMain") // This is the body of your main method.
+  static void run(Reconciler<?> reconciler, VendorApi vendor) throws Exception {
+    var operator = new Operator(options -> options.withCloseClientOnStop(false));
+    operator.register(reconciler);
+    operator.installShutdownHook(Duration.ofSeconds(10));
+    operator.start();
+
+    KubernetesClient client = operator.getKubernetesClient();
+    try (var monitor =
+        HealthMonitor.builder(Fabric8.api(client), "csi.vendor.com")
+            .source(vendor::health)
+            .leaderElection("storage")
+            .start()) {
+      monitor.awaitTermination();
+    } catch (MonitorException e) {
+      System.exit(
+          1); // The monitor has logged why. The operator's threads would keep the JVM alive.
+    }
+  }
+}
