@@ -44,6 +44,9 @@ public final class ContractEnvironment {
   /** Whether the controller has ever changed the health of a PVC. */
   volatile boolean hasStoredHealth;
 
+  /** Whether anything but plain reports has happened in this history, which excuses a backoff. */
+  volatile boolean isDisturbed;
+
   private volatile @Nullable Instant simulatedTime;
   private volatile boolean isClockRead;
   private volatile int requestsBeforeStep;
@@ -142,6 +145,7 @@ public final class ContractEnvironment {
   }
 
   void endHistory() {
+    isDisturbed = false;
     server.clearRequests();
     requestsBeforeStep = 0;
     backend.reset();

@@ -46,8 +46,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  *       fail.
  *   <li>PVs are static or provisioned, and PVCs may be Terminating or being expanded while they are
  *       in use.
- *   <li>On a simulated clock, 10 seconds to 11 minutes pass between polls, and up to a day during
- *       an outage.
+ *   <li>On a simulated clock, 10 seconds pass between polls. As long as only the reports change, a
+ *       controller without an informer must store each within six minutes or ten of its own polls,
+ *       whichever is longer. After a fault or another disturbance, the steps grow to 11 minutes,
+ *       and up to a day during an outage.
  * </ul>
  *
  * <p>Each fault also occurs as an outage that hits several PVCs. It begins before the controller

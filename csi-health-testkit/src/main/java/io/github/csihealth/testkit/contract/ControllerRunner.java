@@ -7,6 +7,7 @@ import io.github.csihealth.testkit.contract.Violation.Symptom;
 import io.github.csihealth.testkit.driver.RecordedCall;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,6 +22,12 @@ final class ControllerRunner {
 
   /** Their intervals grow to more than two hours in all, which outlasts any sensible backoff. */
   private static final int MAX_SIMULATED_POLLS = 20;
+
+  /** The time for storing a report if nothing has failed. It allows for a five-minute timer. */
+  static final Duration MAX_LAG = Duration.ofMinutes(6);
+
+  /** A controller that polls rarely gets this many of its own polls instead. */
+  private static final int MAX_LAG_IN_POLLS = 10;
 
   /** How long a controller may go on to poll after it has failed to get its Lease. */
   private static final Duration WITHOUT_LEASE = Duration.ofSeconds(5);
@@ -186,6 +193,25 @@ final class ControllerRunner {
   /** Whether the condition came true in time. If the controller exits, that breaks the rule. */
   boolean await(ContractRule rule, BooleanSupplier condition) throws Exception {
     return await(rule, condition, timeout);
+  }
+
+  /**
+   * Like {@link #await}, for a controller that has no cause to back off. The steps of a simulated
+   * clock then grow only while the controller does not poll.
+   */
+  boolean awaitWithoutBackoff(ContractRule rule, BooleanSupplier condition) throws Exception {
+    Instant end = environment.now().plus(MAX_LAG);
+    for (int polls = 0; !needsRealTime() && !condition.getAsBoolean(); polls++) {
+      boolean isLate = polls >= MAX_LAG_IN_POLLS && environment.now().isAfter(end);
+      if (isLate || !poll(rule, timeout)) {
+        informer.awaitFirstWatch();
+        break;
+      }
+    }
+    if (needsRealTime()) { // The lag of an informer cannot be measured on a simulated clock.
+      return await(rule, condition);
+    }
+    return condition.getAsBoolean();
   }
 
   boolean await(ContractRule rule, BooleanSupplier condition, Duration limit) throws Exception {

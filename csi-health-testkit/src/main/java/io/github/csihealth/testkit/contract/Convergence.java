@@ -6,6 +6,7 @@ import static io.github.csihealth.testkit.contract.ContractRule.UNCHANGED_HEALTH
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Assumptions;
 
 /** Waits until the controller has stored what the volumes report, and has stopped writing. */
@@ -72,7 +73,11 @@ final class Convergence {
   /** Returns a PVC that is still outdated when the time is up. */
   private Optional<TestClaim> awaitWrites(boolean withNewMessages) throws Exception {
     environment.backend.resetPolls();
-    if (controller.await(rule, () -> claims.outdated(withNewMessages).isEmpty())) {
+    BooleanSupplier isStored = () -> claims.outdated(withNewMessages).isEmpty();
+    boolean mayWait = environment.isDisturbed || withNewMessages; // Messages may be rate-limited.
+    if (mayWait
+        ? controller.await(rule, isStored)
+        : controller.awaitWithoutBackoff(rule, isStored)) {
       return Optional.empty();
     }
     return claims.outdated(withNewMessages);
@@ -110,10 +115,16 @@ final class Convergence {
 
   Violation missingWrite(ContractRule blamed, TestClaim claim) {
     return new Violation(
-        blamed, claim.describeMissingWrite(blamed) + pace(), Violation.Symptom.MISSING_WRITE);
+        blamed, claim.describeMissingWrite(blamed) + pace(blamed), Violation.Symptom.MISSING_WRITE);
   }
 
-  private String pace() {
+  private String pace(ContractRule blamed) {
+    if (!environment.isDisturbed
+        && !controller.needsRealTime()
+        && blamed != NEW_MESSAGES_ARE_STORED) {
+      return "\nNothing had failed, so the controller had no cause to pause for over %d simulated minutes"
+          .formatted(ControllerRunner.MAX_LAG.toMinutes());
+    }
     return environment.backend.polls() <= 2 && !controller.isStepped()
         ? "\nThe controller polls rarely. In real time, it should poll several times a second"
         : "";

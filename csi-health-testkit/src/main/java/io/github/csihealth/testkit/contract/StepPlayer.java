@@ -73,6 +73,9 @@ final class StepPlayer {
 
   void play() throws Exception {
     claims.beginStep(rule);
+    if (step.kind() != Kind.REPORT) {
+      environment.isDisturbed = true;
+    }
     act();
     convergence.awaitTruth();
     awaitRelease();

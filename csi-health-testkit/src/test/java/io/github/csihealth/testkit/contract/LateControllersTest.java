@@ -1,0 +1,78 @@
+package io.github.csihealth.testkit.contract;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.csihealth.csi.HealthPoller;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** While nothing fails, a stepped controller must keep up with its own polls. */
+class LateControllersTest {
+
+  /**
+   * Writes once in each interval. In between, it is idle, or it polls and holds its writes back.
+   */
+  private static final class Periodic extends ControllerContract {
+    private final Duration interval;
+    private final boolean pollsInBetween;
+    private Instant nextWrites = Instant.MIN;
+
+    Periodic(int minutes, boolean pollsInBetween) {
+      this.interval = Duration.ofMinutes(minutes);
+      this.pollsInBetween = pollsInBetween;
+    }
+
+    @Override
+    protected ControllerUnderTest start(ContractEnvironment env) throws Exception {
+      var controller = new PlainController(env, Set.of(), false);
+      var poller = HealthPoller.on(env.driverChannel());
+      return ControllerUnderTest.stepped(
+          () -> {
+            Instant now = env.clock().instant();
+            if (!now.isBefore(nextWrites)) {
+              nextWrites = now.plus(interval);
+              controller.poll();
+            } else if (pollsInBetween) {
+              var unused = poller.poll(List.of(), List.of());
+            }
+          });
+    }
+  }
+
+  private static void check(ControllerContract contract, ContractRule rule) throws Exception {
+    var session =
+        new ContractSession(contract, new ContractOptions().timeout(Duration.ofSeconds(1)));
+    try {
+      session.check(rule);
+    } finally {
+      session.close();
+    }
+  }
+
+  @Test
+  void holdingWritesBackForTenMinutesFails() {
+    assertThatThrownBy(() -> check(new Periodic(10, true), ContractRule.REPORTS_ARE_STORED))
+        .hasMessageContainingAll("REPORTS_ARE_STORED is violated", "no cause to pause");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "5, true", "5, false", "60, false"})
+  void aRateLimitOrAnIntervalOfItsOwnPasses(int minutes, boolean pollsInBetween) {
+    assertThatCode(
+            () -> check(new Periodic(minutes, pollsInBetween), ContractRule.REPORTS_ARE_STORED))
+        .doesNotThrowAnyException();
+  }
+
+  /** The recovery takes two lists. */
+  @Test
+  void aSlowControllerGetsSeveralOfItsPolls() {
+    assertThatCode(() -> check(new Periodic(10, false), ContractRule.RECOVERY_CLEARS_CONDITIONS))
+        .doesNotThrowAnyException();
+  }
+}
