@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.driverconformance;
 
+import com.google.common.collect.Iterables;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,8 +53,11 @@ final class YamlFile {
     try {
       var in = new ByteArrayInputStream(Files.readAllBytes(file));
       // Read YAML nodes, so that a value such as 0123 or yes does not become a number or boolean.
-      return reader.apply(
-          new Compose(LoadSettings.builder().build()).composeAllFromInputStream(in));
+      var documents = new Compose(LoadSettings.builder().build()).composeAllFromInputStream(in);
+      // A trailing --- begins an empty document.
+      return reader.apply(Iterables.filter(documents, document -> !isEmpty(document)));
+    } catch (StackOverflowError e) { // The parser is recursive, and has no limit of its own.
+      throw problem(what, file, "it is nested too deeply");
     } catch (NoSuchFileException e) {
       throw problem(what, file, "there is no such file");
     } catch (MarkedYamlEngineException e) {
@@ -70,6 +74,10 @@ final class YamlFile {
     } catch (IllegalArgumentException e) {
       throw problem(what, file, String.valueOf(e.getMessage()));
     }
+  }
+
+  private static boolean isEmpty(Node document) {
+    return document instanceof ScalarNode && text(document).isEmpty();
   }
 
   /** Creates the exception without a cause, because the cause may quote the file. */

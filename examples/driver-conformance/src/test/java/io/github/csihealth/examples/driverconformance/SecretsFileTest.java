@@ -130,4 +130,16 @@ class SecretsFileTest {
         .hasMessageContaining("save it as UTF-8")
         .hasNoCause();
   }
+
+  @Test
+  void emptyDocumentsAreSkipped() throws IOException {
+    assertThat(read("---\n# None\n---\nuserID: health\nuserKey: AQBx==\n---\n")).isEqualTo(CEPH);
+    assertThat(YamlFile.readMap("parameters", temp.resolve("secrets"))).isEqualTo(CEPH);
+  }
+
+  @Test
+  void deepNestingGetsAMessage() {
+    assertThatThrownBy(() -> read("- ".repeat(100_000) + "x"))
+        .hasMessageContaining("nested too deeply");
+  }
 }

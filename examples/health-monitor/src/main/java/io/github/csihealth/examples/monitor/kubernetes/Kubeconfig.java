@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.CharMatcher;
+import com.google.common.collect.Iterables;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
@@ -34,6 +35,10 @@ final class Kubeconfig {
   /** The fields whose paths may be relative to the directory of their kubeconfig file. */
   private static final List<String> PATHS =
       List.of("certificate-authority", "client-certificate", "client-key", "tokenFile");
+
+  /** The fields in Base64, which may be wrapped over lines. */
+  private static final List<String> BASE64 =
+      List.of("certificate-authority-data", "client-certificate-data", "client-key-data");
 
   private final List<Path> files;
   private final ConnectionFlags flags;
@@ -125,8 +130,8 @@ final class Kubeconfig {
           plugin.run(flags.timeout().orElse(CredentialPlugin.DEFAULT_TIMEOUT)));
     }
     String file = user.path("tokenFile").asText();
-    return Credentials.Value.ofToken(
-        file.isEmpty() ? user.path("token").asText() : readToken(Path.of(file)));
+    String token = user.path("token").asText();
+    return Credentials.Value.ofToken(file.isEmpty() ? token : readToken(Path.of(file), token));
   }
 
   /**
@@ -140,14 +145,18 @@ final class Kubeconfig {
             .allMatch(field -> user.path(field).asText().isEmpty());
   }
 
-  private static String readToken(Path file) throws ExitException {
+  /** Reads a token file. If that fails, the token in the kubeconfig counts, as in kubectl. */
+  private static String readToken(Path file, String inlineToken) throws ExitException {
     try {
       String token = Files.readString(file).strip();
       if (!token.isEmpty()) {
         return token;
       }
     } catch (IOException e) {
-      // Reported below.
+      // Handled below.
+    }
+    if (!inlineToken.isEmpty()) {
+      return inlineToken;
     }
     throw new ExitException(
         Code.USAGE,
@@ -183,6 +192,13 @@ final class Kubeconfig {
     Entry entry = locate(kind, name);
     Path file = entry.file;
     ObjectNode found = entry.value;
+    BASE64.stream()
+        .filter(found::hasNonNull)
+        .forEach(
+            field ->
+                found.put(field, CharMatcher.whitespace().removeFrom(found.get(field).asText())));
+    // As in Go, an empty string counts as absent.
+    Iterables.removeIf(found, value -> "".equals(value.textValue()));
     PATHS.stream()
         .filter(found::hasNonNull)
         .forEach(path -> found.put(path, beside(file, found.get(path).asText())));
@@ -215,7 +231,7 @@ final class Kubeconfig {
   }
 
   private static String beside(Path file, String path) {
-    return path.isEmpty() ? path : file.toAbsolutePath().resolveSibling(path).toString();
+    return file.toAbsolutePath().resolveSibling(path).toString();
   }
 
   /** Rereads a file, and parses it again if it has changed. Do not modify the result. */

@@ -38,9 +38,9 @@ final class KubectlYaml {
 
   private static final Set<String> NULL = Set.of("", "~", "null", "Null", "NULL");
   private static final Set<String> TRUE =
-      Set.of("true", "True", "TRUE", "yes", "Yes", "YES", "on", "On", "ON");
+      Set.of("true", "True", "TRUE", "y", "Y", "yes", "Yes", "YES", "on", "On", "ON");
   private static final Set<String> FALSE =
-      Set.of("false", "False", "FALSE", "no", "No", "NO", "off", "Off", "OFF");
+      Set.of("false", "False", "FALSE", "n", "N", "no", "No", "NO", "off", "Off", "OFF");
 
   /** In other fields, a word such as {@code no} stays text, because it may be a name. */
   private static final Set<String> BOOLEAN_FIELDS =
@@ -105,6 +105,8 @@ final class KubectlYaml {
       throw new MalformedException(source, "is not valid YAML" + place(e.getProblemMark()));
     } catch (YamlEngineException e) {
       throw new MalformedException(source, "is not YAML text: save it as UTF-8");
+    } catch (StackOverflowError e) { // The parser is recursive, and has no limit of its own.
+      throw new MalformedException(source, "is nested more than " + MAX_DEPTH + " levels deep");
     }
   }
 

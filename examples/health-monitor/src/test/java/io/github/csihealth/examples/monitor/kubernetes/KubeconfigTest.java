@@ -549,4 +549,29 @@ class KubeconfigTest {
         .isInstanceOfSatisfying(ExitException.class, exit -> assertThat(exit.code).isEqualTo(code))
         .hasMessageContaining(problem);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      {tokenFile: missing, token: inline}       | Bearer inline
+      {token: "", username: u, password: p}     | Basic dTpw
+      {tokenFile: "", username: u, password: p} | Basic dTpw
+      """)
+  void unusableCredentialsYieldToOthers(String user, String header) throws Exception {
+    assertThat(authorization(user)).isEqualTo(header);
+  }
+
+  @Test
+  void base64MayBeWrappedOrEmpty() throws Exception {
+    String cluster = "{server: 'https://127.0.0.1:1', certificate-authority-data: %s}";
+    Path file = kubeconfig(cluster.formatted("\"QUJD\\r\\nREVG\\n\""), "{}");
+    var kubeconfig = new Kubeconfig(List.of(file), new ConnectionFlags());
+    assertThat(kubeconfig.connection().getCaCertData()).isEqualTo("QUJDREVG");
+
+    kubeconfig(cluster.formatted("'', certificate-authority: ca.pem"), "{}");
+    assertThat(kubeconfig.connection().getCaCertData()).isNull();
+    assertThat(kubeconfig.connection().getCaCertFile()).endsWith("ca.pem");
+  }
 }

@@ -135,4 +135,19 @@ class KubeconfigTextTest {
     }
     assertThatThrownBy(() -> tokenIn(file)).hasMessageContaining("is larger than 64 MiB");
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5_000, 100_000})
+  void deepNestingGetsAMessage(int depth) {
+    for (String text : new String[] {"- ".repeat(depth), "[".repeat(depth) + "]".repeat(depth)}) {
+      assertThatThrownBy(() -> parse(text)).hasMessageContaining("200 levels");
+    }
+  }
+
+  @Test
+  void aLetterCanBeABoolean() {
+    assertThat(parse("{name: y, insecure-skip-tls-verify: y, disable-compression: N}"))
+        .hasToString(
+            "{\"name\":\"y\",\"insecure-skip-tls-verify\":true,\"disable-compression\":false}");
+  }
 }
