@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Comparators;
+import io.github.csihealth.csi.HealthPoller;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -100,6 +102,25 @@ class CautiousControllersTest {
   void aBackoffOfUpToTwoHoursPasses() {
     assertThatCode(() -> checkDriverOutages(backingOffUpTo(Duration.ofHours(2))))
         .doesNotThrowAnyException();
+  }
+
+  @Test
+  void holdingWritesBackAfterAFailurePasses() {
+    Starter holding =
+        env -> {
+          var controller = new PlainController(env, Set.of(), false);
+          var poller = HealthPoller.on(env.driverChannel());
+          var backoff = new Backoff(Duration.ofHours(2));
+          return ControllerUnderTest.stepped(
+              () -> {
+                if (env.clock().instant().isBefore(backoff.nextPoll)) {
+                  var unused = poller.poll(List.of(), List.of());
+                }
+                backoff.poll(controller, env.clock().instant());
+              });
+        };
+
+    assertThatCode(() -> checkDriverOutages(holding)).doesNotThrowAnyException();
   }
 
   @Test
