@@ -119,6 +119,7 @@ class GoBackRealTest {
     "REPLACED, Pending",
     "REPLACED, Bound"
   })
+  @Tag("nightly")
   void goesBackFromEveryStageWhileTheReplacerRuns(Kind step, String phase) throws Exception {
     Replica db = running("data");
     String old = db.volumeNames("data").get(0);

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The whole remediator, with a StatefulSet whose pods have two volumes each. */
 @Timeout(600) // On a busy machine, one history can take more than two minutes.
-@Tag("slow")
+@Tag("nightly")
 class RemediatorPropertyTest {
   private static final String TEMPLATE =
       """

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The packaged monitor keeps the whole contract, optional rules included. */
 @Order(1)
-@Tag("slow")
+@Tag("nightly")
 class ContractIT extends ControllerContract {
   @Override
   protected ControllerUnderTest start(ContractEnvironment env) throws IOException {
@@ -33,10 +33,5 @@ class ContractIT extends ControllerContract {
   @Override
   protected void configure(ContractOptions options) {
     options.enable(ContractRule.values()).timeout(Duration.ofSeconds(30));
-    // These take a minute, and RuntimeContractTest has them too, so the process meets them nightly.
-    if (!Boolean.getBoolean("csihealth.allRules")) {
-      options.disable(
-          ContractRule.DRIVER_OUTAGES_ARE_SURVIVED, ContractRule.API_OUTAGES_ARE_SURVIVED);
-    }
   }
 }
