@@ -149,17 +149,16 @@ class ArchitectureTest {
 
   @ParameterizedTest
   @MethodSource("tables")
-  void aPackageUsesWhatItsRowSaysAndOnlyPackagesBelowIt(PackageTable table) {
+  void aPackageUsesOnlyPackagesBelowIt(PackageTable table) {
     JavaClasses classes = classesOf(table.module());
     List<String> packages = table.packages();
     for (Row row : table.rows()) {
       List<String> below = packages.subList(packages.indexOf(row.name()) + 1, packages.size());
-      assertThat(row.uses()).as("what %s may use", row.name()).isSubsetOf(below);
       assertThat(usedBy(row.name(), classes).stream().map(JavaClass::getPackageName).distinct())
           .as("what %s uses", row.name())
           // The next test checks these.
-          .filteredOn(used -> below.contains(used) || !isInternal(row.name()) || isInternal(used))
-          .containsExactlyInAnyOrderElementsOf(row.uses());
+          .filteredOn(used -> !isInternal(row.name()) || isInternal(used))
+          .isSubsetOf(below);
     }
   }
 

@@ -16,9 +16,8 @@ record PackageTable(String module, List<Row> rows) {
    * One package. All package names are fully qualified.
    *
    * @param startWith the simple names of its main classes
-   * @param uses the packages of the same module that it uses
    */
-  record Row(String name, List<String> startWith, List<String> uses) {}
+  record Row(String name, List<String> startWith) {}
 
   /** The name of a module's top package in its table. */
   private static final String TOP = ".";
@@ -44,12 +43,8 @@ record PackageTable(String module, List<Row> rows) {
 
   private static Row row(String top, String line) {
     List<String> cells = Splitter.on('|').omitEmptyStrings().splitToList(line);
-    return new Row(
-        packagesIn(top, cells.get(0)).get(0), codeIn(cells.get(2)), packagesIn(top, cells.get(3)));
-  }
-
-  private static List<String> packagesIn(String top, String cell) {
-    return codeIn(cell).stream().map(name -> name.equals(TOP) ? top : top + "." + name).toList();
+    String name = codeIn(cells.get(0)).get(0);
+    return new Row(name.equals(TOP) ? top : top + "." + name, codeIn(cells.get(1)));
   }
 
   private static List<String> codeIn(String cell) {

@@ -1,6 +1,6 @@
 /**
- * When a request may be sent: priorities, rate limits, retries and time. Not API; may change in any
- * release.
+ * When a request may be sent: priorities, rate limits, retries and time. The advice in error
+ * messages is here too. Not API; may change in any release.
  */
 @org.jspecify.annotations.NullMarked
 package io.github.csihealth.reconcile.internal.queue;

@@ -1,3 +1,6 @@
-/** Patching one object until it stores its desired health. Not API; may change in any release. */
+/**
+ * Patching one object until it stores its desired health, despite stale copies and failed or undone
+ * writes. The rate limit for messages is here too. Not API; may change in any release.
+ */
 @org.jspecify.annotations.NullMarked
 package io.github.csihealth.reconcile.internal.write;

@@ -1,4 +1,4 @@
-/** What the process reports about itself: logs, metrics, probes, errors and exit codes. */
+/** What the process reports about itself: logs, metrics and probes. */
 @NullMarked
 package io.github.csihealth.examples.monitor.telemetry;
 
