@@ -19,7 +19,7 @@ import io.github.csihealth.reconcile.ReplacementRule.Objection;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.VolumeFields;
 import io.github.csihealth.reconcile.internal.replace.ObservedRecords;
-import io.github.csihealth.reconcile.internal.replace.ObservedRecords.ViewOfClaim;
+import io.github.csihealth.reconcile.internal.replace.ViewOfClaim;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.Owner;

@@ -4,6 +4,7 @@ import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.WaitPhrases;
 import java.time.Duration;
 import java.time.Instant;
@@ -96,7 +97,9 @@ public record ReplacementStep(
 
   /** Whether an object has merely changed since it was read. */
   private boolean isRetriedAtOnce() {
-    return checkAgain.filter(delay -> delay.toSeconds() <= 1).isPresent();
+    return checkAgain
+        .filter(delay -> delay.toSeconds() <= Decisions.AFTER_A_CONFLICT.toSeconds())
+        .isPresent();
   }
 
   /**

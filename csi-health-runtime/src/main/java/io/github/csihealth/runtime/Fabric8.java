@@ -1,5 +1,6 @@
 package io.github.csihealth.runtime;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.google.common.base.Strings;
@@ -65,6 +66,7 @@ public final class Fabric8 {
    */
   public static List<Condition> withCondition(
       List<Condition> conditions, String type, long generation, WorkloadHealth health) {
+    requireNonNull(conditions, "conditions is null: pass List.of() for a resource that has none");
     var all = new ArrayList<>(conditions);
     int index = Iterables.indexOf(all, condition -> type.equals(condition.getType()));
     StatusCondition previous =

@@ -48,7 +48,7 @@ import java.util.function.Supplier;
  * <p>The guide lists the <a
  * href="https://github.com/csihealth/csi-health-sdk/blob/main/docs/acting-on-health.md#permissions">RBAC
  * permissions</a> that the replacer needs, and the manual has the <a
- * href="https://github.com/csihealth/csi-health-sdk/blob/main/docs/behavior.md#replacing-a-volume">exact
+ * href="https://github.com/csihealth/csi-health-sdk/blob/main/docs/replacement-rules.md">exact
  * rules</a>.
  *
  * <p>This is the recommended way to replace a volume. Use {@link ReplacementEngine} directly only
@@ -139,7 +139,9 @@ public class VolumeReplacer {
    *
    * @param decider is called before the replacement begins, and again before the PVC is deleted. It
    *     takes the place of {@link HealthWatcher#mayReplace(String, String, ReplacementPolicy)}, so
-   *     call that method from it to keep its checks
+   *     call that method from it to keep its checks. Outside a maintenance window, return the
+   *     reason {@code TOO_EARLY}, so that the wait does not {@linkplain
+   *     ReplacementStep#needsAttention need attention}
    * @return what was done or why nothing was, and when to call again
    * @throws IllegalArgumentException if the namespace or the name is empty, or the namespace is not
    *     watched

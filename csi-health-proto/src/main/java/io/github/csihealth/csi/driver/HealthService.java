@@ -341,7 +341,10 @@ public final class HealthService {
   public ServerServiceDefinition addTo(ServerServiceDefinition driver) {
     String service = driver.getServiceDescriptor().getName();
     var added = methods.stream().filter(method -> method.serviceName().equals(service)).toList();
-    checkArgument(!added.isEmpty(), "no source of health belongs to the service %s", service);
+    checkArgument(
+        !added.isEmpty(),
+        "no source of health belongs to the service %s. HealthService is immutable, so call addTo() on the result of volumes(), nodeVolumes() or storage()",
+        service);
     checkArgument(
         added.stream().noneMatch(method -> method.capability() == LIST_VOLUME_HEALTH_VALUE)
             || added.stream().anyMatch(method -> method.capability() == GET_VOLUME_HEALTH_VALUE),

@@ -249,12 +249,18 @@ public final class MountHealth implements HealthSource<Optional<VolumeHealthRepo
    * <p>A fault of the mount is reported even if the driver's check throws, hangs, or does not find
    * the volume. The source then waits for that check until nine tenths of the {@code HealthService}
    * timeout have passed, or for the {@linkplain #withTimeout timeout of the mount checks} if you
-   * call it yourself. If the mount has no fault, the outcome of the driver's check decides.
+   * call it yourself. If the mount has no fault, the outcome of the driver's check decides. So a
+   * volume that has no mount, and that the driver's check does not find, is {@code NOT_FOUND}.
    *
    * <p>Within a {@code HealthService}, the driver's check runs on the service's executor, on a
    * second thread if one is free. There is one exception: if the mount has a fault and no second
    * thread is free, the check runs outside the executor, so that it cannot hold up that fault. It
    * also runs on a thread of this library if you call the source yourself.
+   *
+   * <p>Each request uses two of the executor's threads, so prefer a cached thread pool. If no
+   * second thread is free and the mount has no fault, the driver's check runs after the mount
+   * checks, on their thread. A hung check that ignores its interrupt keeps its thread, and once
+   * such checks hold all threads of a bounded pool, every request fails.
    *
    * @param own the driver's check, which returns empty if the volume does not exist. It runs in the
    *     caller's gRPC {@code Context}. Its hung calls are interrupted, retried and limited like

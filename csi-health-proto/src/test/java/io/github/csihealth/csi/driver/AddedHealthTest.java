@@ -127,7 +127,7 @@ class AddedHealthTest {
 
     assertThatIllegalArgumentException()
         .isThrownBy(() -> onlyNode.addTo(new OldController().bindService()))
-        .withMessage("no source of health belongs to the service csi.v1.Controller");
+        .withMessageContainingAll("belongs to the service csi.v1.Controller", "is immutable");
   }
 
   @Test

@@ -38,6 +38,13 @@ import org.jspecify.annotations.Nullable;
  * CREATE_DELETE_VOLUME capability, volumes are created and published for each rule, and deleted
  * afterwards; otherwise, pass existing ones to {@link #volumes(List)}. The storage must have no
  * other faults during the run.
+ *
+ * <p>The suite polls as a cluster does: before a fault, during the fault, after its repair, and
+ * beside a healthy volume. If a fault or a repair also affects another volume, the rule ends as
+ * {@link Verdict#WARN}, and outages are then checked with a single volume.
+ *
+ * <p>If the injector fails to change a volume during an outage, the suite reconnects the backend
+ * and repairs the fault, in case it exists. A failed clean-up changes no verdict.
  */
 public final class DriverConformance {
 

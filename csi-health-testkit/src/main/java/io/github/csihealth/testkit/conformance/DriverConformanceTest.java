@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * }
  * }</pre>
  *
- * <p>See {@code docs/driver-conformance.md} for a complete example.
+ * <p>See {@code docs/driver-conformance.md} for a guide.
  *
  * <p>A test fails if the driver violates its rule, or if the rule could not be checked, as when the
  * driver is unreachable or no RPC reports an injected fault. It is aborted if the driver lacks the

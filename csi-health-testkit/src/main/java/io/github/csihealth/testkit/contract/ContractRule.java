@@ -206,8 +206,8 @@ public enum ContractRule {
 
   /**
    * Every bound PVC of the driver gets health: whether its PV is static or provisioned, and also
-   * while it is Terminating or being expanded. If a controller keeps this rule, the tests of the
-   * other rules use such PVCs too.
+   * while it is being expanded, or while it or its PV is Terminating. If a controller keeps this
+   * rule, the tests of the other rules use such PVCs too.
    */
   ALL_VOLUMES_IN_USE_ARE_MONITORED(Source.IMPLIED),
 

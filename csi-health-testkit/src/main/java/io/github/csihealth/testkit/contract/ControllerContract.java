@@ -52,11 +52,19 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  *       and up to a day during an outage.
  * </ul>
  *
+ * <p>The controller may confirm a recovery with a per-volume call, or with a second list in a row
+ * that omits the volume. The driver offers per-volume calls whenever it offers lists, as CSI
+ * requires.
+ *
+ * <p>Reads from the API server can get a 503. Writes can get a 403, 409, 429 or 500, or lose their
+ * response, and the feature gate can be disabled.
+ *
  * <p>Each fault also occurs as an outage that hits several PVCs. It begins before the controller
  * starts or later, it happens once or lasts for 20 polls, and reports may change meanwhile. A
  * stepped controller on the simulated clock meets every combination. Other controllers meet the
- * hardest ones, for about 1.5 seconds each. A controller may back off. It may also exit during an
- * outage that lasts or precedes its start, and is then restarted, as Kubernetes would do.
+ * hardest ones, for about 1.5 seconds each. A controller may back off for up to two hours, but must
+ * then store the latest reports. It may also exit during an outage that lasts or precedes its
+ * start, and is then restarted, as Kubernetes would do.
  *
  * <p>In real time, a controller has three {@linkplain ContractOptions#timeout(java.time.Duration)
  * timeouts} to resume after an outage. The test then waits for up to two more minutes before it

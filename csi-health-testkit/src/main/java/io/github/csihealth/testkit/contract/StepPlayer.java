@@ -103,7 +103,7 @@ final class StepPlayer {
       case HEALTHY_LISTED -> reportIn(Mode.HEALTHY_LISTED);
       case EXPIRED_TOKEN -> expireTokens();
       case HANG -> hang();
-      case OUTAGE -> failPolls(Mode.UNAVAILABLE);
+      case CALLS_FAIL -> failPolls(Mode.UNAVAILABLE);
       case NOT_FOUND -> failPolls(Mode.NOT_FOUND);
       case BROKEN_LIST -> failPolls(Mode.LAST_PAGE_FAILS);
       case GAP -> omitVolumes();

@@ -9,6 +9,7 @@ import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.internal.VolumeVariant;
 import io.github.csihealth.testkit.internal.VolumeVariant.Aspect;
+import io.github.csihealth.testkit.internal.outage.RequestHooks;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -53,15 +54,7 @@ final class TestClaims {
 
   /** Runs the action before the API server handles each matching request of this step. */
   void before(Predicate<ApiRequest> requests, Runnable action) {
-    environment.server.failNext(
-        1,
-        request -> {
-          if (requests.test(request)) {
-            action.run();
-          }
-          return false;
-        },
-        Fault.cut());
+    RequestHooks.runBefore(environment.server, requests, request -> action.run());
   }
 
   synchronized TestClaim get(String name) {

@@ -32,7 +32,6 @@ import java.util.SplittableRandom;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
@@ -109,27 +108,47 @@ final class WriterTrial<C extends HealthCondition<C>> {
 
   private Optional<Finding> checkEachTrait(
       BiFunction<Situation, Reconciliation<C>, Optional<Finding>> judge) {
-    return firstFinding(
-        plain.withEachTrait(),
-        situation ->
-            firstFinding(
-                inputs.basics(), call -> check(situation, each -> judge.apply(each, call))));
+    for (Situation situation : plain.withEachTrait()) {
+      for (Reconciliation<C> call : inputs.basics()) {
+        Optional<Finding> finding = check(situation, call, judge);
+        if (finding.isPresent()) {
+          return finding;
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** Each pair of traits gets a first fault, and the pairs take turns with all other calls. */
   private Optional<Finding> checkEachEdit() {
     List<Situation> pairs = plain.withEachPairOfTraits();
+    for (Situation pair : pairs) {
+      Optional<Finding> finding = check(pair, inputs.firstFault(), this::judge);
+      if (finding.isPresent()) {
+        return finding;
+      }
+    }
     Iterator<Situation> turns = Iterators.cycle(pairs);
-    List<Reconciliation<C>> calls =
-        inputs.eachEditOnce().stream().filter(call -> target.canStore(call.stored())).toList();
-    return firstFinding(pairs, pair -> check(pair, each -> judge(each, inputs.firstFault())))
-        .or(() -> firstFinding(calls, call -> check(turns.next(), each -> judge(each, call))));
+    for (Reconciliation<C> call : inputs.eachEditOnce()) {
+      if (target.canStore(call.stored())) {
+        Optional<Finding> finding = check(turns.next(), call, this::judge);
+        if (finding.isPresent()) {
+          return finding;
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private Optional<Finding> checkHistories() {
     int histories = Objects.requireNonNullElse(options.histories, HISTORIES);
-    return firstFinding(
-        LongStream.range(0, histories).boxed().toList(), i -> checkHistory(options.seed + i));
+    for (int i = 0; i < histories; i++) {
+      Optional<Finding> finding = checkHistory(options.seed + i);
+      if (finding.isPresent()) {
+        return finding;
+      }
+    }
+    return Optional.empty();
   }
 
   private Optional<Finding> checkHistory(long seed) {
@@ -142,28 +161,32 @@ final class WriterTrial<C extends HealthCondition<C>> {
           calls.add(call);
           return attempt(situation, call).map(Outcome::health).orElse(call.stored());
         });
-    return firstFinding(
-            calls,
-            call -> check(situation, each -> judge(each, call).or(() -> judgeRaces(each, call))))
-        .map(finding -> finding.withDetail(ReconcilerTrial.describeHistory(seed)));
+    for (Reconciliation<C> call : calls) {
+      Optional<Finding> finding = check(situation, call, this::judgeWithAndWithoutRaces);
+      if (finding.isPresent()) {
+        return Optional.of(finding.get().withDetail(ReconcilerTrial.describeHistory(seed)));
+      }
+    }
+    return Optional.empty();
   }
 
-  private static <T> Optional<Finding> firstFinding(
-      List<T> cases, Function<T, Optional<Finding>> check) {
-    return cases.stream().map(check).flatMap(Optional::stream).findFirst();
+  private Optional<Finding> judgeWithAndWithoutRaces(Situation situation, Reconciliation<C> call) {
+    return judge(situation, call).or(() -> judgeRaces(situation, call));
   }
 
   /** Judges a situation, and names the traits that a violation depends on. */
-  private static Optional<Finding> check(
-      Situation situation, Function<Situation, Optional<Finding>> judge) {
-    Optional<Finding> found = judge.apply(situation);
+  private Optional<Finding> check(
+      Situation situation,
+      Reconciliation<C> call,
+      BiFunction<Situation, Reconciliation<C>, Optional<Finding>> judge) {
+    Optional<Finding> found = judge.apply(situation, call);
     if (found.isEmpty()) {
       return found;
     }
     Optional<ContractRule> rule = found.map(Finding::rule);
     Situation smallest =
-        situation.shrink(simpler -> judge.apply(simpler).map(Finding::rule).equals(rule));
-    Finding finding = judge.apply(smallest).orElse(found.get());
+        situation.shrink(simpler -> judge.apply(simpler, call).map(Finding::rule).equals(rule));
+    Finding finding = judge.apply(smallest, call).orElse(found.get());
     if (smallest.unusualTraits().isEmpty()) {
       return Optional.of(finding);
     }
@@ -225,10 +248,13 @@ final class WriterTrial<C extends HealthCondition<C>> {
       return Optional.empty();
     }
     try {
-      return firstFinding(
-              target.concurrentWrites(),
-              write -> judgeRace(situation, call, write, undisturbed.get().health()))
-          .or(() -> judgeRecreation(situation, call));
+      for (Trait write : target.concurrentWrites()) {
+        Optional<Finding> finding = judgeRace(situation, call, write, undisturbed.get().health());
+        if (finding.isPresent()) {
+          return finding;
+        }
+      }
+      return judgeRecreation(situation, call);
     } catch (RuntimeException | AssertionError e) {
       return ifEnabled(
           new Finding(

@@ -29,12 +29,11 @@ import java.util.logging.LogManager;
 
 /**
  * Counts the requests that reach a storage backend in each poll of a driver with {@code
- * HealthService}, today and in a release. The backend lists 10,000 volumes in 21 requests. Timeouts
- * and delays are a tenth of the real ones.
+ * HealthService}. The backend lists 10,000 volumes in 21 requests. Timeouts and delays are a tenth
+ * of the real ones.
  */
 public final class BackendLoad {
 
-  private static final String RELEASE = "315081a7";
   private static final int VOLUMES = 10_000;
   private static final int REQUESTS_PER_LIST = 21;
   private static final int POLLS = 4;
@@ -59,19 +58,8 @@ public final class BackendLoad {
 
   public static void main(String[] args) throws Exception {
     LogManager.getLogManager().reset();
-    try (var released = new Released(RELEASE)) {
-      released
-          .loadClass(BackendLoad.class.getName())
-          .getMethod("print", String.class)
-          .invoke(null, RELEASE);
-    }
-    print("today");
-  }
-
-  /** Prints the counts for the version of the library that this class was loaded with. */
-  public static void print(String version) throws Exception {
     for (Trouble trouble : Trouble.values()) {
-      System.out.printf("%-9s %-28s %s%n", version, trouble, new BackendLoad(trouble).measure());
+      System.out.printf("%-28s %s%n", trouble, new BackendLoad(trouble).measure());
     }
   }
 

@@ -16,12 +16,10 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -46,9 +44,8 @@ public final class SlowDriver {
       HealthPoller.on(driver.channel()).poll(volumes, List.of()); // So that all code is warm.
       driver.delay(CsiMethods.GET_VOLUME_HEALTH, ANSWER);
 
-      measure("released", driver, volumes, SlowDriver::pollAsReleased);
       measure(
-          "today",
+          "at once",
           driver,
           volumes,
           (channel, known) ->
@@ -90,21 +87,6 @@ public final class SlowDriver {
         volumes.size(),
         counter.most,
         delays);
-  }
-
-  /** Runs the poller of the first release, whose reports are known when it returns. */
-  private static void pollAsReleased(Channel channel, Runnable known) {
-    try (var released = new Released("1b3f7fe")) {
-      Class<?> type = released.loadClass("io.github.csihealth.csi.HealthPoller");
-      Object poller =
-          type.getMethod("on", Channel.class, Duration.class).invoke(null, channel, TIMEOUT);
-      Object reports =
-          type.getMethod("poll", Collection.class, Collection.class)
-              .invoke(poller, CannedDriver.volumeIds(VOLUMES), List.of());
-      ((Map<?, ?>) reports).keySet().forEach(volume -> known.run());
-    } catch (ReflectiveOperationException | IOException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   /** Counts how many calls there are at the same time. */

@@ -42,6 +42,7 @@ public final class CheckJarsMojo extends AbstractMojo {
 
   @Override
   public void execute() throws MojoExecutionException {
+    getLog().info("The properties of this command: " + session.getUserProperties());
     if (!project.getModules().isEmpty()) {
       return; // Maven runs the goal on each of the modules.
     }

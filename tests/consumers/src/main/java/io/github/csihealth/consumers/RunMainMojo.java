@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.maven.execution.MavenSession;
 import org.apache.maven.plugin.AbstractMojo;
 import org.apache.maven.plugin.MojoExecutionException;
 import org.apache.maven.plugins.annotations.Mojo;
@@ -29,8 +30,12 @@ public final class RunMainMojo extends AbstractMojo {
   @Parameter(property = "host.command")
   private List<String> command;
 
+  @Parameter(defaultValue = "${session}", readonly = true)
+  private MavenSession session;
+
   @Override
   public void execute() throws MojoExecutionException {
+    getLog().info("The properties of this command: " + session.getUserProperties());
     try (var server = InMemoryApiServer.start()) {
       server.boundClaim("shop", "data", "csi.vendor.com", "vol-1");
       server.create(

@@ -124,13 +124,18 @@ public final class SharedCalls<K, T> {
 
   /** One call of the source. */
   private final class Call {
+    /** What callers wait for. {@link #respond} completes it, once {@link #result} is complete. */
     final CompletableFuture<T> response = new CompletableFuture<>();
 
     private final K request;
     private final Duration timeout;
     private final int backoffInTimeouts;
     private final AtomicBoolean isStarted = new AtomicBoolean();
+
+    /** Completes when the source returns or throws, or fails when the time is up. */
     private final CompletableFuture<Supplier<T>> result = new CompletableFuture<>();
+
+    /** A timer that starts when the call times out, and fails once a retry is allowed. */
     private final CompletableFuture<Void> backoff = new CompletableFuture<>();
 
     /** False while it is queued, when a retry would only queue behind it. */

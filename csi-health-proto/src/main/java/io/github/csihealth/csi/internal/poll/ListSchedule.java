@@ -2,7 +2,10 @@ package io.github.csihealth.csi.internal.poll;
 
 import com.google.common.math.IntMath;
 
-/** Decides which polls skip the list, because it times out or carries no health. */
+/**
+ * Decides which polls skip the list, because it times out or carries no health. While the
+ * per-volume calls work, a list that keeps timing out skips 1, 3 and then 7 polls.
+ */
 final class ListSchedule {
 
   /**

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects for which PVCs the API server drops health. While the feature gate is disabled, the API
  * server responds with 200 to the first health of a PVC and drops it, but so does a mutating
- * webhook for the PVCs that it selects. Therefore one dropped write pauses only its PVC, a few PVCs
- * pause their namespace, and a few namespaces pause the cluster. While a scope is paused, its PVCs
+ * webhook for the PVCs that it selects. Therefore one dropped write pauses only its PVC, two PVCs
+ * pause their namespace, and three namespaces pause the cluster. While a scope is paused, its PVCs
  * take turns to send one trial write per interval. Once any write was stored, a webhook is the
  * likelier cause, and a PVC waits only if its own write was dropped.
  */

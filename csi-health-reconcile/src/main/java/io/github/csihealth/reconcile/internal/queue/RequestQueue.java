@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * Turns scheduled tasks into requests, within a rate limit and a concurrency limit. A task has one
  * request in flight at most.
  *
- * <p>Retries have a queue of their own, which takes turns with the other and gets at most half of
- * the slots. Objects whose requests keep failing or hanging therefore cannot crowd out the others.
+ * <p>Retries after a timeout, a 429 or a 5xx have a queue of their own, which takes turns with the
+ * other and gets at most half of the slots. Objects whose requests keep failing or hanging
+ * therefore cannot crowd out the others.
  */
 public final class RequestQueue {
   /** A request without a response counts as failed after this time. */

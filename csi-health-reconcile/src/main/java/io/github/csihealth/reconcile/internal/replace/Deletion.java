@@ -15,7 +15,6 @@ import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests.Failure;
 import io.github.csihealth.reconcile.internal.replace.OldVolume.Stage;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,7 +42,7 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
 
   private static final Decision PVC_CHANGED =
       Decisions.waitFor(
-          Duration.ofSeconds(1),
+          Decisions.AFTER_A_CONFLICT,
           Reason.INCOMPLETE_VIEW,
           "The PVC has changed, and is checked again");
 

@@ -19,6 +19,9 @@ import java.util.Optional;
 /**
  * A PV whose annotations record the progress of its replacement. A method that changes them returns
  * a copy with the same {@code resourceVersion}, which is the precondition of the update.
+ *
+ * <p>The script {@code examples/remediator/go-back} repeats seven of these annotation names in its
+ * variable {@code no_record}, so change both together.
  */
 public record OldVolume(JsonNode json) {
   /**

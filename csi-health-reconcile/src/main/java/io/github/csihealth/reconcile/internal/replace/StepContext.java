@@ -5,7 +5,6 @@ import static io.github.csihealth.reconcile.internal.replace.Steps.declined;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.ReplacementStep;
-import io.github.csihealth.reconcile.internal.replace.ObservedRecords.ViewOfClaim;
 import java.time.Instant;
 import java.util.function.Predicate;
 import java.util.function.Supplier;

@@ -6,6 +6,7 @@ import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import io.github.csihealth.reconcile.internal.safety.Decisions;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -93,7 +94,8 @@ final class Steps {
 
   static ReplacementStep failed(ClusterRequests.Failure failure) {
     String message = "A request failed, and is retried: " + failure.getMessage();
-    Optional<Duration> delay = failure.status == 409 ? Optional.of(Duration.ofSeconds(1)) : SOON;
+    Optional<Duration> delay =
+        failure.status == 409 ? Optional.of(Decisions.AFTER_A_CONFLICT) : SOON;
     return new ReplacementStep(Kind.FAILED, Reason.INCOMPLETE_VIEW, message, delay, "", "");
   }
 

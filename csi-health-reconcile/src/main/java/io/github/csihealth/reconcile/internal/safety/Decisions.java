@@ -8,6 +8,9 @@ import java.util.Optional;
 
 /** Builds decisions. */
 public final class Decisions {
+  /** The delay if an object has changed since it was read. Such a wait needs no attention. */
+  public static final Duration AFTER_A_CONFLICT = Duration.ofSeconds(1);
+
   private Decisions() {}
 
   public static Decision of(Decision.Reason reason, String message) {

@@ -1,6 +1,5 @@
 package io.github.csihealth.runtime.internal.election;
 
-import static io.github.csihealth.runtime.internal.client.JsonTrees.objectAt;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -208,7 +207,7 @@ public final class LeaderElector implements AutoCloseable {
 
   private void hold(ObjectNode lease) throws IOException, InterruptedException {
     String now = MICRO_TIME.format(Instant.now());
-    ObjectNode spec = objectAt(lease, "/spec");
+    ObjectNode spec = specOf(lease);
     if (!holder(lease).equals(identity)) {
       spec.put("holderIdentity", identity)
           .put("acquireTime", now)
@@ -277,12 +276,17 @@ public final class LeaderElector implements AutoCloseable {
     if (!holder(lease).equals(identity)) {
       return true;
     }
-    objectAt(lease, "/spec").put("leaseDurationSeconds", 1).remove("holderIdentity");
+    specOf(lease).put("leaseDurationSeconds", 1).remove("holderIdentity");
     return write(lease).status() != CONFLICT;
   }
 
   private boolean isHeldByAnother(JsonNode lease) {
     return !holder(lease).isEmpty() && !holder(lease).equals(identity);
+  }
+
+  /** Returns the spec of a Lease, and adds one if it has none. */
+  private static ObjectNode specOf(ObjectNode lease) {
+    return lease.get("spec") instanceof ObjectNode spec ? spec : lease.putObject("spec");
   }
 
   private static String holder(JsonNode lease) {

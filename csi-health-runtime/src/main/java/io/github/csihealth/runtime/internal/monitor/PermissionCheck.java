@@ -1,7 +1,5 @@
 package io.github.csihealth.runtime.internal.monitor;
 
-import static io.github.csihealth.runtime.internal.client.JsonTrees.objectAt;
-
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -42,7 +40,9 @@ record PermissionCheck(ApiCaller api) {
               .createObjectNode()
               .put("apiVersion", "authorization.k8s.io/v1")
               .put("kind", "SelfSubjectAccessReview");
-      objectAt(review, "/spec/resourceAttributes")
+      review
+          .putObject("spec")
+          .putObject("resourceAttributes")
           .put("verb", verb)
           .put("group", group)
           .put("resource", resource)

@@ -1,7 +1,6 @@
 package io.github.csihealth.runtime.internal.monitor;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static io.github.csihealth.runtime.internal.client.JsonTrees.properties;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
@@ -11,6 +10,7 @@ import com.google.common.base.Ticker;
 import com.google.common.base.Utf8;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.ImmutableList;
 import com.google.common.escape.Escaper;
 import com.google.common.io.BaseEncoding;
 import com.google.common.net.UrlEscapers;
@@ -153,10 +153,11 @@ final class Secrets {
   /** Throws IllegalArgumentException, without any value, if one is not text. */
   private static Map<String, String> decode(JsonNode secret) {
     var values = new HashMap<String, String>();
-    for (Map.Entry<String, JsonNode> entry : properties(secret.path("data"))) {
-      byte[] bytes = BaseEncoding.base64().decode(entry.getValue().asText());
+    JsonNode data = secret.path("data");
+    for (String key : ImmutableList.copyOf(data.fieldNames())) {
+      byte[] bytes = BaseEncoding.base64().decode(data.path(key).asText());
       checkArgument(Utf8.isWellFormed(bytes));
-      values.put(entry.getKey(), new String(bytes, UTF_8));
+      values.put(key, new String(bytes, UTF_8));
     }
     return Map.copyOf(values);
   }

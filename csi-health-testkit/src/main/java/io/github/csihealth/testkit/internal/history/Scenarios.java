@@ -143,7 +143,7 @@ public final class Scenarios {
   private List<Step> failedRpcs() {
     return List.of(
         fails,
-        step(Kind.OUTAGE, one),
+        step(Kind.CALLS_FAIL, one),
         step(Kind.NOT_FOUND, one),
         step(Kind.GAP_NOT_FOUND, one),
         step(Kind.BROKEN_LIST, one),

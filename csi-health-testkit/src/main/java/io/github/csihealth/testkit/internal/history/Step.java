@@ -32,15 +32,14 @@ import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_IS_NOT_H
 import static io.github.csihealth.testkit.contract.ContractRule.UNKNOWN_STATUSES_ARE_TOLERATED;
 import static io.github.csihealth.testkit.contract.ContractRule.WATCHES_ARE_RESUMED;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.contract.ContractRule;
 import io.github.csihealth.testkit.internal.outage.Outage;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * One line of a history. Any sequence of steps is valid, so that shrinking can drop any of them.
@@ -61,6 +60,13 @@ public record Step(
     return new Step(kind, "a", conditions, Optional.of(outage));
   }
 
+  private enum Trait {
+    RESTARTS,
+    SLOW,
+    NEEDS_MANY_VOLUMES,
+    NEEDS_CSI
+  }
+
   public enum Kind {
     REPORT(REPORTS_ARE_STORED, "the driver reports %2$s for PVC %1$s"),
     EXISTING(
@@ -68,17 +74,22 @@ public record Step(
         "PVC %s appears, with %s stored an hour ago and still reported"),
     PAGED(
         ALL_PAGES_ARE_READ,
-        "lists have three pages, the second empty; the last reports %2$s for PVC %1$s"),
-    OUTAGE(FAILED_RPCS_CLEAR_NOTHING, "all calls fail with UNAVAILABLE for a few polls"),
+        "lists have three pages, the second empty; the last reports %2$s for PVC %1$s",
+        Trait.NEEDS_CSI),
+    CALLS_FAIL(FAILED_RPCS_CLEAR_NOTHING, "all calls fail with UNAVAILABLE for a few polls"),
     NOT_FOUND(
-        FAILED_RPCS_CLEAR_NOTHING, "for a few polls, Get returns NOT_FOUND, and any list fails"),
-    BROKEN_LIST(FAILED_RPCS_CLEAR_NOTHING, "the last page of a few lists fails"),
+        FAILED_RPCS_CLEAR_NOTHING,
+        "for a few polls, Get returns NOT_FOUND, and any list fails",
+        Trait.NEEDS_CSI),
+    BROKEN_LIST(FAILED_RPCS_CLEAR_NOTHING, "the last page of a few lists fails", Trait.NEEDS_CSI),
     GAP(
         ONE_ABSENCE_IS_NO_RECOVERY,
         "one complete list omits the unhealthy volumes, and Get fails; the next lists are normal"),
     GET_ONLY(
         DRIVERS_WITHOUT_LIST_ARE_POLLED,
-        "the controller restarts on a driver without LIST_VOLUME_HEALTH, which reports %2$s for PVC %1$s"),
+        "the controller restarts on a driver without LIST_VOLUME_HEALTH, which reports %2$s for PVC %1$s",
+        Trait.RESTARTS,
+        Trait.NEEDS_CSI),
     UNKNOWN(
         UNKNOWN_IS_NOT_HEALTHY,
         "for a few polls, the driver reports only an unknown status for PVC %s"),
@@ -112,23 +123,29 @@ public record Step(
     ERASE(STORED_HEALTH_IS_THE_BASELINE, "an admin removes the health of PVC %s"),
     RESTART(
         STORED_HEALTH_IS_THE_BASELINE,
-        "the controller restarts, and the driver then reports %2$s for PVC %1$s"),
+        "the controller restarts, and the driver then reports %2$s for PVC %1$s",
+        Trait.RESTARTS),
     GATE(
         DROPPED_WRITES_SLOW_DOWN,
-        "the feature gate is disabled for 20 polls, in which the driver reports %2$s for PVC %1$s, and then enabled"),
+        "the feature gate is disabled for 20 polls, in which the driver reports %2$s for PVC %1$s, and then enabled",
+        Trait.RESTARTS),
     CHATTER(MESSAGES_ARE_RATE_LIMITED, "the messages for PVC %s change with each of 8 polls"),
     INVALID(
         INVALID_REPORTS_ARE_REPAIRED,
-        "the driver reports the reason path-down twice, with a long message, and 16 milder conditions for PVC %s"),
+        "the driver reports the reason path-down twice, with a long message, and 16 milder conditions for PVC %s",
+        Trait.NEEDS_CSI),
     HEALTHY_LISTED(
         RECOVERY_CLEARS_CONDITIONS,
-        "lists include healthy volumes, and the driver reports %2$s for PVC %1$s"),
+        "lists include healthy volumes, and the driver reports %2$s for PVC %1$s",
+        Trait.NEEDS_CSI),
     EXPIRED_TOKEN(
         FAILED_RPCS_CLEAR_NOTHING,
-        "the next_token of three lists expires, so their second page fails with ABORTED"),
+        "the next_token of three lists expires, so their second page fails with ABORTED",
+        Trait.NEEDS_CSI),
     THROTTLED(
         FAILED_WRITES_ARE_RETRIED,
-        "the driver reports %2$s for PVC %1$s, and the write gets 429 with Retry-After"),
+        "the driver reports %2$s for PVC %1$s, and the write gets 429 with Retry-After",
+        Trait.SLOW),
     OTHER_OBJECTS(
         OTHER_OBJECTS_ARE_TOLERATED,
         "an NFS PV, PVs without a PVC and PVCs without a PV appear, and the driver reports %2$s for PVC %1$s"),
@@ -142,79 +159,114 @@ public record Step(
         "PVC %s is recreated Pending, and a few polls later is bound to a volume with %s"),
     REPEATED(
         REPEATED_ENTRIES_ARE_TOLERATED,
-        "lists have each volume on two pages, and the driver reports %2$s for PVC %1$s"),
-    HANG(HUNG_RPCS_TIME_OUT, "one RPC hangs; then the driver reports %2$s for PVC %1$s"),
+        "lists have each volume on two pages, and the driver reports %2$s for PVC %1$s",
+        Trait.NEEDS_CSI),
+    HANG(
+        HUNG_RPCS_TIME_OUT,
+        "one RPC hangs; then the driver reports %2$s for PVC %1$s",
+        Trait.SLOW,
+        Trait.NEEDS_CSI),
     WATCH_ENDS(
         WATCHES_ARE_RESUMED,
-        "watches get bookmarks and end; meanwhile PVC %s is recreated on a volume with %s"),
+        "watches get bookmarks and end; meanwhile PVC %s is recreated on a volume with %s",
+        Trait.SLOW),
     WATCH_EXPIRES(
         WATCHES_ARE_RESUMED,
-        "watches end, PVC %s is recreated on a volume with %s, and resuming gets 410 Gone"),
+        "watches end, PVC %s is recreated on a volume with %s, and resuming gets 410 Gone",
+        Trait.SLOW),
     SHORT_PAGES(
         ALL_API_PAGES_ARE_READ,
-        "the controller restarts; API lists have short and empty pages, and one continue token expires; the driver reports %2$s for PVC %1$s"),
+        "the controller restarts; API lists have short and empty pages, and one continue token expires; the driver reports %2$s for PVC %1$s",
+        Trait.SLOW),
     READS_FAIL(
         FAILED_READS_ARE_RETRIED,
-        "watches end, and the next read of PVCs and of PVs gets 503; PVC %s is recreated on a volume with %s"),
+        "watches end, and the next read of PVCs and of PVs gets 503; PVC %s is recreated on a volume with %s",
+        Trait.SLOW),
     STALE_BINDING(
         BINDINGS_ARE_MATCHED_BY_UID,
         "PVC %s is recreated on a new volume with %s; the old PV stays Bound for a few polls"),
-    ENDLESS_LIST(ENDLESS_LISTS_ARE_ABANDONED, "three lists return the same next_token forever"),
+    ENDLESS_LIST(
+        ENDLESS_LISTS_ARE_ABANDONED,
+        "three lists return the same next_token forever",
+        Trait.SLOW,
+        Trait.NEEDS_CSI),
     WRITE_HANGS(
         HUNG_API_REQUESTS_TIME_OUT,
-        "the driver reports %2$s for PVC %1$s, and the write gets no response"),
+        "the driver reports %2$s for PVC %1$s, and the write gets no response",
+        Trait.SLOW),
     EMPTY_GET(
         EMPTY_RESPONSES_CLEAR_NOTHING,
-        "for a few polls, Get responds without volume_health, and any list fails"),
+        "for a few polls, Get responds without volume_health, and any list fails",
+        Trait.NEEDS_CSI),
     OUTDATED(
         STORED_HEALTH_IS_THE_BASELINE, "PVC %s appears with %s stored, but its volume is healthy"),
     GAP_NOT_FOUND(
         FAILED_RPCS_CLEAR_NOTHING,
-        "one complete list omits the unhealthy volumes, and Get returns NOT_FOUND; the next lists are normal"),
+        "one complete list omits the unhealthy volumes, and Get returns NOT_FOUND; the next lists are normal",
+        Trait.NEEDS_CSI),
     FOREIGN_BINDING(
         BINDINGS_ARE_MATCHED_BY_UID,
         "a Bound PVC appears whose Bound PV has its name but another UID in claimRef; that volume has %2$s"),
     SKIPPED_IN_TURN(
         ONE_ABSENCE_IS_NO_RECOVERY,
-        "one list skips the volume of PVC a, and the next list that of PVC b"),
+        "one list skips the volume of PVC a, and the next list that of PVC b",
+        Trait.NEEDS_MANY_VOLUMES),
     SKIPPED_AT_START(
         ONE_ABSENCE_IS_NO_RECOVERY,
-        "the controller restarts, and its first list skips the volume of PVC a"),
+        "the controller restarts, and its first list skips the volume of PVC a",
+        Trait.NEEDS_MANY_VOLUMES),
     SKIPPED_WHILE_SHARED(
         ONE_ABSENCE_IS_NO_RECOVERY,
-        "a second PVC has the volume of PVC %s, and one list skips that volume"),
+        "a second PVC has the volume of PVC %s, and one list skips that volume",
+        Trait.NEEDS_MANY_VOLUMES),
     SHIFTED(
         ONE_ABSENCE_IS_NO_RECOVERY,
-        "pages shift: complete lists skip and repeat volumes, but skip none twice in a row"),
-    SHIFTED_AND_BROKEN(FAILED_RPCS_CLEAR_NOTHING, "pages shift, and some lists break off"),
+        "pages shift: complete lists skip and repeat volumes, but skip none twice in a row",
+        Trait.NEEDS_MANY_VOLUMES,
+        Trait.NEEDS_CSI),
+    SHIFTED_AND_BROKEN(
+        FAILED_RPCS_CLEAR_NOTHING,
+        "pages shift, and some lists break off",
+        Trait.NEEDS_MANY_VOLUMES,
+        Trait.NEEDS_CSI),
     SKIPPED_AROUND_BROKEN(
         FAILED_LISTS_RESET_ABSENCES,
-        "two complete lists skip a volume, and a list between them breaks off"),
+        "two complete lists skip a volume, and a list between them breaks off",
+        Trait.NEEDS_MANY_VOLUMES,
+        Trait.NEEDS_CSI),
     RECOVERY_BESIDE_GAPS(
         ONE_ABSENCE_IS_NO_RECOVERY,
-        "the volume of PVC %s recovers, while lists skip those of PVCs a and b in turn"),
+        "the volume of PVC %s recovers, while lists skip those of PVCs a and b in turn",
+        Trait.NEEDS_MANY_VOLUMES,
+        Trait.NEEDS_CSI),
     RECOVERY_WITHOUT_GET(
         ONE_ABSENCE_IS_NO_RECOVERY,
-        "the volume of PVC %s recovers, while Get is unimplemented and lists skip those of PVCs a and b in turn"),
-    DRIVER_OUTAGE(ContractRule.DRIVER_OUTAGES_ARE_SURVIVED, ""),
-    API_OUTAGE(ContractRule.API_OUTAGES_ARE_SURVIVED, ""),
+        "the volume of PVC %s recovers, while Get is unimplemented and lists skip those of PVCs a and b in turn",
+        Trait.NEEDS_MANY_VOLUMES,
+        Trait.NEEDS_CSI),
+    DRIVER_OUTAGE(ContractRule.DRIVER_OUTAGES_ARE_SURVIVED, "", Trait.NEEDS_MANY_VOLUMES),
+    API_OUTAGE(ContractRule.API_OUTAGES_ARE_SURVIVED, "", Trait.NEEDS_MANY_VOLUMES),
     ALL_HANDLES(
         ContractRule.ANY_VOLUME_HANDLE_IS_SUPPORTED,
-        "the driver reports %2$s for PVCs with all kinds of volume handles; then they recover, and similar ones fail"),
+        "the driver reports %2$s for PVCs with all kinds of volume handles; then they recover, and similar ones fail",
+        Trait.NEEDS_MANY_VOLUMES),
     ALL_STATES(
         ContractRule.ALL_VOLUMES_IN_USE_ARE_MONITORED,
-        "the driver reports %2$s for PVCs with all kinds of PVs and states; then they recover, and similar ones fail");
+        "the driver reports %2$s for PVCs with all kinds of PVs and states; then they recover, and similar ones fail",
+        Trait.NEEDS_MANY_VOLUMES);
 
     public final ContractRule rule;
     private final String text;
+    private final ImmutableSet<Trait> traits;
 
-    Kind(ContractRule rule, String text) {
+    Kind(ContractRule rule, String text, Trait... traits) {
       this.rule = rule;
       this.text = text;
+      this.traits = ImmutableSet.copyOf(traits);
     }
 
     public boolean restarts() {
-      return this == RESTART || this == GET_ONLY || this == GATE;
+      return traits.contains(Trait.RESTARTS);
     }
 
     private Kind withoutFault() {
@@ -232,50 +284,23 @@ public record Step(
         case SHORT_PAGES -> WATCH_EXPIRES;
         case READS_FAIL -> WATCH_ENDS;
         case RECREATE_WITH_PV, LATE_BINDING, STALE_BINDING, WATCH_ENDS, WATCH_EXPIRES -> RECREATE;
-        case EMPTY_GET, ENDLESS_LIST -> OUTAGE;
+        case EMPTY_GET, ENDLESS_LIST -> CALLS_FAIL;
         default -> REPORT;
       };
     }
 
     /** Whether a correct controller may need seconds of real time for it. */
     public boolean isSlow() {
-      return Set.of(
-              THROTTLED,
-              HANG,
-              ENDLESS_LIST,
-              WRITE_HANGS,
-              WATCH_ENDS,
-              WATCH_EXPIRES,
-              SHORT_PAGES,
-              READS_FAIL)
-          .contains(this);
+      return traits.contains(Trait.SLOW);
     }
 
     /** Whether it needs more volumes than the two that random histories have. */
     public boolean needsManyVolumes() {
-      return EnumSet.range(SKIPPED_IN_TURN, ALL_STATES).contains(this);
+      return traits.contains(Trait.NEEDS_MANY_VOLUMES);
     }
 
     public boolean needsCsi() {
-      return Set.of(
-              SHIFTED,
-              SHIFTED_AND_BROKEN,
-              SKIPPED_AROUND_BROKEN,
-              RECOVERY_BESIDE_GAPS,
-              RECOVERY_WITHOUT_GET,
-              PAGED,
-              NOT_FOUND,
-              GAP_NOT_FOUND,
-              BROKEN_LIST,
-              GET_ONLY,
-              INVALID,
-              HEALTHY_LISTED,
-              EXPIRED_TOKEN,
-              REPEATED,
-              HANG,
-              ENDLESS_LIST,
-              EMPTY_GET)
-          .contains(this);
+      return traits.contains(Trait.NEEDS_CSI);
     }
   }
 
@@ -318,10 +343,10 @@ public record Step(
       return List.of();
     }
     return switch (outage.get().cause()) {
-      case DRIVER_DOWN -> List.of(Kind.OUTAGE);
-      case DRIVER_WITHOUT_LIST_DOWN -> List.of(Kind.GET_ONLY, Kind.OUTAGE);
+      case DRIVER_DOWN -> List.of(Kind.CALLS_FAIL);
+      case DRIVER_WITHOUT_LIST_DOWN -> List.of(Kind.GET_ONLY, Kind.CALLS_FAIL);
       case VOLUMES_NOT_FOUND -> List.of(Kind.GET_ONLY, Kind.NOT_FOUND);
-      case TIMEOUTS -> List.of(Kind.OUTAGE, Kind.HANG);
+      case TIMEOUTS -> List.of(Kind.CALLS_FAIL, Kind.HANG);
       case BROKEN_LISTS -> List.of(Kind.BROKEN_LIST);
       case CONFLICTS -> List.of(Kind.CONFLICT);
       case SERVER_ERRORS, FORBIDDEN_WRITES -> List.of(Kind.SERVER_ERROR);

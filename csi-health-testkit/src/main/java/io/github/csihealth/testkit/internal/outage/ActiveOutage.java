@@ -80,15 +80,10 @@ public final class ActiveOutage {
 
   /** Sets the feature gate just before each write, and lets the write through. */
   private void dropWrites() {
-    server.failNext(
-        1,
-        request -> {
-          if (isWrite(request)) {
-            server.setVolumeHealthEnabled(!fails(request.name()));
-          }
-          return false;
-        },
-        Fault.cut());
+    RequestHooks.runBefore(
+        server,
+        ActiveOutage::isWrite,
+        write -> server.setVolumeHealthEnabled(!fails(write.name())));
   }
 
   /** Whether the request reads PVCs or PVs. */

@@ -11,31 +11,40 @@ import java.util.List;
  */
 public record Outage(Cause cause, Onset onset, Length length, boolean reportsChange) {
 
+  private enum Place {
+    DRIVER,
+    API_SERVER
+  }
+
   /** What fails. {@link ActiveOutage} makes it happen. */
   public enum Cause {
-    DRIVER_DOWN("all calls to the driver or vendor API fail with UNAVAILABLE"),
+    DRIVER_DOWN(Place.DRIVER, "all calls to the driver or vendor API fail with UNAVAILABLE"),
     DRIVER_WITHOUT_LIST_DOWN(
-        "all calls to a driver without LIST_VOLUME_HEALTH fail with UNAVAILABLE"),
-    VOLUMES_NOT_FOUND("a driver without LIST_VOLUME_HEALTH returns NOT_FOUND for each volume"),
-    TIMEOUTS("Get and List fail with DEADLINE_EXCEEDED"),
-    BROKEN_LISTS("the second page of a list fails with INTERNAL"),
-    CONFLICTS("writes get 409 Conflict"),
-    SERVER_ERRORS("writes get 500"),
-    THROTTLING("writes get 429"),
-    FORBIDDEN_WRITES("writes get 403 Forbidden, as if RBAC were incomplete"),
-    LOST_RESPONSES("writes are stored, but their responses are lost"),
-    FAILED_READS("watches end, and reads of PVCs and PVs get 503"),
-    GATE_DISABLED("the API server drops health, because the feature gate is disabled");
+        Place.DRIVER, "all calls to a driver without LIST_VOLUME_HEALTH fail with UNAVAILABLE"),
+    VOLUMES_NOT_FOUND(
+        Place.DRIVER, "a driver without LIST_VOLUME_HEALTH returns NOT_FOUND for each volume"),
+    TIMEOUTS(Place.DRIVER, "Get and List fail with DEADLINE_EXCEEDED"),
+    BROKEN_LISTS(Place.DRIVER, "the second page of a list fails with INTERNAL"),
+    CONFLICTS(Place.API_SERVER, "writes get 409 Conflict"),
+    SERVER_ERRORS(Place.API_SERVER, "writes get 500"),
+    THROTTLING(Place.API_SERVER, "writes get 429"),
+    FORBIDDEN_WRITES(Place.API_SERVER, "writes get 403 Forbidden, as if RBAC were incomplete"),
+    LOST_RESPONSES(Place.API_SERVER, "writes are stored, but their responses are lost"),
+    FAILED_READS(Place.API_SERVER, "watches end, and reads of PVCs and PVs get 503"),
+    GATE_DISABLED(
+        Place.API_SERVER, "the API server drops health, because the feature gate is disabled");
 
+    private final Place place;
     private final String text;
 
-    Cause(String text) {
+    Cause(Place place, String text) {
+      this.place = place;
       this.text = text;
     }
 
     /** Whether the driver fails, as opposed to the API server. */
     public boolean isInDriver() {
-      return compareTo(CONFLICTS) < 0;
+      return place == Place.DRIVER;
     }
 
     public boolean needsDriverWithoutList() {

@@ -64,13 +64,13 @@ final class ManagedFields {
    * @return a changed copy
    */
   ObjectNode apply(ObjectNode object, ObjectNode configuration) {
-    ObjectNode fields = fields(withoutNulls(object));
-    ObjectNode applied = fields(withoutNulls(configuration));
-    if (!object(applied).equals(withoutNulls(configuration))) {
+    ObjectNode fields = toFieldSet(withoutNulls(object));
+    ObjectNode applied = toFieldSet(withoutNulls(configuration));
+    if (!fromFieldSet(applied).equals(withoutNulls(configuration))) {
       throw new MalformedContentException(
           "two entries of a list have the same key: " + configuration);
     }
-    ObjectNode owned = owned(applied);
+    ObjectNode owned = ownableFields(applied);
     ObjectNode entry = entry("Apply", owned);
 
     SortedMap<String, JsonNode> entries = entries(object);
@@ -83,7 +83,7 @@ final class ManagedFields {
       remove(fields, last.path(FIELDS), kept);
     }
     entries.put(writer(entry), entry);
-    ObjectNode changed = object(MergePatch.apply(fields, applied));
+    ObjectNode changed = fromFieldSet(MergePatch.apply(fields, applied));
     setEntries(changed, entries);
     return changed;
   }
@@ -109,7 +109,7 @@ final class ManagedFields {
       if (!health.isMissingNode()) {
         written.putObject("status").set(field, health);
       }
-      ObjectNode entry = entry("Update", names(fields(written)));
+      ObjectNode entry = entry("Update", withoutValues(toFieldSet(written)));
       entries.put(writer(entry), entry);
     }
     setEntries(changed, entries);
@@ -155,7 +155,7 @@ final class ManagedFields {
    * Names each member as managed fields do, {@code f:name}, and makes an object of each list that
    * is merged, with members such as <code>k:{"name":"data"}</code>.
    */
-  private ObjectNode fields(JsonNode object) {
+  private ObjectNode toFieldSet(JsonNode object) {
     ObjectNode fields = Json.object();
     properties(object)
         .forEach(
@@ -163,25 +163,27 @@ final class ManagedFields {
               JsonNode value = member.getValue();
               List<String> key = keys.get(member.getKey());
               JsonNode below =
-                  key != null ? byKey(value, key) : value.isObject() ? fields(value) : value;
+                  key != null
+                      ? toKeyedEntries(value, key)
+                      : value.isObject() ? toFieldSet(value) : value;
               fields.set("f:" + member.getKey(), below);
             });
     return fields;
   }
 
-  private ObjectNode byKey(JsonNode list, List<String> key) {
+  private ObjectNode toKeyedEntries(JsonNode list, List<String> key) {
     ObjectNode entries = Json.object();
     for (JsonNode entry : list) {
       ObjectNode rest = entry.deepCopy();
       ObjectNode keyFields = Json.object();
       key.forEach(name -> keyFields.set(name, rest.remove(name)));
-      entries.set("k:" + Json.write(keyFields), fields(rest));
+      entries.set("k:" + Json.write(keyFields), toFieldSet(rest));
     }
     return entries;
   }
 
-  /** The reverse of {@link #fields}. */
-  private ObjectNode object(JsonNode fields) {
+  /** The reverse of {@link #toFieldSet}. */
+  private ObjectNode fromFieldSet(JsonNode fields) {
     ObjectNode object = Json.object();
     properties(fields)
         .forEach(
@@ -189,24 +191,26 @@ final class ManagedFields {
               String name = field.getKey().substring(2);
               JsonNode value = field.getValue();
               JsonNode below =
-                  keys.containsKey(name) ? list(value) : value.isObject() ? object(value) : value;
+                  keys.containsKey(name)
+                      ? fromKeyedEntries(value)
+                      : value.isObject() ? fromFieldSet(value) : value;
               object.set(name, below);
             });
     return object;
   }
 
-  private ArrayNode list(JsonNode entries) {
+  private ArrayNode fromKeyedEntries(JsonNode entries) {
     ArrayNode list = JsonNodeFactory.instance.arrayNode();
     for (Map.Entry<String, JsonNode> entry : properties(entries)) {
       ObjectNode key = (ObjectNode) Json.parse(entry.getKey().substring(2));
-      list.add(key.setAll(object(entry.getValue())));
+      list.add(key.setAll(fromFieldSet(entry.getValue())));
     }
     return list;
   }
 
   /** The names of the applied fields, without values. */
-  private ObjectNode owned(ObjectNode applied) {
-    ObjectNode owned = names(applied);
+  private ObjectNode ownableFields(ObjectNode applied) {
+    ObjectNode owned = withoutValues(applied);
     owned.remove(List.of("f:apiVersion", "f:kind", target.isStatus() ? "f:spec" : "f:status"));
     if (owned.path("f:metadata") instanceof ObjectNode metadata
         && metadata.retain(OWNED_METADATA).isEmpty()) {
@@ -215,9 +219,9 @@ final class ManagedFields {
     return owned;
   }
 
-  private static ObjectNode names(JsonNode fields) {
+  private static ObjectNode withoutValues(JsonNode fields) {
     ObjectNode names = Json.object();
-    properties(fields).forEach(field -> names.set(field.getKey(), names(field.getValue())));
+    properties(fields).forEach(field -> names.set(field.getKey(), withoutValues(field.getValue())));
     return names;
   }
 

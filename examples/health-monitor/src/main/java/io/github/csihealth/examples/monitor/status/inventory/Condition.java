@@ -3,6 +3,7 @@ package io.github.csihealth.examples.monitor.status.inventory;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
+import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.HealthCondition;
@@ -13,10 +14,10 @@ import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.AnnouncedHealth;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -192,17 +193,26 @@ public record Condition(
    * several places.
    */
   public static List<Condition> distinct(Iterable<Condition> conditions) {
-    var first = new LinkedHashMap<List<?>, Condition>();
+    var first = new LinkedHashMap<Fault, Condition>();
     conditions.forEach(condition -> first.putIfAbsent(condition.fault(), condition));
     return List.copyOf(first.values());
   }
 
-  private List<?> fault() {
-    Object modes =
-        value instanceof StorageHealthCondition storage
-            ? Arrays.asList(storage.accessMode(), storage.volumeMode())
-            : node;
-    return List.of(part, status(), value.reason(), modes);
+  /** What identifies a fault of one object. Only a storage condition has modes. */
+  private record Fault(
+      String part,
+      String status,
+      String reason,
+      String node,
+      @Nullable AccessMode accessMode,
+      @Nullable VolumeMode volumeMode) {}
+
+  private Fault fault() {
+    if (value instanceof StorageHealthCondition storage) {
+      return new Fault(
+          part, status(), value.reason(), "", storage.accessMode(), storage.volumeMode());
+    }
+    return new Fault(part, status(), value.reason(), node, null, null);
   }
 
   /** The JSON output, without empty fields. */
