@@ -53,7 +53,7 @@
 
   <profiles>
     <profile>
-      <!-- The pin for fabric8 6 that docs/compatibility.md names. -->
+      <!-- The pin for fabric8 6 that docs/setup.md names. -->
       <id>pin-jackson</id>
       <dependencyManagement>
         <dependencies>

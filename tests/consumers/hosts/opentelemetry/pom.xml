@@ -19,7 +19,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- The pin that docs/compatibility.md names: the version that the application had before. -->
+      <!-- The pin that docs/setup.md names: the version that the application had before. -->
       <dependency>
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>

@@ -73,7 +73,10 @@ public final class Sources {
   /** A whole class begins with its imports. The project checks compile the other examples. */
   private void addClasses(String guide, String template) throws IOException {
     List<String> classes =
-        codeBlocks(guide, "java").stream().filter(code -> code.startsWith("import ")).toList();
+        codeBlocks(guide, "java").stream()
+            .filter(code -> code.startsWith("import "))
+            .filter(code -> !code.contains("// The bug.")) // See templates/property.
+            .toList();
     if (classes.isEmpty()) {
       throw new IllegalStateException(guide + " has no class with imports");
     }

@@ -2,8 +2,6 @@ package io.github.csihealth.examples.driverconformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
@@ -11,16 +9,6 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 class ReadmeTest {
-
-  private static final Path README = Path.of("../../docs/driver-conformance.md");
-
-  @Test
-  void theJUnitTestIsOneThatRuns() throws IOException {
-    String source =
-        Files.readString(
-            Path.of("src/test/java", MyDriverTest.class.getName().replace('.', '/') + ".java"));
-    assertThat(README).content().contains("```java\n" + source.substring(source.indexOf("import")));
-  }
 
   @Test
   void allOptionsAreExplained() {

@@ -61,7 +61,7 @@ class NodePermissionsRealIT {
       throws Exception {
     cluster = isOldest ? RealCluster.withoutHealth(true) : new RealCluster();
     shell = new Shell(folder, cluster.server.kubeconfig());
-    runReadme("helm install");
+    runExample("docs/node-agent.md", "helm install");
     KubernetesClient agent = agentOn("node-1");
     Pod pod = runningPod(unchanged -> {});
     assertThat(Serialization.asJson(pod.getStatus()).contains("Slow")).isEqualTo(!isOldest);
@@ -91,7 +91,7 @@ class NodePermissionsRealIT {
     assertThat(patch(kubelet, pod, "{'status':{'message':'new'}}").getStatus().getMessage())
         .isEqualTo("new");
 
-    runReadme("helm uninstall");
+    runExample("examples/health-monitor/chart/README.md", "helm uninstall");
     assertThat(shell.run("kubectl get clusterroles,validatingadmissionpolicies -o name"))
         .doesNotContain(AGENT);
     shell.run("kubectl apply -f deploy/node/agent.yaml; kubectl apply -k deploy/node/annotations");
@@ -224,8 +224,9 @@ class NodePermissionsRealIT {
         .collect(Collectors.toSet());
   }
 
-  private void runReadme(String part) throws Exception {
-    shell.run(Shell.example(Path.of("chart/README.md"), part).replace("helm ", "\"$HELM\" "));
+  private void runExample(String page, String part) throws Exception {
+    String commands = Shell.example(Path.of("../..", page), part).replace("helm ", "\"$HELM\" ");
+    shell.run("cd ../..\n" + commands);
   }
 
   /** A client with the token of one of the DaemonSet's pods. */
