@@ -211,6 +211,10 @@ record JsonPart(JsonNode node, String path, List<String> problems) {
     return List.of(this);
   }
 
+  boolean hasConditionList() {
+    return has("healthConditions") || has("conditions");
+  }
+
   private boolean saysHealthy() {
     return HEALTHY.contains(statusText());
   }

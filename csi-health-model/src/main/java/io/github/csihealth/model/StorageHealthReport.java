@@ -94,6 +94,9 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static StorageHealthReport fromJackson(Map<String, Object> json) {
     JsonPart report = MappedJson.storage(json);
+    if (!report.hasConditionList()) {
+      return UNKNOWN; // Any object may have a field named status.
+    }
     var status = StorageHealthStatus.read(report);
     // The problem of UNKNOWN was worded differently when earlier releases stored it.
     return status.state() == HealthState.NOT_REPORTED || status.conditions().equals(UNKNOWN.all())

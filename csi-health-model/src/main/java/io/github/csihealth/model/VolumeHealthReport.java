@@ -119,6 +119,9 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static VolumeHealthReport fromJackson(Map<String, Object> json) {
     JsonPart report = MappedJson.volume(json);
+    if (!report.hasConditionList()) {
+      return UNKNOWN; // Any object may have a field named status.
+    }
     var status = VolumeHealthStatus.read(report);
     return status.state() == HealthState.NOT_REPORTED
         ? UNKNOWN

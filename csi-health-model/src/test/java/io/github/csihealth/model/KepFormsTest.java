@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -99,5 +100,16 @@ class KepFormsTest {
     assertThatThrownBy(() -> Pod.parse("---\n# A pod\nkind: Pod\n"))
         .hasMessageContainingAll("not JSON", "fromTree");
     assertThatThrownBy(() -> Pod.parse("{\"kind\": ")).hasMessageNotContaining("fromTree");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Healthy", "Degraded", "Failure"})
+  void anObjectWithAStatusIsNoReport(String status) throws Exception {
+    String json = "{\"status\": \"" + status + "\"}";
+    var mapper = new ObjectMapper();
+    assertThat(mapper.readValue(json, VolumeHealthReport.class))
+        .isEqualTo(VolumeHealthReport.UNKNOWN);
+    assertThat(mapper.readValue(json, StorageHealthReport.class))
+        .isEqualTo(StorageHealthReport.UNKNOWN);
   }
 }
