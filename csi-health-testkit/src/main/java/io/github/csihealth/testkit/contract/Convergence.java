@@ -37,13 +37,13 @@ final class Convergence {
 
   /** Waits several times as long as usual, since the controller may be backing off. */
   void awaitTruthAfterBackoff() throws Exception {
-    Optional<TestClaim> outdated = awaitWrites(false);
+    Optional<TestClaim> outdated = awaitConditions();
     for (int waits = 1; waits < WAITS_AFTER_AN_OUTAGE && outdated.isPresent(); waits++) {
-      outdated = awaitWrites(false);
+      outdated = awaitConditions();
     }
     if (outdated.isPresent()) {
       skipIfItResumesLate();
-      throw missingWrite(rule, claims.outdated(false).orElse(outdated.get()));
+      throw missingWrite(rule, withOutdatedConditions().orElse(outdated.get()));
     }
     awaitTruth();
   }
@@ -51,36 +51,51 @@ final class Convergence {
   /** A long pause is correct, but waiting for it after every outage would take too long. */
   private void skipIfItResumesLate() throws Exception {
     if (!environment.isTimeSimulated()
-        && controller.await(rule, () -> claims.outdated(false).isEmpty(), options.longPause)) {
+        && controller.await(rule, () -> withOutdatedConditions().isEmpty(), options.longPause)) {
       Assumptions.abort(
           "the controller resumed after an outage, but too late to test the other outages. For this test, shorten its pause, such as its backoff or the wait of its circuit breaker, to less than a second");
     }
   }
 
   void awaitTruth() throws Exception {
-    Optional<TestClaim> outdated = awaitWrites(false);
+    Optional<TestClaim> outdated = awaitConditions();
     if (outdated.isPresent()) {
       throw missingWrite(rule, outdated.get());
     }
     if (options.rules.contains(NEW_MESSAGES_ARE_STORED)
         && !claims.sideViolations.has(NEW_MESSAGES_ARE_STORED)) {
-      awaitWrites(true)
+      awaitMessages()
           .map(claim -> missingWrite(NEW_MESSAGES_ARE_STORED, claim))
           .ifPresent(claims.sideViolations::add);
     }
   }
 
-  /** Returns a PVC that is still outdated when the time is up. */
-  private Optional<TestClaim> awaitWrites(boolean withNewMessages) throws Exception {
+  /** Returns a PVC that still has outdated conditions when the time is up. */
+  private Optional<TestClaim> awaitConditions() throws Exception {
     environment.backend.resetPolls();
-    BooleanSupplier isStored = () -> claims.outdated(withNewMessages).isEmpty();
-    boolean mayWait = environment.isDisturbed || withNewMessages; // Messages may be rate-limited.
-    if (mayWait
-        ? controller.await(rule, isStored)
-        : controller.awaitWithoutBackoff(rule, isStored)) {
-      return Optional.empty();
+    BooleanSupplier areStored = () -> withOutdatedConditions().isEmpty();
+    boolean isInTime;
+    if (environment.isDisturbed) {
+      isInTime = controller.await(rule, areStored);
+    } else {
+      isInTime = controller.awaitWithoutBackoff(rule, areStored);
     }
-    return claims.outdated(withNewMessages);
+    return isInTime ? Optional.empty() : withOutdatedConditions();
+  }
+
+  /** Returns a PVC that still has an outdated message after a time that allows for a rate limit. */
+  private Optional<TestClaim> awaitMessages() throws Exception {
+    environment.backend.resetPolls();
+    boolean isInTime = controller.await(rule, () -> withOutdatedMessages().isEmpty());
+    return isInTime ? Optional.empty() : withOutdatedMessages();
+  }
+
+  private Optional<TestClaim> withOutdatedConditions() {
+    return claims.outdated(/* withNewMessages= */ false);
+  }
+
+  private Optional<TestClaim> withOutdatedMessages() {
+    return claims.outdated(/* withNewMessages= */ true);
   }
 
   /** A controller whose cache lags may repeat a write a few times. */

@@ -261,7 +261,7 @@ public final class LeaderElector implements AutoCloseable {
       }
     } catch (IOException | RuntimeException e) {
       log.warn(
-          "%s was not released (%s), so a standby must wait until it expires. Keep the Kubernetes client open until the monitor is closed: with the Java Operator SDK, set withCloseClientOnStop(false)"
+          "%s was not released (%s), so a standby must wait until it expires. If the Kubernetes client was closed, keep it open until the monitor is closed: with the Java Operator SDK, set withCloseClientOnStop(false)"
               .formatted(election.describeLease(), ApiException.of(e).getMessage()));
     } catch (InterruptedException e) {
       isInterrupted = true;
