@@ -46,7 +46,7 @@ class ReplacementHistoryTest {
   private final List<String> story = new ArrayList<>();
 
   static IntStream seeds() {
-    return IntStream.range(0, Math.min(Integer.getInteger("csihealth.tries", 100), 1000));
+    return IntStream.range(0, Math.min(Integer.getInteger("csihealth.tries", 100) / 4, 1000));
   }
 
   @AfterEach

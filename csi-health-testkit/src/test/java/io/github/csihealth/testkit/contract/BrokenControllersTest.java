@@ -134,6 +134,7 @@ class BrokenControllersTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("nightly")
   void eachBugFailsTheTestOfItsRule(Bug bug) throws Exception {
     openWith(bug);
     assertViolates(bug.rule);

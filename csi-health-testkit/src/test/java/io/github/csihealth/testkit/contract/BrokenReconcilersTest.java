@@ -251,6 +251,7 @@ class BrokenReconcilersTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("nightly")
   void eachBugFailsItsRuleWithoutRandomHistories(Bug bug) {
     // A bug of a required rule may break others too, so those do not run.
     ContractRule[] disabled = bug.rule.isOptional() ? new ContractRule[0] : ContractRule.values();
@@ -286,6 +287,7 @@ class BrokenReconcilersTest {
   }
 
   @Test
+  @Tag("nightly")
   void aFailureAtTheLimitNamesTheDifferenceAndIsShort() {
     Bug bug = Bug.A_PARTIAL_REPORT_EXCEEDS_THE_LIMIT;
 

@@ -275,6 +275,7 @@ class GoBackRealTest {
   }
 
   @Test
+  @Tag("nightly")
   void createsAMissingPvcFromTheRecordOfItsReplacement() throws Exception {
     Replica db = replica();
     db.createClaim(db.claimName("data"), "labels: {a: b}", ONE_GI);
@@ -319,6 +320,7 @@ class GoBackRealTest {
   }
 
   @Test
+  @Tag("nightly")
   void warnsOfThePvcsThatStay() throws Exception {
     Replica db = replica().withStatefulSet(0, ONE_GI, "data", "wal");
     String data = db.createOldVolume("data");
@@ -446,6 +448,7 @@ class GoBackRealTest {
     "1.1Gi, 1181116007, true",
     "2Ei, 2E, false"
   })
+  @Tag("nightly")
   void comparesSizes(String request, String capacity, boolean fits) throws Exception {
     Replica db = replica().withStatefulSet(0, request(request), "data");
     String old = db.createOldVolume("data", "old", capacity);

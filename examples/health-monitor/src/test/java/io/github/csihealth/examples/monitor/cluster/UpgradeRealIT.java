@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @OnRealCluster
 @NeedsTools({"etcd", "kube-apiserver", "kube-apiserver-oldest", "kubectl", "prometheus"})
+@Tag("nightly")
 class UpgradeRealIT {
 
   private static final VolumeHealthEntry LOST = entry(INACCESSIBLE, "PathLost", "no path");
