@@ -127,7 +127,8 @@ class AddedHealthTest {
 
     assertThatIllegalArgumentException()
         .isThrownBy(() -> onlyNode.addTo(new OldController().bindService()))
-        .withMessageContainingAll("belongs to the service csi.v1.Controller", "is immutable");
+        .withMessage(
+            "no source of health belongs to the service csi.v1.Controller. HealthService is immutable, so call addTo() on the result of volumes(), nodeVolumes() or storage()");
   }
 
   @Test
