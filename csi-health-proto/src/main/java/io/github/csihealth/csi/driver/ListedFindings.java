@@ -40,6 +40,9 @@ final class ListedFindings {
 
   /** Returns the entry of a volume in a list. */
   VolumeHealth entry(String volumeId, VolumeHealthReport report) {
+    if (!report.isUnknown()) { // The usual case, in which there is nothing to compare.
+      return ListPages.health(volumeId, report);
+    }
     var found = new ArrayList<VolumeHealthCondition>();
     var repeated = new ArrayList<VolumeHealthCondition>();
     for (VolumeHealthCondition condition : report.after(known.get(volumeId)).conditions()) {
