@@ -76,7 +76,8 @@ public final class HealthMapping {
    * <p>The report is unknown for the empty message that protobuf returns if a response has no
    * {@code volume_health}. It is partly unknown if the message has the entry that {@link
    * #toMessage(String, VolumeHealthReport)} adds for a failed check. The conditions of such a
-   * report may only repeat earlier findings, so they do not confirm that a fault still exists.
+   * report might be earlier findings that the driver repeats, so they do not confirm that a fault
+   * still exists.
    */
   public static VolumeHealthReport toReport(VolumeHealth health) {
     if (health.getHealthStatusesCount() == 0) {

@@ -30,8 +30,8 @@ final class OperatorWithMonitor {
             .start()) {
       monitor.awaitTermination();
     } catch (MonitorException e) {
-      System.exit(
-          1); // The monitor has logged why. The operator's threads would keep the JVM alive.
+      // The monitor has logged why. Exit, or the operator's threads would keep the JVM alive.
+      System.exit(1);
     }
   }
 }
