@@ -31,7 +31,7 @@ import java.util.function.Function;
  */
 final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>> {
 
-  /** Runs the driver's check if there is no service, or its executor cannot. */
+  /** Runs the driver's check if there is no service, if its executor cannot, or as a retry. */
   private static final Executor THREADS =
       Executors.newCachedThreadPool(
           new ThreadFactoryBuilder().setDaemon(true).setNameFormat("driver-health-%d").build());

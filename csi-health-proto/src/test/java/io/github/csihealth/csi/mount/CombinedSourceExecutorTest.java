@@ -17,6 +17,7 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -116,6 +117,25 @@ class CombinedSourceExecutorTest {
               return Optional.of(HEALTHY);
             });
     assertThat(call(source, Duration.ofMillis(50)).conditions()).isEqualTo(LOST.conditions());
+  }
+
+  @Test
+  void retriesOfAHungCheckDoNotUseUpAFixedPool() throws Exception {
+    threads = Executors.newFixedThreadPool(4);
+    var hasSession = new CopyOnWriteArrayList<Boolean>();
+    var source =
+        beside(
+            LOST,
+            request -> {
+              hasSession.add(SESSION.get() != null);
+              Uninterruptibles.awaitUninterruptibly(latch);
+              return Optional.of(HEALTHY);
+            });
+    while (hasSession.size() < 4) {
+      assertThat(call(source, Duration.ofMillis(50)).conditions()).isEqualTo(LOST.conditions());
+      Thread.sleep(10);
+    }
+    assertThat(hasSession.stream().skip(1)).as("the retries on the pool").containsOnly(false);
   }
 
   @Test
