@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  */
 record VolumeConditions(
     boolean areOffered,
-    @Nullable SourceCalls<Optional<VolumeHealth>> volumes,
-    @Nullable SourceCalls<Optional<VolumeHealth>> listedVolumes,
+    @Nullable SourceCalls<Optional<VolumeFindings>> volumes,
+    @Nullable SourceCalls<Optional<VolumeFindings>> listedVolumes,
     @Nullable SharedScan list) {
 
   private static final MethodDescriptor<ListVolumesRequest, ListVolumesResponse> LIST_VOLUMES =
@@ -57,7 +57,7 @@ record VolumeConditions(
     return new VolumeConditions(true, volumes, listedVolumes, list);
   }
 
-  VolumeConditions withVolumes(SourceCalls<Optional<VolumeHealth>> source) {
+  VolumeConditions withVolumes(SourceCalls<Optional<VolumeFindings>> source) {
     return new VolumeConditions(areOffered, source, source.limitedTo(MAX_LIST_THREADS), list);
   }
 
@@ -156,10 +156,10 @@ record VolumeConditions(
 
   /** The health of one volume. The calls that ask for it here have no secrets. */
   private static CompletableFuture<VolumeHealth> get(
-      @Nullable SourceCalls<Optional<VolumeHealth>> source, String volumeId) {
+      @Nullable SourceCalls<Optional<VolumeFindings>> source, String volumeId) {
     return requireNonNull(source)
         .get(new HealthRequest(volumeId, "", "", Map.of()))
-        .thenApply(HealthResponses::existing);
+        .thenApply(found -> HealthResponses.existing(found.map(VolumeFindings::plain)));
   }
 
   /** The health of volumes by one call of the source for all of them. */

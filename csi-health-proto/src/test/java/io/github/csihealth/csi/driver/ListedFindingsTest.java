@@ -116,4 +116,26 @@ class ListedFindingsTest {
         RepeatedEntries.prepend(ListPages.health("v1", LOST), VolumeHealth.getDefaultInstance());
     assertThat(RepeatedEntries.skip(onlyRepeated)).isEqualTo(onlyRepeated);
   }
+
+  @Test
+  void aCallForTheVolumeMarksItsRepeatsToo() {
+    var health =
+        HealthService.on(MoreExecutors.directExecutor())
+            .volumes(request -> Optional.of(backend.get("v1")));
+    try (var withoutList = new DriverServer(health.addTo(new Controller().bindService()))) {
+      var poller = HealthPoller.on(withoutList.channel);
+      var foundAgain = VolumeHealthReport.combine(List.of(LOST, UNKNOWN));
+      for (VolumeHealthReport report : List.of(LOST, PARTIAL, foundAgain, PARTIAL)) {
+        backend = Map.of("v1", report);
+        assertThat(poller.poll(List.of("v1"), List.of("v1"))).isEqualTo(backend);
+      }
+      var response =
+          ControllerGrpc.newBlockingStub(withoutList.channel)
+              .controllerGetVolumeHealth(
+                  ControllerGetVolumeHealthRequest.newBuilder().setVolumeId("v1").build());
+      assertThat(response.getVolumeHealth().getHealthStatusesList())
+          .map(entry -> entry.getReason())
+          .containsExactly("Lost", "LastKnownHealth", "Slow", "HealthUnknown");
+    }
+  }
 }

@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -84,6 +85,23 @@ class VolumeConditionsTest {
       assertThat(get(driver, "sick")).isEqualTo(ABNORMAL);
       assertThat(get(driver, "well")).isEqualTo(NORMAL);
       assertThat(list(driver, "sick", "well")).containsExactly(ABNORMAL, NORMAL);
+    }
+  }
+
+  @Test
+  void aRepeatedConditionHasNoMarker() {
+    var report = new AtomicReference<>(SLOW);
+    var lost = VolumeHealthReport.of(new VolumeHealthCondition(INACCESSIBLE, "PathLost", ""));
+    try (var driver =
+        driver(
+            HealthService.on(threads)
+                .volumes(request -> Optional.of(report.get()))
+                .volumeConditions())) {
+      assertThat(get(driver, "sick")).isEqualTo(ABNORMAL);
+      report.set(VolumeHealthReport.combine(List.of(lost, VolumeHealthReport.UNKNOWN)));
+      assertThat(get(driver, "sick").getMessage())
+          .startsWith("PathLost; DiskSlow: 500 ms; HealthUnknown");
+      assertThat(list(driver, "sick")).containsExactly(get(driver, "sick"));
     }
   }
 
