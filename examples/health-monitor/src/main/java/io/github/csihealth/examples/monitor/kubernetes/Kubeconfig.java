@@ -36,7 +36,9 @@ final class Kubeconfig {
   private static final List<String> PATHS =
       List.of("certificate-authority", "client-certificate", "client-key", "tokenFile");
 
-  /** The fields in Base64, which may be wrapped over lines. */
+  /**
+   * The fields in Base64, which may be wrapped over lines. Raw PEM works too, and needs its lines.
+   */
   private static final List<String> BASE64 =
       List.of("certificate-authority-data", "client-certificate-data", "client-key-data");
 
@@ -194,6 +196,7 @@ final class Kubeconfig {
     ObjectNode found = entry.value;
     BASE64.stream()
         .filter(found::hasNonNull)
+        .filter(field -> !found.get(field).asText().contains("-----BEGIN "))
         .forEach(
             field ->
                 found.put(field, CharMatcher.whitespace().removeFrom(found.get(field).asText())));

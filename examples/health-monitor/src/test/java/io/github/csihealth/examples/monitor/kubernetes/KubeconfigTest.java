@@ -574,4 +574,13 @@ class KubeconfigTest {
     assertThat(kubeconfig.connection().getCaCertData()).isNull();
     assertThat(kubeconfig.connection().getCaCertFile()).endsWith("ca.pem");
   }
+
+  @Test
+  void rawPemKeepsItsWhiteSpace() throws Exception {
+    String pem = "# issuer\n-----BEGIN CERTIFICATE-----\nQUJD\n-----END CERTIFICATE-----\n";
+    String cluster = "{server: 'https://127.0.0.1:1', certificate-authority-data: \"%s\"}";
+    Path file = kubeconfig(cluster.formatted(pem.replace("\n", "\\n")), "{}");
+    var kubeconfig = new Kubeconfig(List.of(file), new ConnectionFlags());
+    assertThat(kubeconfig.connection().getCaCertData()).isEqualTo(pem);
+  }
 }
