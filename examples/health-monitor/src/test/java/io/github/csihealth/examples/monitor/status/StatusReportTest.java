@@ -549,4 +549,24 @@ class StatusReportTest {
             new Load(LoadSettings.builder().build()).loadFromString(status("-o", "yaml").out()));
     assertThat(yaml).isEqualTo(json);
   }
+
+  @ParameterizedTest
+  @CsvSource({"true, VolumeNotFound", "false, VolumeHealthNotFound"})
+  void anInferredDeletionIsListedOnce(boolean isStored, String reason) throws Exception {
+    var controller = ClaimHealthController.builder(DRIVER).missingVolumeCondition(isStored).build();
+    controller.observe(server.claim("shop", "orders"));
+    controller.observe(PersistentVolume.parse(server.list("persistentvolumes").get(0)));
+    controller.reportMissing(List.of("vol"), Instant.now());
+    try (var connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()))) {
+      controller.sendDue(
+          r -> connection.api().send(r.method(), r.path(), r.contentType(), r.body()),
+          Instant::now);
+    }
+    assertThat(server.list("events")).singleElement().asString().contains("VolumeHealthNotFound");
+    assertThat(table().lines())
+        .filteredOn(line -> line.contains("orders") && line.contains("NotFound"))
+        .singleElement()
+        .asString()
+        .contains(reason);
+  }
 }

@@ -51,6 +51,12 @@ public record Condition(
   public static final String EVENT = "event";
   public static final String AGENT = "agent";
 
+  /** The reason of a deleted volume's condition. */
+  static final String NOT_FOUND = "VolumeNotFound";
+
+  /** The reason of the Event for a deletion that the sidecar has inferred. */
+  static final String NOT_FOUND_EVENT = "VolumeHealthNotFound";
+
   public static final Comparator<Condition> WORST_FIRST =
       Comparator.comparing(Condition::severity)
           .thenComparing(condition -> condition.kind == Kind.NODE);
@@ -195,6 +201,12 @@ public record Condition(
   public static List<Condition> distinct(Iterable<Condition> conditions) {
     var first = new LinkedHashMap<Fault, Condition>();
     conditions.forEach(condition -> first.putIfAbsent(condition.fault(), condition));
+    // The Event of an inferred deletion has another status and reason than its condition.
+    if (first.keySet().stream().anyMatch(fault -> fault.reason.equals(NOT_FOUND))) {
+      first
+          .values()
+          .removeIf(each -> each.isEvent() && each.value.reason().equals(NOT_FOUND_EVENT));
+    }
     return List.copyOf(first.values());
   }
 

@@ -50,10 +50,10 @@ public final class NextSteps {
               MountReasons.SOURCE_REPLACED,
               "Restart the container if it needs the new content. A subPath never receives updates.")
           .put(
-              "VolumeNotFound",
+              Condition.NOT_FOUND,
               "Check whether the volume was deleted on the backend, and restore it.")
           .put(
-              "VolumeHealthNotFound",
+              Condition.NOT_FOUND_EVENT,
               "Check whether the volume was deleted on the backend, and restore it.")
           .put(
               "VolumeConditionAbnormal",
