@@ -289,6 +289,26 @@ class GoBackRealTest {
     assertThat(db.claim("data").get().getMetadata().getLabels()).containsEntry("a", "b");
   }
 
+  /** Before 1.34, kubectl drops the path of the server's URL. Anything may respond at the root. */
+  @ParameterizedTest
+  @CsvSource({"echo '(NotFound)'; exit 1", "echo '<html>'; exit 0"})
+  void changesNothingIfRawRequestsMissTheCluster(String response) throws Exception {
+    wrapKubectl("case $* in *--raw*) %s ;; esac".formatted(response));
+    String old = running("data").createOldVolume("data");
+    succeeds(old);
+    refuses("use kubectl 1.34 or later", old);
+
+    Replica withoutPvc = replica();
+    withoutPvc.createClaim(withoutPvc.claimName("data"), "labels: {}", ONE_GI);
+    cluster.await(() -> withoutPvc.hasClaimThatIs("data", "Bound"));
+    old = withoutPvc.volumeNames("data").get(0);
+    cluster.await(() -> reconcile(withoutPvc, SAFE) == Kind.DELETING_CLAIM);
+    refuses("use kubectl 1.34 or later", old);
+
+    // A stopped StatefulSet needs no such request.
+    succeeds("--act", replica().withStatefulSet(0, ONE_GI, "data").createOldVolume("data"));
+  }
+
   @Test
   void changesNothingIfKubectlGetsNoStandardInput() throws Exception {
     Replica db = running("data");
