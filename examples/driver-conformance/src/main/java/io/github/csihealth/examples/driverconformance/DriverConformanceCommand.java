@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:the driver passes",
-      "1:the driver violates a rule",
+      "1:the driver violates a rule, or gets a warning with --fail-on-warnings",
       "2:an option is invalid",
       "3:some rules could not be checked, or the driver is unreachable"
     },
@@ -73,6 +73,12 @@ final class DriverConformanceCommand implements Callable<Integer> {
       names = "--inject-outages",
       description = "Also check backend outages. The --inject command must support them.")
   private boolean injectsOutages;
+
+  @Option(
+      names = "--fail-on-warnings",
+      description =
+          "Exit with 1 after a warning. Use it if --inject breaks each volume independently.")
+  private boolean failsOnWarnings;
 
   @Option(
       names = "--volume-parameters",
@@ -167,9 +173,7 @@ final class DriverConformanceCommand implements Callable<Integer> {
       Map<Verdict, Long> counts =
           results.stream().collect(groupingBy(RuleResult::verdict, TreeMap::new, counting()));
       out.println(summary(counts, /* notEnabled= */ printed.size() - results.size()));
-      return counts.containsKey(Verdict.FAIL)
-          ? 1
-          : counts.containsKey(Verdict.INCONCLUSIVE) ? 3 : 0;
+      return hasFailed(counts) ? 1 : counts.containsKey(Verdict.INCONCLUSIVE) ? 3 : 0;
     } catch (IOException e) {
       err.println(e.getMessage());
       return 3;
@@ -178,7 +182,12 @@ final class DriverConformanceCommand implements Callable<Integer> {
     }
   }
 
-  private static String summary(Map<Verdict, Long> counts, long notEnabled) {
+  private boolean hasFailed(Map<Verdict, Long> counts) {
+    return counts.containsKey(Verdict.FAIL)
+        || (failsOnWarnings && counts.containsKey(Verdict.WARN));
+  }
+
+  private String summary(Map<Verdict, Long> counts, long notEnabled) {
     var parts = new ArrayList<String>();
     counts.forEach(
         (verdict, count) ->
@@ -195,7 +204,7 @@ final class DriverConformanceCommand implements Callable<Integer> {
       parts.add(notEnabled + " not enabled");
     }
     String result =
-        counts.containsKey(Verdict.FAIL)
+        hasFailed(counts)
             ? "The driver does not conform"
             : counts.containsKey(Verdict.INCONCLUSIVE)
                 ? "The check is incomplete"

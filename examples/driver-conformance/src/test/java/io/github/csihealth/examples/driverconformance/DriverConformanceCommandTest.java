@@ -47,6 +47,15 @@ class DriverConformanceCommandTest {
   }
 
   @Test
+  void aWarningIsAFailureOnlyOnRequest() {
+    assertThat(console.run(endpoint, "--volume-id=a", "--fail-on-warnings")).isEqualTo(3);
+    driver.setHealth("a", FakeDriver.entry(1, "AllGood", ""));
+    assertThat(console.run(endpoint, "--volume-id=a")).isEqualTo(3);
+    assertThat(console.run(endpoint, "--volume-id=a", "--fail-on-warnings")).isEqualTo(1);
+    assertThat(console.out.toString()).contains("does not conform", "with a warning");
+  }
+
+  @Test
   void faultsAreMadeByTheCommand() {
     assertThat(console.run(endpoint, "--volume-id=a", "--inject=exit 7; :")).isEqualTo(3);
     assertThat(console.out.toString())
