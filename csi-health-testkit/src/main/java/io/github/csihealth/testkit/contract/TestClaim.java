@@ -311,6 +311,9 @@ final class TestClaim {
         || rule == ContractRule.API_OUTAGES_ARE_SURVIVED) {
       return ". The outage is over. Retry without a limit on attempts, cap the backoff, and do not cache the result of a failed call";
     }
+    if (rule == ContractRule.FAILURES_BLOCK_NO_OTHER_VOLUME) {
+      return ". After a failed call, a rejected write or an unknown status, continue with the next volume";
+    }
     boolean mayBeUnlisted = reported.isEmpty() && !environment.backend.isVendorApiUsed();
     return mayBeUnlisted ? ". Lists may omit a healthy volume" : "";
   }

@@ -45,9 +45,11 @@ class LateControllersTest {
     }
   }
 
-  private static void check(ControllerContract contract, ContractRule rule) throws Exception {
+  private static void check(
+      ControllerContract contract, ContractRule rule, ContractRule... disabled) throws Exception {
     var session =
-        new ContractSession(contract, new ContractOptions().timeout(Duration.ofSeconds(1)));
+        new ContractSession(
+            contract, new ContractOptions().disable(disabled).timeout(Duration.ofSeconds(3)));
     try {
       session.check(rule);
     } finally {
@@ -57,8 +59,8 @@ class LateControllersTest {
 
   @Test
   void holdingWritesBackForTenMinutesFails() {
-    assertThatThrownBy(() -> check(new Periodic(10, true), ContractRule.REPORTS_ARE_STORED))
-        .hasMessageContainingAll("REPORTS_ARE_STORED is violated", "no cause to pause");
+    assertThatThrownBy(() -> check(new Periodic(10, true), ContractRule.REPORTS_ARE_NOT_DELAYED))
+        .hasMessageContainingAll("REPORTS_ARE_NOT_DELAYED is violated", "no cause to pause");
   }
 
   @ParameterizedTest
@@ -74,5 +76,41 @@ class LateControllersTest {
   void aSlowControllerGetsSeveralOfItsPolls() {
     assertThatCode(() -> check(new Periodic(10, false), ContractRule.RECOVERY_CLEARS_CONDITIONS))
         .doesNotThrowAnyException();
+  }
+
+  @Test
+  void withoutTheRuleOnDelaysTheOtherRulesAreChecked() {
+    assertThatCode(
+            () ->
+                check(
+                    new Periodic(10, true),
+                    ContractRule.REPORTS_ARE_STORED,
+                    ContractRule.REPORTS_ARE_NOT_DELAYED))
+        .doesNotThrowAnyException();
+  }
+
+  @Test
+  void aWriteThatOnlyADisabledRuleRequiresMayBeLate() {
+    assertThatCode(
+            () ->
+                check(
+                    new Periodic(10, true),
+                    ContractRule.REPORTS_ARE_NOT_DELAYED,
+                    ContractRule.REPORTS_ARE_STORED,
+                    ContractRule.RECOVERY_CLEARS_CONDITIONS))
+        .doesNotThrowAnyException();
+  }
+
+  @Test
+  void theRuleIsSkippedForAControllerWithAnInformer() {
+    var withInformer =
+        new ControllerContract() {
+          @Override
+          protected ControllerUnderTest start(ContractEnvironment env) {
+            return PlainController.stepped(env, Set.of(), true);
+          }
+        };
+    assertThatThrownBy(() -> check(withInformer, ContractRule.REPORTS_ARE_NOT_DELAYED))
+        .hasMessageContaining("without an informer");
   }
 }

@@ -89,6 +89,8 @@ final class PlainController implements AutoCloseable {
     RESETS_TIME(ONLY_TRANSITIONS_MOVE_THE_TIME),
     STOPS_AT_FAILED_GET(FAILURES_BLOCK_NO_OTHER_VOLUME),
     STOPS_AT_FAILED_WRITE(FAILURES_BLOCK_NO_OTHER_VOLUME),
+    STOPS_AT_UNKNOWN(FAILURES_BLOCK_NO_OTHER_VOLUME),
+    PAUSES_AFTER_A_WRITE(ContractRule.REPORTS_ARE_NOT_DELAYED),
     IGNORES_MESSAGES(NEW_MESSAGES_ARE_STORED),
     ERROR_IS_EMPTY(FAILED_RPCS_CLEAR_NOTHING),
     CONFIRMS_AN_ABSENCE_BY_NOT_FOUND(FAILED_RPCS_CLEAR_NOTHING),
@@ -187,6 +189,7 @@ final class PlainController implements AutoCloseable {
   private int listsWithAbsences;
   private int completeLists;
   private List<JsonNode> lastPvs;
+  private Instant lastWrite = Instant.MIN;
   private Instant pausedUntil = Instant.MIN;
 
   private final Set<String> counted = new HashSet<>();
@@ -258,6 +261,9 @@ final class PlainController implements AutoCloseable {
           .filter(claim -> !claim.get("spec").has("volumeName"))
           .forEach(claim -> skipped.add(claim.at("/metadata/uid")));
     }
+    if (bugs.contains(Bug.PAUSES_AFTER_A_WRITE) && now.isBefore(lastWrite.plusSeconds(600))) {
+      return;
+    }
     var handles = new HashSet<String>();
     for (JsonNode volume : pvs()) {
       if (bugs.contains(Bug.ASSUMES_CSI) || bugs.contains(Bug.ASSUMES_A_CLAIM)) {
@@ -288,12 +294,21 @@ final class PlainController implements AutoCloseable {
               health(
                   bugs.contains(Bug.LOWERS_THE_HANDLE) ? Ascii.toLowerCase(handle) : handle,
                   listed);
+          if (bugs.contains(Bug.STOPS_AT_UNKNOWN) && health != null && isWhollyUnknown(health)) {
+            return;
+          }
           if (health != null && !now.isBefore(pausedUntil)) {
             reconcile(claim, health);
           }
         }
       }
     }
+  }
+
+  private static boolean isWhollyUnknown(VolumeHealth health) {
+    return health.getHealthStatusesCount() > 0
+        && health.getHealthStatusesList().stream()
+            .noneMatch(entry -> STATUSES.containsKey(entry.getStatusValue()));
   }
 
   private static boolean isTerminating(JsonNode object) {
@@ -545,6 +560,7 @@ final class PlainController implements AutoCloseable {
   private void write(JsonNode claim, List<JsonNode> conditions, boolean keepsTime)
       throws Exception {
     Instant now = env.clock().instant();
+    lastWrite = now;
     ObjectNode status =
         bugs.contains(Bug.SENDS_WHOLE_STATUS)
             ? claim.get("status").deepCopy()
