@@ -33,6 +33,7 @@ public final class MetricStore {
   private final List<Runnable> seriesListeners = new CopyOnWriteArrayList<>();
 
   private volatile int omittedVolumes;
+  private volatile int uncheckedVolumes;
 
   public MetricStore(String driver, Supervisor supervisor) {
     this.driver = driver;
@@ -58,6 +59,10 @@ public final class MetricStore {
 
   void setOmittedVolumes(int count) {
     omittedVolumes = count;
+  }
+
+  void setUncheckedVolumes(int count) {
+    uncheckedVolumes = count;
   }
 
   /** Records a call that reports health. */
@@ -91,6 +96,7 @@ public final class MetricStore {
         sample(Metric.UNWRITTEN_CLAIMS, (double) now.failingWrites(), driver),
         sample(Metric.PENDING_EVENTS, (double) now.pendingEvents(), driver),
         sample(Metric.OMITTED_VOLUMES, isLeader ? omittedVolumes : 0, driver),
+        sample(Metric.UNCHECKED_VOLUMES, isLeader ? uncheckedVolumes : 0, driver),
         sample(Metric.WRITES, (double) now.writesTotal(), driver),
         sample(Metric.EVENTS, (double) now.eventsTotal(), driver),
         sample(Metric.CONFLICTS, (double) now.conflictsTotal(), driver),

@@ -1,21 +1,17 @@
 package io.github.csihealth.runtime.internal.monitor;
 
+import com.google.common.collect.Sets;
 import io.github.csihealth.runtime.internal.supervision.Log;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
 /** Notices the volumes for which a source keeps returning no report. */
 final class OmittedVolumes {
-  /** A storage API may take a moment to list a new volume. */
-  private static final int POLLS = 3;
-
   private static final int NAMES_IN_LOG = 3;
 
   private final Log log;
-  private Map<String, Integer> pollsByHandle = Map.of();
+  private final MissedPolls omissions = new MissedPolls();
 
   OmittedVolumes(Log log) {
     this.log = log;
@@ -23,18 +19,10 @@ final class OmittedVolumes {
 
   /** Records a successful poll, logs the volumes that are new, and returns the number of all. */
   int polled(List<String> handles, Set<String> reported) {
-    var next = new HashMap<String, Integer>();
-    var added = new TreeSet<String>();
-    for (String handle : handles) {
-      if (!reported.contains(handle)) {
-        int before = pollsByHandle.getOrDefault(handle, 0);
-        next.put(handle, Math.min(before + 1, POLLS));
-        if (before + 1 == POLLS) {
-          added.add(handle);
-        }
-      }
-    }
-    pollsByHandle = next;
+    Set<String> before = omissions.overdue();
+    omissions.record(handles.stream().filter(handle -> !reported.contains(handle)).toList());
+    Set<String> omitted = omissions.overdue();
+    var added = new TreeSet<>(Sets.difference(omitted, before));
     if (!added.isEmpty()) {
       log.warnThrottled(
           "omitted volumes",
@@ -43,8 +31,9 @@ final class OmittedVolumes {
           health is stale. Return VolumeHealthReport.HEALTHY for a healthy volume, with its \
           spec.csi.volumeHandle as the key\
           """
-              .formatted(POLLS, added.size(), added.stream().limit(NAMES_IN_LOG).toList()));
+              .formatted(
+                  MissedPolls.LIMIT, added.size(), added.stream().limit(NAMES_IN_LOG).toList()));
     }
-    return (int) next.values().stream().filter(polls -> polls == POLLS).count();
+    return omitted.size();
   }
 }

@@ -1,10 +1,15 @@
 package io.github.csihealth.runtime.internal.monitor;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.runtime.internal.supervision.Causes;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** Where a monitor gets health from. */
@@ -12,8 +17,8 @@ public abstract class Source {
 
   /** Polls for one term as leader. Only the term's thread polls. */
   interface Poller {
-    /** Polls once, and passes the reports to the term. */
-    Poll poll() throws MonitorFailure, InterruptedException;
+    /** Polls once for these volume handles, and passes the reports to the term. */
+    Poll poll(List<String> handles) throws MonitorFailure, InterruptedException;
 
     default void observeVolume(PersistentVolume volume, JsonNode json) {}
 
@@ -23,15 +28,37 @@ public abstract class Source {
   /**
    * How a poll went.
    *
-   * @param isConfirmed whether it checked the volume with this handle
+   * @param isConfirmed whether the source responded for the volume with this handle
+   * @param deleted the handles of the volumes that are known to be deleted on the backend
    * @param isCounted whether the source reported health
-   * @param pause until the next poll
+   * @param interval the poll interval that applies now
+   * @param pause until the next poll. It is shorter than the interval if calls are spread over that
    */
   record Poll(
+      Map<String, VolumeHealthReport> reports,
       Predicate<String> isConfirmed,
+      Set<String> deleted,
       boolean isCounted,
       Optional<Problem> problem,
-      Duration pause) {}
+      Duration interval,
+      Duration pause) {
+
+    /** A poll that confirms exactly its reports, and is followed by the whole interval. */
+    static Poll of(
+        Map<String, VolumeHealthReport> reports, Optional<Problem> problem, Duration interval) {
+      return new Poll(
+          reports, reports::containsKey, Set.of(), problem.isEmpty(), problem, interval, interval);
+    }
+
+    /** Whether the poll learned nothing about a volume that may still exist. */
+    boolean leftUnchecked(String handle) {
+      if (!isConfirmed.test(handle)) {
+        return !deleted.contains(handle);
+      }
+      VolumeHealthReport report = reports.get(handle);
+      return report != null && report.state() == HealthState.UNKNOWN;
+    }
+  }
 
   /**
    * Why a poll failed.

@@ -1,0 +1,26 @@
+package io.github.csihealth.runtime.internal.monitor;
+
+import com.google.common.collect.Maps;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Finds the volumes that several polls in a row have missed. */
+final class MissedPolls {
+  /** Fewer are normal: a storage API may take a moment to list a new volume. */
+  static final int LIMIT = 3;
+
+  private Map<String, Integer> countByHandle = Map.of();
+
+  /** Records the handles that a poll has missed, and forgets all others. */
+  void record(List<String> missed) {
+    Map<String, Integer> before = countByHandle;
+    countByHandle =
+        Maps.toMap(missed, handle -> Math.min(before.getOrDefault(handle, 0) + 1, LIMIT));
+  }
+
+  /** Returns the handles that each of the last {@link #LIMIT} polls has missed. */
+  Set<String> overdue() {
+    return Maps.filterValues(countByHandle, count -> count == LIMIT).keySet();
+  }
+}

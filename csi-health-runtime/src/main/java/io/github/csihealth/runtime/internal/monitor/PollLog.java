@@ -1,0 +1,71 @@
+package io.github.csihealth.runtime.internal.monitor;
+
+import io.github.csihealth.runtime.internal.supervision.Log;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Set;
+
+/** Logs how the polls of one term go. */
+final class PollLog {
+  private static final String POLL_FAILED = "health poll failed; keeping the last known status: ";
+
+  private final Log log;
+  private int failedPolls;
+  private boolean isOutageLogged;
+
+  PollLog(Log log) {
+    this.log = log;
+  }
+
+  void started(String driver, long claims, Duration interval) {
+    log.info(
+        "monitoring %d PVCs of driver %s, with a poll every %s"
+            .formatted(claims, driver, describe(interval)));
+  }
+
+  /**
+   * Logs a failed poll. The first failure of an outage has a topic of its own, so that it is logged
+   * even after a long outage, and so that a flapping source is throttled too.
+   */
+  void failed(Source.Poll poll, int unchecked, int volumes) {
+    Source.Problem problem = poll.problem().orElseThrow();
+    failedPolls++;
+    String topic = POLL_FAILED + problem.kind();
+    if (failedPolls == 1) {
+      topic += " at first";
+    }
+    String message = POLL_FAILED + problem.text() + "; " + describeUnchecked(unchecked, volumes);
+    if (poll.pause().equals(poll.interval())) {
+      message += ", and the next poll is in " + describe(poll.pause());
+    }
+    if (log.warnThrottled(topic, message, problem.cause())) {
+      isOutageLogged = true;
+    }
+  }
+
+  /**
+   * Logs the end of an outage, and the volumes whose health stays unknown although polls succeed.
+   */
+  void succeeded(Set<String> unknown, int volumes) {
+    if (isOutageLogged) {
+      log.info("health polls succeed again, after " + failedPolls + " failed");
+      log.reset(POLL_FAILED);
+    }
+    isOutageLogged = false;
+    failedPolls = 0;
+    if (!unknown.isEmpty()) {
+      log.warnThrottled(
+          "unchecked volumes",
+          "%s, such as %s: polls succeed, but the health of these volumes is unknown. Check their storage backend"
+              .formatted(describeUnchecked(unknown.size(), volumes), Collections.min(unknown)));
+    }
+  }
+
+  private static String describeUnchecked(int unchecked, int volumes) {
+    return unchecked + " of " + volumes + " volumes are unchecked";
+  }
+
+  private static String describe(Duration time) {
+    return time.toMillisPart() == 0 ? time.toSeconds() + " s" : time.toMillis() + " ms";
+  }
+}
