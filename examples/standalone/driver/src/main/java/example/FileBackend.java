@@ -1,0 +1,50 @@
+package example;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.grpc.Status;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+
+/** Replace this with your storage API. It reads lines such as "disk-1=offline" from a file. */
+record FileBackend(Path file) implements DiskDriver.Backend {
+
+  @Override
+  public Map<String, VolumeHealthReport> disks() {
+    var states = new Properties();
+    try (var lines = Files.newBufferedReader(file)) {
+      states.load(lines);
+    } catch (IOException e) {
+      throw Status.UNAVAILABLE.withDescription("cannot read the disks: " + e).asRuntimeException();
+    }
+    if (states.isEmpty()) { // It may be being rewritten, which must not look like a deletion.
+      throw Status.UNAVAILABLE.withDescription(file + " has no disks").asRuntimeException();
+    }
+    var disks = new HashMap<String, VolumeHealthReport>();
+    states.stringPropertyNames().forEach(id -> disks.put(id, report(states.getProperty(id))));
+    return disks;
+  }
+
+  /** A file is never incomplete. With a real storage API, request this one disk instead. */
+  @Override
+  public Optional<VolumeHealthReport> disk(String id) {
+    return Optional.ofNullable(disks().get(id));
+  }
+
+  private static VolumeHealthReport report(String state) {
+    return switch (state.strip()) {
+      case "online" -> VolumeHealthReport.HEALTHY;
+      case "rebuilding" -> VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "Rebuilding", ""));
+      case "offline" -> VolumeHealthReport.of(new VolumeHealthCondition(INACCESSIBLE, "Offline", ""));
+      default -> VolumeHealthReport.UNKNOWN;
+    };
+  }
+}

@@ -1,0 +1,111 @@
+package example;
+
+import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
+import static io.github.csihealth.model.VolumeHealthReport.UNKNOWN;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.csihealth.csi.HealthPoller;
+import io.github.csihealth.csi.driver.HealthService;
+import io.github.csihealth.csi.unix.UnixChannel;
+import io.github.csihealth.csi.unix.UnixEndpoint;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The driver template, on a storage system whose inventory is incomplete or slow. */
+@Timeout(180)
+class DiskInventoryTest implements DiskDriver.Backend {
+  private static final VolumeHealthReport OFFLINE =
+      VolumeHealthReport.of(new VolumeHealthCondition(INACCESSIBLE, "Offline", ""));
+
+  private final Map<String, VolumeHealthReport> disks =
+      new ConcurrentHashMap<>(Map.of("a", OFFLINE, "b", HEALTHY));
+  private final Set<String> created = new HashSet<>(disks.keySet());
+  private final DiskDriver driver = new DiskDriver(this, created);
+  private Supplier<Map<String, VolumeHealthReport>> inventory = Map::of;
+  private Runnable duringLookup = () -> {};
+  @TempDir private Path folder;
+
+  @Override
+  public Map<String, VolumeHealthReport> disks() {
+    return inventory.get();
+  }
+
+  @Override
+  public Optional<VolumeHealthReport> disk(String id) throws IOException {
+    if (id.equals("unreachable")) {
+      throw new IOException("its array is down");
+    }
+    duringLookup.run();
+    return Optional.ofNullable(disks.get(id));
+  }
+
+  @Test
+  void onlyALookupProvesADeletion() throws Exception {
+    created.addAll(List.of("deleted", "unreachable"));
+    var health = driver.healthOfAll();
+    assertThat(health).containsAllEntriesOf(disks).containsEntry("unreachable", UNKNOWN);
+    assertThat(health.get("deleted").toString()).contains("Inaccessible/VolumeNotFound");
+  }
+
+  @Test
+  void aVolumeThatTheDriverCreatesOrDeletesMeanwhileHasNoFault() throws Exception {
+    duringLookup = () -> created.add("c");
+    assertThat(driver.healthOf("c")).isEmpty();
+    duringLookup = () -> created.remove("c");
+    assertThat(driver.healthOf("c")).isEmpty();
+  }
+
+  @Test
+  void aFileThatIsBeingRewrittenProvesNoDeletion() throws Exception {
+    var backend = new FileBackend(Files.createFile(folder.resolve("disks")));
+    assertThatThrownBy(() -> backend.disk("a")).hasMessageStartingWith("UNAVAILABLE");
+  }
+
+  @Test
+  void aFaultClearsAlthoughEachScanOutlastsTheTimeout() throws Exception {
+    Duration timeout = Duration.ofSeconds(1);
+    inventory =
+        () -> {
+          Uninterruptibles.sleepUninterruptibly(timeout.multipliedBy(2));
+          return Map.copyOf(disks);
+        };
+    var scanner = Executors.newSingleThreadScheduledExecutor();
+    HealthService health =
+        HealthService.on(task -> new Thread(task).start(), timeout)
+            .volumes(request -> driver.healthOf(request.volumeId()))
+            .list(new BackgroundScan(driver::healthOfAll, scanner));
+    var endpoint = UnixEndpoint.parse(folder.resolve("csi.sock").toString());
+    try (var server = DiskDriver.serve(endpoint, health);
+        var socket = UnixChannel.dial(endpoint)) {
+      var poller = HealthPoller.on(socket.channel());
+      for (VolumeHealthReport report : List.of(OFFLINE, HEALTHY)) {
+        disks.put("a", report);
+        while (!report.equals(poller.poll(created, List.of("a")).get("a"))
+            || poller.problem().isPresent()) {
+          Thread.sleep(500);
+        }
+        assertThat(poller.lists()).isTrue();
+      }
+    } finally {
+      scanner.shutdownNow();
+    }
+  }
+}
