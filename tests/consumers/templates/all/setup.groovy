@@ -4,3 +4,8 @@ def sources = new Sources(root, basedir)
 for (name in ['controller', 'driver', 'reader', 'operator', 'spring']) {
   sources.copyTemplate(name, name)
 }
+
+// The changes that the template's README names for Spring Boot 3.
+sources.copyTemplate('spring', 'spring-3')
+sources.replace('spring-3/pom.xml', 'starter-webmvc', 'starter-web')
+sources.replace('spring-3/src/main/java/example/Probes.java', 'health.contributor', 'actuate.health')

@@ -20,11 +20,14 @@ class Storage {
       ReplacementPolicy.after(Duration.ofMinutes(10), Set.of(INACCESSIBLE));
 
   static HealthMonitor monitor(KubernetesApi api) {
+    return monitorBuilder(api).start();
+  }
+
+  static HealthMonitor.Builder monitorBuilder(KubernetesApi api) {
     var offline = VolumeHealthReport.of(new VolumeHealthCondition(INACCESSIBLE, "Offline", ""));
     return HealthMonitor.builder(api, "csi.vendor.com")
         .source(handles -> Map.of("vol-1", offline))
-        .leaderElection("storage")
-        .start();
+        .leaderElection("storage");
   }
 
   static HealthWatcher watcher(KubernetesApi api) throws Exception {

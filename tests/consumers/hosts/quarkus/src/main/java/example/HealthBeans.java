@@ -5,7 +5,10 @@ import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.runtime.Fabric8;
 import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.runtime.HealthWatcher;
+import io.github.csihealth.runtime.MonitorException;
 import io.github.csihealth.runtime.VolumeReplacer;
+import io.quarkus.logging.Log;
+import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -18,7 +21,13 @@ class HealthBeans {
   private HealthMonitor monitor;
 
   void start(@Observes StartupEvent event, KubernetesClient client) {
-    monitor = Storage.monitor(Fabric8.api(client));
+    monitor = Storage.monitorBuilder(Fabric8.api(client)).onFailure(HealthBeans::exit).start();
+  }
+
+  /** Quarkus would keep running without the monitor. */
+  private static void exit(MonitorException failure) {
+    Log.error("The health monitor has stopped", failure);
+    Quarkus.asyncExit(1);
   }
 
   /** Releases the Lease while the client is still open. */

@@ -41,6 +41,11 @@ public final class Sources {
     Files.writeString(file, text);
   }
 
+  /** Replaces a text in a file of the project. */
+  public void replace(String file, String text, String replacement) throws IOException {
+    write(file, Files.readString(project.resolve(file)).replace(text, replacement));
+  }
+
   /** Copies a file, or a folder without the {@code target} folder of an earlier build. */
   public void copy(String from, String to) throws IOException {
     Path source = root.resolve(from);
