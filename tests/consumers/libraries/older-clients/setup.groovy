@@ -2,6 +2,9 @@ import io.github.csihealth.consumers.Sources
 
 def sources = new Sources(root, basedir)
 sources.copy('examples/controller/src', 'controllers')
+// The change that the guide names for an older Java Operator SDK.
+sources.replace('controllers/main/java/io/github/csihealth/examples/controller/OperatorWithMonitor.java',
+    'installShutdownHook()', 'installShutdownHook(java.time.Duration.ofSeconds(10))')
 
 // In another package, the tests of the adapters can use only what is public.
 for (name in ['Clients.java', 'KubernetesApiTest.java']) {

@@ -38,7 +38,16 @@ public class DatabaseReconciler implements Reconciler<Database> {
    * Starts the operator. The optional argument is the namespace of the health monitor. The README
    * explains the environment variables.
    */
-  public static void main(String[] args) throws Exception {
+  public static void main(String[] args) {
+    try {
+      start(args);
+    } catch (Exception e) {
+      LOG.log(System.Logger.Level.ERROR, "The operator cannot start", e);
+      System.exit(1); // Threads that have already started would keep the JVM alive.
+    }
+  }
+
+  private static void start(String[] args) throws Exception {
     String namespace = System.getenv("WATCH_NAMESPACE");
     String trustedDriver = System.getenv("TRUSTED_DRIVER");
     var operator = new Operator();
@@ -94,7 +103,7 @@ public class DatabaseReconciler implements Reconciler<Database> {
 
   private void createIfMissing(HasMetadata object) {
     if (client.resource(object).get() == null) {
-      client.resource(object).create();
+      client.resource(object).createOr(existing -> object); // Another replica may have been faster.
     }
   }
 

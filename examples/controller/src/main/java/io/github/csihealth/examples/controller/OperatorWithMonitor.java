@@ -6,7 +6,6 @@ import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.runtime.MonitorException;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
-import java.time.Duration;
 
 /**
  * Runs a {@link HealthMonitor} beside a reconciler of the Java Operator SDK, on the same client.
@@ -19,7 +18,7 @@ final class OperatorWithMonitor {
   static void run(Reconciler<?> reconciler, VendorApi vendor) throws Exception {
     var operator = new Operator(options -> options.withCloseClientOnStop(false));
     operator.register(reconciler);
-    operator.installShutdownHook(Duration.ofSeconds(10));
+    operator.installShutdownHook();
     operator.start();
 
     KubernetesClient client = operator.getKubernetesClient();
