@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ContractEnvironment {
   private static final int MAX_REJECTIONS = 5;
+
+  /** A Lease is read before it is created, and a monitor can do without access reviews. */
+  private static final Pattern HARMLESS_REJECTION =
+      Pattern.compile(
+          "^(GET /apis/coordination\\S+/leases/\\S+|POST \\S+/selfsubjectaccessreviews) -> 404");
 
   final InMemoryApiServer server = InMemoryApiServer.start();
   final Backend backend;
@@ -155,6 +161,7 @@ public final class ContractEnvironment {
 
   String describeRejections() {
     Set<String> rejections = new LinkedHashSet<>(server.rejections());
+    rejections.removeIf(HARMLESS_REJECTION.asPredicate());
     return rejections.isEmpty()
         ? ""
         : rejections.stream()
