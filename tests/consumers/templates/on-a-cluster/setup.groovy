@@ -4,4 +4,5 @@ def sources = new Sources(root, basedir)
 sources.copy('tests/consumers/templates/all/pom.xml', 'templates/pom.xml')
 for (name in ['controller', 'driver', 'reader', 'operator', 'spring']) {
   sources.copyTemplate(name, "templates/$name")
+  sources.copy("examples/standalone/$name", "unchanged/$name") // For ReadmesTest.
 }

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Compiles the examples in all Markdown pages and in the Javadoc of all published modules, outside
  * of their packages. What an example takes for granted is declared in {@code example-contexts.txt}.
- * An example with imports is compiled as it stands.
+ * An example with imports is compiled as it stands. A {@link Quote} is compiled with its project
+ * instead.
  */
 class JavadocExamplesTest {
   private static final Path OVERVIEW = ROOT.resolve("docs/javadoc-overview.html");
@@ -60,9 +61,11 @@ class JavadocExamplesTest {
   }
 
   private static List<String> examples(Path page) throws IOException {
+    List<String> quoted = Quote.in(page).stream().map(Quote::code).toList();
     return EXAMPLE
         .matcher(Files.readString(page))
         .results()
+        .filter(example -> !quoted.contains(example.group(1)))
         .map(example -> example.group(1).replaceAll("(?m)^ *\\* ?", ""))
         .toList();
   }

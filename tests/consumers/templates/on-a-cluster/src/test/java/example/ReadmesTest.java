@@ -1,0 +1,252 @@
+package example;
+
+import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Maps;
+import example.TemplateCopy.Program;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.runtime.Fabric8;
+import io.github.csihealth.runtime.HealthMonitor;
+import io.github.csihealth.runtime.LeaderElection;
+import io.github.csihealth.testkit.apiserver.ControlPlane;
+import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each template works with the commands of its README, and says so if it cannot. */
+@Timeout(600)
+class ReadmesTest {
+  private static ControlPlane cluster;
+  private static KubernetesClient admin;
+
+  /** A kubeconfig that may read the built-in resources, and nothing else. */
+  private static String readOnly;
+
+  @TempDir private Path folder;
+  private TemplateCopy template;
+
+  @BeforeAll
+  static void startCluster(@TempDir Path roles) throws Exception {
+    cluster = new ControlPlane();
+    admin =
+        new KubernetesClientBuilder()
+            .withConfig(Config.fromKubeconfig(cluster.kubeconfig()))
+            .build();
+    String role =
+        """
+        metadata: {name: read-only}
+        rules: [{apiGroups: ['', storage.k8s.io, coordination.k8s.io], resources: ['*'], verbs: [list, watch]}]
+        """;
+    readOnly = cluster.kubeconfig("read-only", Files.writeString(roles.resolve("role"), role));
+  }
+
+  @AfterAll
+  static void stopCluster() throws Exception {
+    admin.close();
+    cluster.stop();
+  }
+
+  @AfterEach
+  void stopPrograms() {
+    template.stopPrograms();
+    assertThat(template.commands).as("the commands that did not run").isExhausted();
+  }
+
+  /** To the operator, the failed volume of an earlier test would look like an outage. */
+  @AfterEach
+  void deleteStaticClaims() throws InterruptedException {
+    var claims = admin.persistentVolumeClaims().inNamespace("default").withLabel("static");
+    claims.delete();
+    cluster.await(() -> claims.list().getItems().isEmpty());
+  }
+
+  @Test
+  void reader() throws Exception {
+    build("reader");
+  }
+
+  @Test
+  void driver() throws Exception {
+    assertThat(build("driver")).doesNotContain("\tat ");
+    String command = template.commands.next();
+    Program driver = start(command, "listening on");
+    assertThat(template.start(command, "").exitsWith(1))
+        .as("a second replica")
+        .contains("csi.sock");
+    assertThat(run(template.commands.next())).contains("Inaccessible/Offline");
+    assertThat(run(template.commands.next())).contains("The driver conforms");
+
+    bind("disk", "disk.example.com", "disk-1");
+    run("echo disk-2=online >disks.properties");
+    Program sidecar = start(template.commands.next(), "with a poll every 10 s");
+    awaitHealth("disk", "Inaccessible/VolumeNotFound");
+    run("rm disks.properties");
+    awaitOutput(sidecar, "UNAVAILABLE: cannot read the disks");
+
+    driver.terminate();
+    assertThat(template.folder.resolve("csi.sock")).doesNotExist();
+  }
+
+  @Test
+  void controller() throws Exception {
+    build("controller");
+    run(template.commands.next());
+    assertMonitorsSafely("controller", template.commands.next());
+  }
+
+  @Test
+  void spring() throws Exception {
+    build("spring");
+    run(template.commands.next());
+    String command = template.commands.next();
+    assertMonitorsSafely("spring", command);
+
+    Program ready = start(command, "Started Application");
+    cluster.await(() -> ready.statusOf("/actuator/health/readiness") == 200);
+    assertThat(ready.statusOf("/actuator/prometheus")).isEqualTo(200);
+    ready.terminate();
+    try (var closedPort = new Socket()) {
+      closedPort.bind(new InetSocketAddress("127.0.0.1", 0));
+      String url = "https://127.0.0.1:" + closedPort.getLocalPort();
+      Program waiting = template.start(command, KubeApiServer.kubeconfig(url, "none"));
+      awaitOutput(waiting, "waiting for the API server");
+      cluster.await(() -> waiting.statusOf("/actuator/health/liveness") == 200);
+      assertThat(waiting.statusOf("/actuator/health/readiness")).isEqualTo(503);
+    }
+  }
+
+  private void assertMonitorsSafely(String claim, String command) throws Exception {
+    assertThat(template.start(command, readOnly).exitsWith(1)).contains("no permission to patch");
+
+    bind(claim, "csi.vendor.com", "vol-1");
+    Program leader = start(command, "which is this replica");
+    awaitHealth(claim, "Inaccessible/Offline");
+    Program standby = start(command, "is held by");
+    assertThat(standby.output()).doesNotContain("which is this replica");
+
+    run("rm volumes.json");
+    leader.terminate();
+    awaitOutput(standby, "health poll failed");
+    standby.terminate();
+    var lease =
+        admin
+            .leases()
+            .inNamespace("storage")
+            .withName(LeaderElection.defaultLeaseName("csi.vendor.com"));
+    assertThat(lease.get().getSpec().getHolderIdentity()).isNull();
+    assertThat(claim(claim).health().isHealthy()).isFalse();
+  }
+
+  @Test
+  void operator() throws Exception {
+    build("operator");
+    run(template.commands.next());
+    String command = template.commands.next();
+    assertThat(template.start(command, readOnly).exitsWith(1)).contains("databases", "forbidden");
+
+    run("kubectl get namespace storage || kubectl create namespace storage");
+    List<Program> replicas = List.of(start(command, "started"), start(command, "started"));
+    run(
+        "kubectl -n default apply -f - <<END\n%sEND"
+            .formatted(template.blocks("yaml").get(0).replace("300", "5")));
+    awaitCondition("NoHeartbeat");
+
+    var faults = new ConcurrentHashMap<String, VolumeHealthReport>();
+    try (var monitor =
+        HealthMonitor.builder(Fabric8.api(admin), "disk.example.com")
+            .source(handles -> Maps.toMap(handles, handle -> faults.getOrDefault(handle, HEALTHY)))
+            .interval(Duration.ofSeconds(1))
+            .heartbeat("storage")
+            .start()) {
+      awaitCondition("Healthy");
+      Claim failed = claim("data-orders"); // Its UID is also the handle of its volume.
+      faults.put(
+          failed.uid(),
+          VolumeHealthReport.of(new VolumeHealthCondition(INACCESSIBLE, "DiskFailure", "")));
+      awaitCondition("DiskFailure");
+      awaitCondition("Healthy");
+      assertThat(
+              admin.persistentVolumes().withLabel("csihealth.github.io/replaced").list().getItems())
+          .map(volume -> volume.getMetadata().getName())
+          .containsExactly(failed.volumeName());
+    }
+    assertThat(admin.raw("/api/v1/events")).doesNotContain("already exists");
+    for (Program replica : replicas) {
+      replica.terminate();
+    }
+  }
+
+  private static void awaitCondition(String reason) throws InterruptedException {
+    cluster.await(
+        () -> admin.raw("/apis/example.com/v1/databases").contains("\"reason\":\"" + reason + '"'));
+  }
+
+  private String build(String name) throws Exception {
+    template = new TemplateCopy(name, folder);
+    String output = run(template.commands.next());
+    assertThat(output).containsPattern("Tests run: [1-9]");
+    return output;
+  }
+
+  private String run(String script) throws Exception {
+    return template.start(script, cluster.kubeconfig()).exitsWith(0);
+  }
+
+  private Program start(String script, String expectedOutput) throws Exception {
+    Program program = template.start(script, cluster.kubeconfig());
+    awaitOutput(program, expectedOutput);
+    return program;
+  }
+
+  private static void awaitOutput(Program program, String text) throws InterruptedException {
+    while (!program.output().contains(text)) {
+      assertThat(program.process().isAlive()).as("it runs until it prints: %s", text).isTrue();
+      Thread.sleep(200);
+    }
+  }
+
+  private static void bind(String name, String driver, String handle) throws InterruptedException {
+    admin
+        .resourceList(
+            """
+            apiVersion: v1
+            kind: PersistentVolume
+            metadata: {name: %1$s}
+            spec: {accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, csi: {driver: %2$s, volumeHandle: %3$s}}
+            ---
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata: {namespace: default, name: %1$s, labels: {static: ""}}
+            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, volumeName: %1$s, storageClassName: ""}
+            """
+                .formatted(name, driver, handle))
+        .create();
+    cluster.await(() -> claim(name).isBound());
+  }
+
+  private static Claim claim(String name) {
+    return Claim.parse(admin.raw("/api/v1/namespaces/default/persistentvolumeclaims/" + name));
+  }
+
+  private static void awaitHealth(String name, String condition) throws InterruptedException {
+    cluster.await(() -> claim(name).health().conditions().toString().contains(condition));
+  }
+}
