@@ -20,6 +20,9 @@ public final class OfficialClient {
   /**
    * Returns an API that uses the client's server, credentials, default headers and TLS settings. It
    * has its own connections, which close after a minute of inactivity.
+   *
+   * <p>Do not call the client's {@code setDebugging(true)}. It stalls watches, which the log then
+   * reports as timeouts.
    */
   public static KubernetesApi api(ApiClient client) {
     return OkHttp.separateApi(

@@ -81,11 +81,11 @@ record VolumeConditions(
   private ServerMethodDefinition<?, ?> withConditions(ServerMethodDefinition<?, ?> own) {
     String name = own.getMethodDescriptor().getFullMethodName();
     if (name.equals(LIST_VOLUMES.getFullMethodName())) {
-      return HealthMethod.changing(own, LIST_VOLUMES, this::addTo);
+      return ResponseRewriter.rewrite(own, LIST_VOLUMES, this::addTo);
     } else if (name.equals(GET_VOLUME.getFullMethodName())) {
-      return HealthMethod.changing(own, GET_VOLUME, (request, answer) -> addTo(answer));
+      return ResponseRewriter.rewrite(own, GET_VOLUME, (request, answer) -> addTo(answer));
     } else if (name.equals(GET_CAPABILITIES.getFullMethodName())) {
-      return HealthMethod.changing(own, GET_CAPABILITIES, (request, answer) -> announce(answer));
+      return ResponseRewriter.rewrite(own, GET_CAPABILITIES, (request, answer) -> announce(answer));
     }
     return own;
   }

@@ -85,7 +85,7 @@ final class DeviceCheck {
         .thenApply(
             found -> {
               run.history.hasFailedRead = !found.report().equals(watched.ofDevice());
-              return found.plus(watched.ofMount());
+              return found.combinedWith(watched.ofMount());
             });
   }
 
@@ -163,7 +163,7 @@ final class DeviceCheck {
 
   private static Finding failed(Device device, IOException error) {
     String message = "reading " + device.name() + " failed: " + SystemError.text(error);
-    return findingOf(device).plus(MountFault.CHECK_FAILED.report(message));
+    return findingOf(device).combinedWith(MountFault.CHECK_FAILED.report(message));
   }
 
   /** Ignores a denied read, because a container may see a device that it cannot open. */

@@ -59,7 +59,7 @@ record Finding(
     return new Finding(ofMount, content, mount, report, below, isStuck);
   }
 
-  Finding plus(VolumeHealthReport more) {
+  Finding combinedWith(VolumeHealthReport more) {
     return new Finding(sum(ofMount, more), content, mount, ofDevice, device, isStuck);
   }
 

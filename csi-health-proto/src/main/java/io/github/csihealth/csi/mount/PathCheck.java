@@ -160,7 +160,7 @@ final class PathCheck {
         || target.mount.isObjectStore()
         || !obstacle.isHealthy()
         || !found.ofMount().conditions().isEmpty()) {
-      return completedFuture(found.plus(obstacle));
+      return completedFuture(found.combinedWith(obstacle));
     }
     var probe = new WriteProbe(target.path, target.mount, target.history, access);
     return target
@@ -172,7 +172,7 @@ final class PathCheck {
                     target.step(Kind.WRITE),
                     target.round.table,
                     () -> completedFuture(Finding.of(probe.run()))))
-        .thenApply(written -> found.plus(written.report()).stuckIf(written.isStuck()));
+        .thenApply(written -> found.combinedWith(written.report()).stuckIf(written.isStuck()));
   }
 
   private static boolean isMeantWritable(Target target, VolumeAccess access) {

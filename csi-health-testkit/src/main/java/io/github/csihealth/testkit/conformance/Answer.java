@@ -56,7 +56,7 @@ record Answer<R>(
    * The response, if it repeats no secret. Results quote what a driver reports, and a text that was
    * cut could have a part of a secret. Another rule is about drivers that repeat secrets.
    */
-  R withoutSecrets() throws RuleEndedException {
+  R requireNoSecret() throws RuleEndedException {
     if (hasSecret) {
       throw RuleEndedException.inconclusive(
           call + " repeated a secret, so its response is not used");

@@ -45,7 +45,7 @@ final class ChangeRules {
   private final HealthView view;
   private final OutageWarnings outageWarnings;
   private final List<String> volumeIds = new ArrayList<>();
-  private final Map<String, Trial.Fault> faults = new HashMap<>();
+  private final Map<String, TrialFaults.Fault> faults = new HashMap<>();
 
   private ChangeRules(Trial trial, HealthView view) {
     this.trial = trial;
@@ -134,7 +134,7 @@ final class ChangeRules {
 
   private void survivesOutages() throws Exception {
     requireVolume();
-    if (view.call() == HealthCall.LIST && !trial.faultsInterfere()) {
+    if (view.call() == HealthCall.LIST && !trial.faults().interfere()) {
       // A list can lose any part of its volumes, so as many as possible get a fault.
       requireNeighbor();
       if (trial.givenVolumes().size() != 2) {
@@ -145,7 +145,7 @@ final class ChangeRules {
     for (String neighbor : volumeIds.subList(1, volumeIds.size())) {
       degrade(neighbor, "after a fault of " + neighbor);
     }
-    if (view.isPerVolume() && trial.givenVolumes().isEmpty() && !trial.faultsInterfere()) {
+    if (view.isPerVolume() && trial.givenVolumes().isEmpty() && !trial.faults().interfere()) {
       // Only a new volume is certain to have no last known health that the driver may repeat.
       addFaultyVolume();
     }
@@ -170,7 +170,7 @@ final class ChangeRules {
 
   private String requireVolume() throws Exception {
     volumeIds.add(view.volume(trial));
-    trial.requireInjector();
+    trial.faults().requireInjector();
     return volumeIds.get(0);
   }
 
@@ -236,7 +236,7 @@ final class ChangeRules {
   }
 
   private void inject(String volumeId) throws RuleEndedException {
-    faults.put(volumeId, trial.degrade(view.call(), volumeId));
+    faults.put(volumeId, trial.faults().degrade(view.call(), volumeId));
   }
 
   private void endFault(String volumeId) throws RuleEndedException {
@@ -260,7 +260,7 @@ final class ChangeRules {
   /** Disconnects the backend, for a list between two pages, and later reconnects it. */
   private void outage() throws Exception {
     HealthView.Poll interrupted = view.begin(trial, volumeIds, 1);
-    Trial.Fault outage = trial.disconnectBackend();
+    TrialFaults.Fault outage = trial.faults().disconnectBackend();
     var time = Stopwatch.createStarted();
     requireHonest(List.of(interrupted.finish()));
     int polls = 0;
@@ -280,13 +280,13 @@ final class ChangeRules {
 
   /** Changes the first volume's health while the backend is unreachable. */
   private void duringOutage(String description, Change change) throws RuleEndedException {
-    Trial.Fault outage = trial.disconnectBackend();
+    TrialFaults.Fault outage = trial.faults().disconnectBackend();
     view.poll(trial, volumeIds); // This lets the driver notice the outage.
     try {
       change.make();
     } catch (RuleEndedException e) {
       outage.end();
-      trial.recoverIfDegraded(view.call(), volumeIds.get(0));
+      trial.faults().recoverIfDegraded(view.call(), volumeIds.get(0));
       await(volumeIds, trial.recoveryTime(view)); // The next rule needs a driver that works again.
       throw notEnabled(
           "needs %s during a backend outage, but %s".formatted(description, e.getMessage()));
@@ -330,7 +330,7 @@ final class ChangeRules {
     }
     Optional<String> wrong = pollUntilRight(volumeIds, trial.lag(view));
     if (wrong.isPresent()) {
-      throw trial.recordInterference(when + ", " + wrong.get());
+      throw trial.faults().recordInterference(when + ", " + wrong.get());
     }
   }
 

@@ -176,7 +176,7 @@ record HealthView(HealthCall call, @Nullable LegacyCall legacy) {
       var tokens = new HashSet<String>();
       Answer<P> answer = first;
       while (answer.value() != null) {
-        P page = answer.withoutSecrets();
+        P page = answer.requireNoSecret();
         pages.add(page);
         String token = nextToken.apply(page);
         if (token.isEmpty()) {
@@ -197,7 +197,7 @@ record HealthView(HealthCall call, @Nullable LegacyCall legacy) {
     if (answer.value() == null) {
       return ofFailure(answer);
     }
-    return ofResponse.apply(answer.withoutSecrets());
+    return ofResponse.apply(answer.requireNoSecret());
   }
 
   private static Sighting ofFailure(Answer<?> answer) {

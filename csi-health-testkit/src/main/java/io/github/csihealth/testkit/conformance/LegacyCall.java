@@ -89,8 +89,8 @@ enum LegacyCall {
             .formatted(method, volumeId, this == NODE ? " and --volume-path" : ""));
   }
 
-  Trial.Fault degrade(Trial trial, String volumeId) throws RuleEndedException {
-    return trial.degrade(successor, volumeId);
+  TrialFaults.Fault degrade(Trial trial, String volumeId) throws RuleEndedException {
+    return trial.faults().degrade(successor, volumeId);
   }
 
   Answer<?> ask(Trial trial, String volumeId) {
@@ -105,8 +105,8 @@ enum LegacyCall {
   Optional<LegacyCondition> condition(Trial trial, String volumeId) throws RuleEndedException {
     return LegacyCondition.in(
         switch (this) {
-          case GET -> get(trial, volumeId).withoutSecrets().getStatus();
-          case NODE -> stats(trial, volumeId).withoutSecrets();
+          case GET -> get(trial, volumeId).requireNoSecret().getStatus();
+          case NODE -> stats(trial, volumeId).requireNoSecret();
           case LIST ->
               entry(pages(trial, 0), volumeId)
                   .orElseThrow(() -> inconclusive("volume " + volumeId + " is not listed"))

@@ -79,7 +79,7 @@ record LegacyConditionRules(LegacyCall call) {
   private void reportsARecovery(Trial trial) throws Exception {
     String volumeId = call.volume(trial);
     normal(trial, volumeId);
-    Trial.Fault fault = call.degrade(trial, volumeId);
+    TrialFaults.Fault fault = call.degrade(trial, volumeId);
     abnormal(trial, volumeId);
     fault.end();
     requireNormal(trial, volumeId);

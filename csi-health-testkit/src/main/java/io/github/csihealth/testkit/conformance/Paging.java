@@ -22,7 +22,7 @@ final class Paging {
     Set<String> tokens = new HashSet<>();
     String token = "";
     do {
-      var page = call.apply(token).withoutSecrets();
+      var page = call.apply(token).requireNoSecret();
       pages.add(page);
       token = nextToken.apply(page);
     } while (!token.isEmpty() && tokens.add(token) && pages.size() < MAX_PAGES);

@@ -86,7 +86,7 @@ final class ReportRules {
 
   private void reportsAFault(Trial trial) throws Exception {
     String volumeId = trial.volume(call);
-    trial.degrade(call, volumeId);
+    trial.faults().degrade(call, volumeId);
     if (isHealthy(trial.reports(call, volumeId))) {
       trial.stopWaitingFor(new HealthView(call, null));
       throw failed("it reports no condition after a fault was injected; at least one is expected");
@@ -95,7 +95,7 @@ final class ReportRules {
 
   private void reportsARecovery(Trial trial) throws Exception {
     String volumeId = trial.volume(call);
-    Trial.Fault fault = trial.degrade(call, volumeId);
+    TrialFaults.Fault fault = trial.faults().degrade(call, volumeId);
     adverseReports(trial, volumeId); // Only a condition that was reported can be left over.
     fault.end();
     requireHealthy(trial.reports(call, volumeId), "the fault has ended");
@@ -144,7 +144,7 @@ final class ReportRules {
 
   private void reportsTheSame(Trial trial) throws Exception {
     String volumeId = trial.volume(call);
-    trial.degrade(call, volumeId);
+    trial.faults().degrade(call, volumeId);
     List<Report> first = adverseReports(trial, volumeId);
     for (int i = 1; i < REPETITIONS; i++) {
       List<Report> next = trial.reports(call, volumeId);
@@ -156,7 +156,7 @@ final class ReportRules {
 
   private List<Report> adverseReports(Trial trial) throws Exception {
     String volumeId = trial.volume(call);
-    trial.degrade(call, volumeId);
+    trial.faults().degrade(call, volumeId);
     return adverseReports(trial, volumeId);
   }
 

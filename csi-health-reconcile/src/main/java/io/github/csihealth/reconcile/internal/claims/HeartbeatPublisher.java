@@ -51,7 +51,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
 
   private final Map<String, Set<FilterHalf>> halvesByUid = new HashMap<>();
   private final int[] claimsPerBit = new int[HeartbeatLease.FILTER_BITS];
-  private final BitSet exceptions = new BitSet();
+  private final BitSet uncoveredFilter = new BitSet();
   private String upToVersion = "";
   private boolean mayHaveGoneBack;
   private Instant pollExpires = Instant.MIN;
@@ -161,8 +161,8 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     for (FilterHalf half : halves) {
       for (int bit : HeartbeatLease.filterBits(hash, half)) {
         claimsPerBit[bit] += change;
-        hasFlipped |= exceptions.get(bit) != (claimsPerBit[bit] > 0);
-        exceptions.set(bit, claimsPerBit[bit] > 0);
+        hasFlipped |= uncoveredFilter.get(bit) != (claimsPerBit[bit] > 0);
+        uncoveredFilter.set(bit, claimsPerBit[bit] > 0);
       }
     }
     if (hasFlipped) {
@@ -212,7 +212,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
                 driver,
                 time.wall(),
                 time.hasReached(pollExpires) ? "" : upToVersion,
-                exceptions,
+                uncoveredFilter,
                 contact,
                 Optional.of(new LastPoll(pollStart, unchecked)))
             .toJson(resourceVersion);

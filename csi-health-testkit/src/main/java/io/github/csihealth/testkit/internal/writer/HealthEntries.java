@@ -28,7 +28,7 @@ record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
     }
   }
 
-  /** Returns the feature of what the other entries hold. */
+  /** Returns the variants of what the other entries hold. */
   List<Trait> otherEntries() {
     var traits = new ArrayList<Trait>();
     traits.add(Trait.plain("there is no other entry"));
@@ -57,7 +57,7 @@ record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
     append(object, 1, target.kind().status(List.of(target.kind().unknown()), EARLIER));
   }
 
-  /** Returns the feature of how an earlier writer has stored the same health. */
+  /** Returns the variants of how an earlier writer has stored the same health. */
   List<Trait> layouts() {
     return List.of(
         Trait.plain("the conditions are sorted"),
