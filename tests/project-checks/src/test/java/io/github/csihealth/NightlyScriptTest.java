@@ -1,0 +1,75 @@
+package io.github.csihealth;
+
+import static io.github.csihealth.ProjectFiles.ROOT;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * How {@code .ci/nightly} chooses steps and reports them, in a copy with stubs for its commands.
+ */
+@EnabledOnOs(OS.LINUX)
+@Tag("slow")
+class NightlyScriptTest {
+  @TempDir private Path copy;
+
+  @BeforeEach
+  void copyTheScript() throws IOException {
+    Path ci = Files.createDirectories(copy.resolve(".ci/released")).getParent();
+    Files.copy(ROOT.resolve(".ci/nightly"), ci.resolve("nightly"));
+    Files.copy(ROOT.resolve(".ci/steps"), ci.resolve("steps"));
+    Files.writeString(ci.resolve("released/commits"), "old\nnew\n");
+    Files.createSymbolicLink(ci.resolve("test"), Path.of("/bin/true"));
+    Files.createSymbolicLink(ci.resolve("mvn"), Path.of("/bin/false"));
+  }
+
+  private String run(String arguments, int exitCode) throws Exception {
+    Process script =
+        new ProcessBuilder("sh", "-c", "PATH=$PWD/.ci:$PATH bash .ci/nightly " + arguments)
+            .directory(copy.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(script.getInputStream().readAllBytes(), UTF_8);
+    assertThat(script.waitFor()).as(output).isEqualTo(exitCode);
+    return output.replaceAll(" +\\d+ s ", "").replaceAll(" +", " ");
+  }
+
+  @Test
+  void itGoesOnAfterAFailureAndRunsNoStepWithoutWhatItNeeds() throws Exception {
+    assertThat(run("controllers poller-1 javadoc api", 1))
+        .containsSubsequence(
+            "FAILED controllers", "passed poller-1", "NOT RUN javadoc", "NOT RUN api")
+        .containsOnlyOnce("FAILED build jars");
+  }
+
+  @Test
+  void itContinuesFromAStep() throws Exception {
+    assertThat(run("--from poller-2 controllers poller-2 poller-3", 0))
+        .contains("all passed", "passed poller-2", "passed poller-3");
+  }
+
+  @Test
+  void itListsTheNewestReleaseFirst() throws Exception {
+    assertThat(run("--list --percent 5", 0))
+        .startsWith("checks standalone-new")
+        .contains("examples-old", " 5000 simulated");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"poller", "--from", "--from nothing", "--from two-cpus checks", "--percent 0"})
+  void aWrongChoiceRunsNothing(String arguments) throws Exception {
+    assertThat(run(arguments, 2)).contains("--list").doesNotContain("==>");
+  }
+}
