@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,7 +50,7 @@ class LateControllersTest {
       ControllerContract contract, ContractRule rule, ContractRule... disabled) throws Exception {
     var session =
         new ContractSession(
-            contract, new ContractOptions().disable(disabled).timeout(Duration.ofSeconds(3)));
+            contract, new ContractOptions().disable(disabled).timeout(Duration.ofSeconds(1)));
     try {
       session.check(rule);
     } finally {
@@ -79,6 +80,7 @@ class LateControllersTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutTheRuleOnDelaysTheOtherRulesAreChecked() {
     assertThatCode(
             () ->
@@ -90,6 +92,7 @@ class LateControllersTest {
   }
 
   @Test
+  @Tag("slow")
   void aWriteThatOnlyADisabledRuleRequiresMayBeLate() {
     assertThatCode(
             () ->
@@ -102,7 +105,8 @@ class LateControllersTest {
   }
 
   @Test
-  void theRuleIsSkippedForAControllerWithAnInformer() {
+  @Tag("slow")
+  void theRuleIsSkippedForAControllerWithAnInformer() throws Exception {
     var withInformer =
         new ControllerContract() {
           @Override
@@ -110,7 +114,12 @@ class LateControllersTest {
             return PlainController.stepped(env, Set.of(), true);
           }
         };
-    assertThatThrownBy(() -> check(withInformer, ContractRule.REPORTS_ARE_NOT_DELAYED))
-        .hasMessageContaining("without an informer");
+    var session = new ContractSession(withInformer, new ContractOptions());
+    try {
+      assertThatThrownBy(() -> session.check(ContractRule.REPORTS_ARE_NOT_DELAYED))
+          .hasMessageContaining("without an informer");
+    } finally {
+      session.close();
+    }
   }
 }
