@@ -5,6 +5,9 @@ sources.copy('examples/controller/src', 'controllers')
 // The change that the guide names for an older Java Operator SDK.
 sources.replace('controllers/main/java/io/github/csihealth/examples/controller/OperatorWithMonitor.java',
     'installShutdownHook()', 'installShutdownHook(java.time.Duration.ofSeconds(10))')
+// That version has another name for the option that keeps a test's JVM alive.
+sources.replace('controllers/test/java/io/github/csihealth/examples/controller/StandbyReconcilerTest.java',
+    'buildForTest(/* exitOnStopLeading= */ false)', 'withExitOnStopLeading(false).build()')
 
 // In another package, the tests of the adapters can use only what is public.
 for (name in ['Clients.java', 'KubernetesApiTest.java']) {
