@@ -74,6 +74,16 @@ class DiskInventoryTest implements DiskDriver.Backend {
   }
 
   @Test
+  void aListThatHasTimedOutStopsItsLookups() {
+    duringLookup = Thread.currentThread()::interrupt;
+    try {
+      assertThatThrownBy(driver::healthOfAll).hasMessageContaining("timed out");
+    } finally {
+      Thread.interrupted();
+    }
+  }
+
+  @Test
   void aFileThatIsBeingRewrittenProvesNoDeletion() throws Exception {
     var backend = new FileBackend(Files.createFile(folder.resolve("disks")));
     assertThatThrownBy(() -> backend.disk("a")).hasMessageStartingWith("UNAVAILABLE");
