@@ -95,6 +95,7 @@ final class PlainController implements AutoCloseable {
     ERROR_IS_EMPTY(FAILED_RPCS_CLEAR_NOTHING),
     CONFIRMS_AN_ABSENCE_BY_NOT_FOUND(FAILED_RPCS_CLEAR_NOTHING),
     USES_PARTIAL_LIST(FAILED_RPCS_CLEAR_NOTHING),
+    USES_PARTIAL_LIST_OF_A_RETRY(FAILED_RPCS_CLEAR_NOTHING),
     A_TIMEOUT_IS_THE_END(FAILED_RPCS_CLEAR_NOTHING),
     STOPS_AT_EMPTY_PAGE(ALL_PAGES_ARE_READ),
     CLEARS_AT_ONCE(ONE_ABSENCE_IS_NO_RECOVERY),
@@ -351,6 +352,10 @@ final class PlainController implements AutoCloseable {
   }
 
   private Map<String, VolumeHealth> list() {
+    return list(false);
+  }
+
+  private Map<String, VolumeHealth> list(boolean isRetry) {
     var tokens = new HashSet<String>();
     var listed = new HashMap<String, VolumeHealth>();
     String token = "";
@@ -383,6 +388,10 @@ final class PlainController implements AutoCloseable {
       if (bugs.contains(Bug.A_TIMEOUT_IS_THE_END)
           && e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
         return listed;
+      }
+      if (bugs.contains(Bug.USES_PARTIAL_LIST_OF_A_RETRY)) {
+        absences.clear();
+        return isRetry ? listed : list(true);
       }
       Bug ofToken =
           e.getStatus().getCode() == Status.Code.ABORTED
@@ -453,6 +462,7 @@ final class PlainController implements AutoCloseable {
     }
     if (bugs.contains(Bug.CONFIRMS_AN_ABSENCE_BY_NOT_FOUND)
         || bugs.contains(Bug.CONFIRMS_ONLY_BY_GET)
+        || (bugs.contains(Bug.USES_PARTIAL_LIST_OF_A_RETRY) && implementsGet(handle))
         || bugs.contains(Bug.UNIMPLEMENTED_GET_IS_A_RECOVERY)) {
       return get(handle);
     }
@@ -469,6 +479,18 @@ final class PlainController implements AutoCloseable {
             || bugs.contains(Bug.CLEARS_WHAT_A_VENDOR_OMITS)
         ? VolumeHealth.getDefaultInstance()
         : null;
+  }
+
+  private boolean implementsGet(String handle) {
+    try {
+      var unused =
+          driverWithDeadlineUnless(Bug.GETS_WITHOUT_DEADLINE)
+              .controllerGetVolumeHealth(
+                  ControllerGetVolumeHealthRequest.newBuilder().setVolumeId(handle).build());
+      return true;
+    } catch (StatusRuntimeException e) {
+      return e.getStatus().getCode() != Status.Code.UNIMPLEMENTED;
+    }
   }
 
   private VolumeHealth get(String handle) {

@@ -70,6 +70,10 @@ public final class PagingGaps {
           .map(code -> PagingGap.of(code, FULL, "000!", "100!", "100"))
           .toList();
 
+  /** A list breaks off, and so does its retry. Then a complete list skips the same volume. */
+  public static final List<PagingGap> AFTER_A_BROKEN_RETRY =
+      List.of(PagingGap.of(UNIMPLEMENTED, FULL, "110!", "110!", "110"));
+
   private PagingGaps() {}
 
   /** Returns the simplest gap: one list skips the first volume, and the next list the second. */
