@@ -332,8 +332,8 @@
                   <parseSurefireConfig>false</parseSurefireConfig>
                   <excludedGroups>none</excludedGroups>
                   <reportsDirectory>${project.build.directory}/pit-reports/recovery</reportsDirectory>
-                  <!-- These mutants clear a fault early, or never. The others change timing, memory or callbacks, which the KEP leaves open. -->
-                  <mutationThreshold>16</mutationThreshold>
+                  <!-- A percentage would fall whenever the poller grows, so .ci/nightly checks the number of detected mutants. -->
+                  <mutationThreshold>0</mutationThreshold>
                 </configuration>
               </execution>
               <execution>
