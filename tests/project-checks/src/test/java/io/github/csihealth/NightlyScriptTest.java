@@ -63,7 +63,8 @@ class NightlyScriptTest {
   void itListsTheNewestReleaseFirst() throws Exception {
     assertThat(run("--list --percent 5", 0))
         .startsWith("checks standalone-new")
-        .contains("examples-old", " 5000 simulated");
+        .contains("baselines examples-old", " 5000 simulated")
+        .containsOnlyOnce("examples-new");
   }
 
   @ParameterizedTest
