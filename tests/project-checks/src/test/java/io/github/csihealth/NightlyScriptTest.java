@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,6 +67,25 @@ class NightlyScriptTest {
         .startsWith("checks standalone-new")
         .contains("baselines examples-old", " 5000 simulated")
         .containsOnlyOnce("examples-new");
+  }
+
+  @Test
+  void eachClassWithNightlyTestsHasAStep() throws IOException {
+    var tagged = new ArrayList<String>();
+    for (Path file : ProjectFiles.under(ROOT)) {
+      String name = file.getFileName().toString();
+      if (name.endsWith(".java") && Files.readString(file).contains("@Tag(\"nightly\")")) {
+        tagged.add(name.replace(".java", ""));
+      }
+    }
+    String script = Files.readString(ROOT.resolve(".ci/nightly"));
+    String mutationProfile = Files.readString(ROOT.resolve("csi-health-testkit/pom.xml"));
+    List<String> named = List.of((script + mutationProfile).split("\\W+"));
+
+    assertThat(tagged).isNotEmpty();
+    assertThat(tagged.stream().filter(test -> !named.contains(test)))
+        .as("tests that need a step in .ci/nightly")
+        .isEmpty();
   }
 
   @ParameterizedTest
