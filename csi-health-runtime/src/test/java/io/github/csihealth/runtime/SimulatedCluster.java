@@ -149,9 +149,11 @@ final class SimulatedCluster implements AutoCloseable {
     harm.put(
         "another replica is down",
         isReplicated() && others.stream().anyMatch(other -> other.pod != PodState.READY));
+    // No budget protects a pod that is already terminating. EvictionRuleRealTest shows that.
     harm.put(
         "the budget is violated",
-        readyPods() - (replica.pod == PodState.READY ? 1 : 0) < minAvailable);
+        replica.pod != PodState.TERMINATING
+            && readyPods() - (replica.pod == PodState.READY ? 1 : 0) < minAvailable);
     return List.copyOf(Maps.filterValues(harm, isSo -> isSo).keySet());
   }
 
