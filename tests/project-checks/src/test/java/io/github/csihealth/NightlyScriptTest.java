@@ -52,6 +52,7 @@ class NightlyScriptTest {
     assertThat(run("controllers poller-1 javadoc api", 1))
         .containsSubsequence(
             "FAILED controllers", "passed poller-1", "NOT RUN javadoc", "NOT RUN api")
+        .contains("NOT RUN api: because 'build jars' failed")
         .containsOnlyOnce("FAILED build jars");
   }
 
@@ -92,6 +93,6 @@ class NightlyScriptTest {
   @ValueSource(
       strings = {"poller", "--from", "--from nothing", "--from two-cpus checks", "--percent 0"})
   void aWrongChoiceRunsNothing(String arguments) throws Exception {
-    assertThat(run(arguments, 2)).contains("--list").doesNotContain("==>");
+    assertThat(run(arguments, 2)).contains("Usage: nightly", "--list").doesNotContain("==>");
   }
 }
