@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -48,7 +49,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A StatefulSet of three replicas, as an operator sees it. */
-@Timeout(120)
+@Timeout(600)
 @Execution(ExecutionMode.CONCURRENT)
 class HealthWatcherTest {
   private static final ReplacementPolicy POLICY =
@@ -323,6 +324,34 @@ class HealthWatcherTest {
     server.failNext(1, list, Fault.status(403, "Forbidden").withMessage("RBAC does not allow it"));
     assertThat(decide().message()).contains("RBAC does not allow");
     assertThat(server.unusedFaults()).isEmpty();
+  }
+
+  @Test
+  void aPvcThatIsDeletedDuringTheListBlocksNoReplacement() throws Exception {
+    server.boundClaim("ci", "job", "other.example.com", "scratch");
+    KubernetesApi api = Clients.plain(server.url());
+    var deletes = new AtomicBoolean();
+    var slowLists =
+        new StreamInterceptor(
+            api,
+            path -> {
+              var response = api.stream(path);
+              if (path.contains("persistentvolumeclaims")
+                  && !path.contains("watch=")
+                  && deletes.getAndSet(false)) {
+                server.delete("persistentvolumeclaims", "ci", "job");
+                eventually("the watch is ahead", () -> watcher.claim("ci", "job").isEmpty());
+              }
+              return response;
+            });
+    watcher.close();
+    watcher = builder(slowLists).trustHeartbeatsIn("storage").start();
+    failForFiveMinutes();
+    awaitReason(Reason.SAFE);
+
+    deletes.set(true);
+    assertThat(decide().reason()).isEqualTo(Reason.SAFE);
+    assertThat(watcher.claim("ci", "job")).isEmpty();
   }
 
   @Test

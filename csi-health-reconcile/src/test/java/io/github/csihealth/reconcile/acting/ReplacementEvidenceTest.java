@@ -299,6 +299,40 @@ class ReplacementEvidenceTest extends ReplacementFixture {
   }
 
   @Test
+  void aWatchThatDeliveredADeletionDuringTheListDoesNotBlock() {
+    deleteDuringTheList("t0");
+    assertDecision(shop.check(DATA, policy), Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"change", "creation", "deletion", "recreation", "no UID"})
+  void aDeliveredDeletionExcusesNothingElse(String missed) {
+    deleteDuringTheList("t0");
+    shop.isWatching = false;
+    switch (missed) {
+      case "change" -> shop.health("t1", INACCESSIBLE);
+      case "creation" -> shop.claim("bank", "new");
+      case "deletion" -> shop.remove(CLAIMS, "t1");
+      case "recreation" -> shop.get(CLAIMS, "t0").withObject("/metadata").put("uid", "next");
+      default -> {
+        ObjectNode withoutUid = shop.get(CLAIMS, "t0");
+        withoutUid.withObject("/metadata").remove("uid");
+        shop.view.observe(CLAIMS, withoutUid, shop.now);
+        shop.view.forget(CLAIMS, "bank", "t0", shop.now);
+      }
+    }
+    assertDecision(shop.check(DATA, policy), Reason.INCOMPLETE_VIEW, "catch up");
+  }
+
+  /** Makes a replacement due, and then removes another PVC from the view, but not from lists. */
+  private void deleteDuringTheList(String claim) {
+    shop.tenants(2);
+    fail();
+    expect(Reason.SAFE);
+    shop.view.forget(CLAIMS, "bank", claim, shop.now);
+  }
+
+  @Test
   void aListInProgressOrAMissingPvBlocks() {
     fail();
     expect(Reason.SAFE);
