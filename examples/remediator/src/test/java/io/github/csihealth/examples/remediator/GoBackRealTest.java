@@ -98,7 +98,8 @@ class GoBackRealTest {
   }
 
   @AfterEach
-  void removeTheWrapper() throws Exception {
+  void resetKubectl() throws Exception {
+    Files.deleteIfExists(folder.resolve(".kube/kuberc"));
     Files.deleteIfExists(folder.resolve("wrapper"));
   }
 
@@ -322,21 +323,30 @@ class GoBackRealTest {
   @Test
   @Tag("nightly")
   void worksWithInteractiveDeletionsAndWithAKubectlThatLacksThem() throws Exception {
-    Files.writeString(
-        folder.resolve("kuberc"),
-        """
-        apiVersion: kubectl.config.k8s.io/v1beta1
-        kind: Preference
-        defaults: [{command: delete, options: [{name: interactive, default: "true"}]}]
-        """);
+    preferInKubectl("{command: delete, options: [{name: interactive, default: 'true'}]}");
     for (String wrapper :
-        List.of("export KUBERC=$HOME/kuberc", "case $* in *--interactive*) exit 1 ;; esac")) {
+        List.of("", "export KUBERC=off; case $* in *--interactive*) exit 1 ;; esac")) {
       wrapKubectl(wrapper);
       Replica db = running("data");
       String old = db.createOldVolume("data");
       succeeds("--act", old);
       awaitBack(db, List.of(old), "data");
     }
+  }
+
+  @Test
+  void worksWithDefaultOutputFormats() throws Exception {
+    preferInKubectl(
+        "{command: get, options: [{name: output, default: wide}, {name: show-labels, default: 'true'}]}",
+        "{command: create, options: [{name: output, default: yaml}]}",
+        "{command: patch, options: [{name: output, default: yaml}]}",
+        "{command: delete, options: [{name: output, default: name}]}");
+    Replica db = replica();
+    db.createClaim(db.claimName("data"), "labels: {}", ONE_GI);
+    cluster.await(() -> db.hasClaimThatIs("data", "Bound"));
+    String old = db.createOldVolume("data");
+    succeeds("--act", old);
+    assertThat(db.volumeNames("data")).containsExactly(old);
   }
 
   @Test
@@ -522,6 +532,25 @@ class GoBackRealTest {
   }
 
   /** Runs this line of shell before each call of kubectl, until the test ends. */
+  /**
+   * Writes a kuberc to the default path, because some versions of kubectl ignore a path in KUBERC.
+   */
+  private void preferInKubectl(String... defaults) throws Exception {
+    Files.writeString(
+        Files.createDirectories(folder.resolve(".kube")).resolve("kuberc"),
+        """
+        apiVersion: kubectl.config.k8s.io/v1beta1
+        kind: Preference
+        aliases: [{name: alias-from-kuberc, command: version}]
+        defaults: [%s]
+        """
+            .formatted(String.join(", ", defaults)));
+    Result alias =
+        shell.run(
+            cluster, cluster.kubeconfig(), folder, "", List.of("-c", "kubectl alias-from-kuberc"));
+    assertThat(alias.output()).as("kubectl loads the file").contains("Client Version");
+  }
+
   private void wrapKubectl(String line) throws Exception {
     Files.writeString(folder.resolve("wrapper"), line);
   }
