@@ -3,7 +3,6 @@ package io.github.csihealth.examples.monitor.alerts;
 import static io.github.csihealth.testkit.driver.CsiMethods.CONTROLLER_GET_CAPABILITIES;
 import static java.util.stream.Collectors.joining;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.google.common.collect.Streams;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
@@ -119,13 +118,13 @@ final class RecordedMonitor {
     return "%s{instance='%s'%s}".formatted(sample.metric().metricName(), instance, labels);
   }
 
-  /** Adds all scrapes to the {@code input_series} of a test for promtool. */
-  void addTo(ArrayNode input) {
+  /** Adds all scrapes to a test for promtool. */
+  void addTo(AlertHistory history) {
     for (String series :
         scrapes.stream().flatMap(each -> each.keySet().stream()).distinct().toList()) {
       String values =
           scrapes.stream().map(each -> each.getOrDefault(series, "stale")).collect(joining(" "));
-      input.addObject().put("series", series).put("values", values);
+      history.add(series, values);
     }
   }
 

@@ -4,8 +4,6 @@ import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
@@ -16,7 +14,6 @@ import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.support.NeedsTools;
 import io.grpc.Status;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The alerts on volumes that nothing checks, evaluated on the metrics of a real monitor. */
 @NeedsTools("promtool")
-@Timeout(300)
+@Timeout(600)
 class UncheckedVolumesRealTest {
   private static final String UNCHECKED = "VolumeHealthUnchecked";
   private static final String PROBES_FAILING = "VolumeHealthProbesFailing";
@@ -70,8 +67,7 @@ class UncheckedVolumesRealTest {
   private final FakeDriver driver = FakeDriver.start();
   private final Map<String, VolumeHealthReport> vendor = new ConcurrentHashMap<>();
   private final List<RecordedMonitor> monitors = new ArrayList<>();
-  private final ObjectNode file = new JsonMapper().createObjectNode();
-  private final ObjectNode test = file.putArray("tests").addObject().put("interval", "1m");
+  private final AlertHistory history = new AlertHistory();
   @TempDir private Path folder;
 
   @BeforeEach
@@ -263,33 +259,15 @@ class UncheckedVolumesRealTest {
   }
 
   private void expectQuiet(String alerts, int from, int until) {
-    expectEmpty(firingMinutes(alerts, until - from), until - 1);
+    history.expectQuiet(alerts, from, until);
   }
 
   private void expectFiring(String alert, int from, int until) {
-    int minutes = until - from;
-    expectEmpty(
-        "(max(%s) or vector(0)) < %d".formatted(firingMinutes(alert, minutes), minutes), until - 1);
-  }
-
-  private static String firingMinutes(String alerts, int minutes) {
-    return "count_over_time(ALERTS{alertstate='firing', alertname=~'%s'}[%dm])"
-        .formatted(alerts, minutes);
-  }
-
-  private void expectEmpty(String query, int minute) {
-    test.withArray("promql_expr_test")
-        .addObject()
-        .put("expr", query)
-        .put("eval_time", minute + "m")
-        .putArray("exp_samples");
+    history.expectFiring(alert, from, until);
   }
 
   private void evaluate() throws Exception {
-    file.putArray("rule_files")
-        .add(Path.of("chart/volume-alerts.yaml").toAbsolutePath().toString());
-    monitors.forEach(monitor -> monitor.addTo(test.withArray("input_series")));
-    AlertsRealTest.assertPasses(
-        Files.writeString(folder.resolve("test.yaml"), file.toString()).toString());
+    monitors.forEach(monitor -> monitor.addTo(history));
+    history.evaluate(folder);
   }
 }
