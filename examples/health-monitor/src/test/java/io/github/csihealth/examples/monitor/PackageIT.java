@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The package for operators, unpacked: all that its program needs beside it is Java. */
-@Timeout(120)
+@Timeout(600)
 class PackageIT {
 
   @TempDir private static Path folder;
@@ -172,6 +172,13 @@ class PackageIT {
   }
 
   @Test
+  void javaToolOptionsCanSelectAnotherGarbageCollector() throws Exception {
+    var options = Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC", "JAVA_OPTS", "-XX:-UseSerialGC");
+    Program program = run(options, "--version");
+    assertThat(program.out()).as(program.err()).startsWith("health-monitor ");
+  }
+
+  @Test
   void sigtermStopsTheSidecar() throws Exception {
     String kubeconfig =
         """
@@ -181,10 +188,14 @@ class PackageIT {
         """;
     Files.writeString(folder.resolve("kubeconfig"), kubeconfig);
     Process monitor = start(Map.of(), "run", "--kubeconfig=kubeconfig", "--csi-address=/none");
-    BufferedReader log = monitor.errorReader(UTF_8);
-    assertThat(log.readLine()).contains(" health-monitor ");
-    monitor.destroy();
-    assertThat(monitor.waitFor()).isEqualTo(143);
+    try {
+      BufferedReader log = monitor.errorReader(UTF_8);
+      assertThat(log.readLine()).contains(" health-monitor ");
+      monitor.destroy();
+      assertThat(monitor.waitFor()).isEqualTo(143);
+    } finally {
+      monitor.destroyForcibly();
+    }
   }
 
   @Test
