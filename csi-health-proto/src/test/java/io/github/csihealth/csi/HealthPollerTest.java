@@ -14,7 +14,6 @@ import static io.github.csihealth.csi.ScriptedDriver.page;
 import static io.github.csihealth.csi.ScriptedDriver.parse;
 import static io.github.csihealth.csi.ScriptedDriver.volume;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.google.protobuf.ByteString;
 import csi.v1.Csi.ListVolumesResponse.Entry;
@@ -25,6 +24,7 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.grpc.Status;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -270,8 +270,12 @@ class HealthPollerTest {
         entries.add(health(text, entry(1, text, text)));
       }
       driver.lists(page("", entries.toArray(VolumeHealth[]::new)));
-      assertTimeoutPreemptively(
-          Duration.ofSeconds(30), () -> assertThat(poller.poll(NONE, NONE)).hasSize(1 << 15));
+      // The poll runs on this thread, whose CPU time does not depend on the load of the machine.
+      var threads = ManagementFactory.getThreadMXBean();
+      long start = threads.getCurrentThreadCpuTime();
+      assertThat(poller.poll(NONE, NONE)).hasSize(1 << 15);
+      assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - start))
+          .isLessThan(Duration.ofSeconds(30));
     }
   }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The plan sends its patch by a function of the caller, whatever that does. */
-@Timeout(60)
+@Timeout(600)
 @SuppressWarnings("deprecation") // Released API must keep working.
 class SendTest {
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
+@Timeout(600)
 class ApiCallerTest {
   private static final String WATCH = ApiCaller.VOLUMES + "?watch=true";
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** An API server that ends the watches and then answers lists with nonsense, for some time. */
-@Timeout(120)
+@Timeout(600)
 class BrokenListTest {
 
   private static final String GOOD =

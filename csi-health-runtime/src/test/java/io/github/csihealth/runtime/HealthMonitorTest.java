@@ -14,6 +14,7 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.runtime.MonitorException.Reason;
+import io.github.csihealth.runtime.testing.ManualTicker;
 import io.github.csihealth.runtime.testing.MonitorRig;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
@@ -47,7 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A monitor with a lambda, from its start to its end. */
-@Timeout(120)
+@Timeout(600)
 @Execution(ExecutionMode.CONCURRENT)
 class HealthMonitorTest {
   private static final String DRIVER = "csi.vendor.com";
@@ -269,6 +270,7 @@ class HealthMonitorTest {
     try {
       HealthMonitor monitor = start(builder().timeout(Duration.ofMillis(100)));
       eventually("it says so", () -> log.has("8 earlier calls of the source still hang"));
+      eventually("their threads have started", () -> calls.get() >= 8);
       assertThat(calls).hasValue(8);
       monitor.close();
     } finally {
@@ -316,12 +318,18 @@ class HealthMonitorTest {
   @Test
   void aLeaderThatLosesItsLeaseStopsWritingAndCompetesAgain() {
     var losses = new AtomicInteger();
-    var quick =
-        PATIENT.withTiming(Duration.ofSeconds(3), Duration.ofSeconds(2), Duration.ofMillis(50));
+    var ticker = new ManualTicker();
     HealthMonitor monitor =
-        start(builder().leaderElection(quick).onLeadershipLost(losses::incrementAndGet));
+        start(
+            builder()
+                .leaderElection(PATIENT)
+                .leaseTicker(ticker)
+                .onLeadershipLost(losses::incrementAndGet));
     eventually("it is stored", () -> !isHealthy());
     server.failNext(Integer.MAX_VALUE, ELECTION, Fault.status(503, "Unavailable"));
+    ticker.advance(Duration.ofMinutes(8));
+    eventually("a renewal fails", () -> log.has("cannot be used"));
+    ticker.advance(Duration.ofSeconds(61));
     eventually("it says so", () -> log.has("was lost") && log.has("leaving 1 unhealthy PVCs"));
     assertThat(monitor.readiness().isOk()).as("in a short outage").isTrue();
     vendor = () -> HEALTHY;

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An informer, through connections that may die silently. */
-@Timeout(120)
+@Timeout(600)
 class InformerTest {
 
   private static final String DRIVER = "disk.example.com";

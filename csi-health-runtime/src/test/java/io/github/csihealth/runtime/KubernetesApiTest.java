@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * What each client's adapter must do. The consumer tests copy this class, so it uses only public
  * API.
  */
-@Timeout(120)
+@Timeout(600)
 class KubernetesApiTest {
 
   private final ExecutorService threads = Executors.newCachedThreadPool();

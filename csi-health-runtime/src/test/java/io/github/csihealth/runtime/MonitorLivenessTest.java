@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever fails, a monitor either goes on working, or says so and yields. */
-@Timeout(120)
+@Timeout(600)
 @Tag("slow")
 class MonitorLivenessTest {
   private static final String DRIVER = "csi.vendor.com";

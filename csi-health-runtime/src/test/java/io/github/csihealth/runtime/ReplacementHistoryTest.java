@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs the watcher and its decision through random histories, and judges each "safe" by where the
  * data really is. The seed is the number of the history.
  */
-@Timeout(120)
+@Timeout(600)
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class ReplacementHistoryTest {

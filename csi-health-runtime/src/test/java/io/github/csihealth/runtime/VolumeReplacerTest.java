@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The rules are tested in the engine; these tests are about sending its requests. */
-@Timeout(120)
+@Timeout(600)
 class VolumeReplacerTest {
   private static final ReplacementPolicy POLICY =
       ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE));

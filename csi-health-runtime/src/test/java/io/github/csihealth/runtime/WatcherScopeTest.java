@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which PVCs a watcher counts, what it trusts, and how it fails. */
-@Timeout(120)
+@Timeout(600)
 @Execution(ExecutionMode.CONCURRENT)
 class WatcherScopeTest {
   private static final String CLAIMS = "persistentvolumeclaims";

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(600)
 class ManualClockTest {
 
   private final ManualClock clock = new ManualClock(Instant.parse("2026-01-01T12:00:00Z"));

@@ -53,6 +53,14 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
       HealthSource<Optional<VolumeHealthReport>> own,
       Function<HealthRequest, VolumeHealthReport> mountChecks,
       Duration mountTimeout) {
+    this(own, mountChecks, mountTimeout, new SourceThreads(THREADS));
+  }
+
+  CombinedSource(
+      HealthSource<Optional<VolumeHealthReport>> own,
+      Function<HealthRequest, VolumeHealthReport> mountChecks,
+      Duration mountTimeout,
+      SourceThreads ownThreads) {
     this.driverChecks =
         new SharedCalls<>(
             request -> {
@@ -60,7 +68,7 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
               return () -> report;
             },
             request -> new SourceThreads.Subject("and", request.volumeId()),
-            new SourceThreads(THREADS));
+            ownThreads);
     this.mountChecks = mountChecks;
     this.mountTimeout = mountTimeout;
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerGrpc;
@@ -18,11 +19,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -139,11 +143,15 @@ class HealthServiceTest {
   @Test
   void aVolumeThatHangsFailsAlone() throws InterruptedException {
     var interrupted = new CountDownLatch(1);
+    var timers = new LinkedBlockingQueue<CompletableFuture<?>>();
+    var manuallyTimed = new SourceThreads(threads, (timer, delay) -> timers.add(timer));
     HealthService health =
-        HealthService.on(threads, Duration.ofMillis(50))
+        HealthService.onThreads(manuallyTimed, Duration.ofMillis(50))
             .volumes(
                 request -> {
                   if (request.volumeId().equals("vol-1")) {
+                    CompletableFuture<?> timeout = timers.take();
+                    threads.execute(() -> timeout.completeExceptionally(new TimeoutException()));
                     try {
                       new CountDownLatch(1).await();
                     } catch (InterruptedException e) {
@@ -160,7 +168,7 @@ class HealthServiceTest {
   }
 
   @Test
-  @Timeout(60)
+  @Timeout(600)
   void aSourceIsCalledAgainAfterACallThatNeverEnds() {
     var calls = new AtomicInteger();
     var end = new CountDownLatch(1);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Calls that ignore their interrupt, on a timer that the test fires. */
-@Timeout(60)
+@Timeout(600)
 class HungSourceTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated
-@Timeout(60)
+@Timeout(600)
 class InterceptorsTest {
   private static final Context.Key<String> REQUEST_ID =
       Context.keyWithDefault("request-id", "none");

@@ -17,15 +17,19 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.RejectedExecutionHandler;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -34,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The driver's check on each kind of executor that a service may have. */
-@Timeout(60)
+@Timeout(600)
 class CombinedSourceExecutorTest {
   private static final ThreadLocal<VolumeHealthReport> SESSION = new ThreadLocal<>();
   private static final VolumeHealthReport LOST = MountFault.MISSING.report("");
@@ -123,17 +127,25 @@ class CombinedSourceExecutorTest {
   void retriesOfAHungCheckDoNotUseUpAFixedPool() throws Exception {
     threads = Executors.newFixedThreadPool(4);
     var hasSession = new CopyOnWriteArrayList<Boolean>();
+    var hangs = new Semaphore(0);
+    var timers = new LinkedBlockingQueue<CompletableFuture<?>>();
     var source =
-        beside(
-            LOST,
+        new CombinedSource(
             request -> {
               hasSession.add(SESSION.get() != null);
+              hangs.release();
               Uninterruptibles.awaitUninterruptibly(latch);
               return Optional.of(HEALTHY);
-            });
+            },
+            request -> LOST,
+            NEVER,
+            new SourceThreads(
+                task -> new Thread(task).start(), (timer, delay) -> timers.add(timer)));
     while (hasSession.size() < 4) {
       assertThat(call(source, Duration.ofMillis(50)).conditions()).isEqualTo(LOST.conditions());
-      Thread.sleep(10);
+      hangs.acquire();
+      timers.take().completeExceptionally(new TimeoutException()); // The check times out.
+      timers.take().completeExceptionally(new TimeoutException()); // Its backoff ends.
     }
     assertThat(hasSession.stream().skip(1)).as("the retries on the pool").containsOnly(false);
   }

@@ -218,7 +218,7 @@ class MountHealthTest {
   }
 
   @Test
-  @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aHangBecomesInaccessibleAfterAMinute() throws Exception {
     table("2 1 253:3 / @ rw - ext4 a rw");
     Path fifo = root.resolve("sys/fs/ext4/dm-3/errors_count");

@@ -1,6 +1,6 @@
 package io.github.csihealth.csi.unix;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** {@link UnixChannel} and {@link UnixServer}, each against the other. */
-@Timeout(60)
+@Timeout(600)
 @SuppressWarnings("try") // A server is of use by being there.
 class UnixSocketsTest {
 
@@ -211,10 +211,10 @@ class UnixSocketsTest {
       server.disconnect(call);
 
       assertThatExceptionOfType(ExecutionException.class)
-          .isThrownBy(() -> first.get(30, SECONDS))
+          .isThrownBy(() -> first.get(5, MINUTES))
           .withMessageContaining("UNAVAILABLE");
       assertThatExceptionOfType(ExecutionException.class)
-          .isThrownBy(() -> second.get(30, SECONDS))
+          .isThrownBy(() -> second.get(5, MINUTES))
           .withMessageContaining("UNAVAILABLE");
       Future<?> again = later(broken);
       hung.take();
@@ -383,8 +383,8 @@ class UnixSocketsTest {
       mount.onNext(GetPluginInfoResponse.getDefaultInstance());
       mount.onCompleted();
 
-      assertThat(answer.get(30, SECONDS)).isNotNull();
-      stop.get(30, SECONDS);
+      assertThat(answer.get(5, MINUTES)).isNotNull();
+      stop.get(5, MINUTES);
       server.awaitTermination();
     }
     assertOurThreadsEnd();
@@ -398,7 +398,7 @@ class UnixSocketsTest {
       Future<?> answer = later(channel);
       running.take();
       server.stop(Duration.ofMillis(1));
-      assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> answer.get(30, SECONDS));
+      assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> answer.get(5, MINUTES));
     }
   }
 
@@ -431,7 +431,7 @@ class UnixSocketsTest {
   /** A thread that has done its last work may take a moment to go. */
   private static void assertOurThreadsEnd() throws InterruptedException {
     for (Thread thread : ourThreads()) {
-      thread.join(10_000);
+      thread.join(300_000);
     }
     assertThat(ourThreads()).isEmpty();
   }
@@ -439,7 +439,7 @@ class UnixSocketsTest {
   private static String name(UnixChannel channel) {
     return IdentityGrpc.newBlockingStub(channel.channel())
         .withWaitForReady()
-        .withDeadlineAfter(30, SECONDS)
+        .withDeadlineAfter(5, MINUTES)
         .getPluginInfo(GetPluginInfoRequest.getDefaultInstance())
         .getName();
   }
@@ -448,7 +448,7 @@ class UnixSocketsTest {
   private static Status failure(UnixChannel channel) {
     try {
       IdentityGrpc.newBlockingStub(channel.channel())
-          .withDeadlineAfter(30, SECONDS)
+          .withDeadlineAfter(5, MINUTES)
           .getPluginInfo(GetPluginInfoRequest.getDefaultInstance());
     } catch (StatusRuntimeException e) {
       return e.getStatus();

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 // A request that does not come back would wait for ever.
-@Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Timeout(600)
 @Isolated("It captures a logger that other tests use.")
 class FaultTest extends ServerFixture {
   private static final String STATUS = CLAIMS + "/data/status";

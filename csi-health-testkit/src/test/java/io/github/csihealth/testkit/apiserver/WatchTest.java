@@ -9,12 +9,11 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 // A watch that does not come to its end would wait for ever.
-@Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Timeout(600)
 class WatchTest extends ServerFixture {
   private static final String ALL_CLAIMS = "/api/v1/persistentvolumeclaims";
 

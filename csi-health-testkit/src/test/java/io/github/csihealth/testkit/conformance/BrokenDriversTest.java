@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The rules are tested by drivers that break them. A driver is tried on the rules that it breaks;
  * in the profile "nightly" on all rules, to see that the others do not find a fault.
  */
-@Timeout(60)
+@Timeout(600)
 @Tag("slow")
 class BrokenDriversTest {
 

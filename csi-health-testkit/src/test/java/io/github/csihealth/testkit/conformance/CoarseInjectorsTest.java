@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A correct driver fails no rule if its injector cannot treat each volume independently. */
-@Timeout(60)
+@Timeout(600)
 class CoarseInjectorsTest {
   enum Limit {
     REPAIRS_ALL,

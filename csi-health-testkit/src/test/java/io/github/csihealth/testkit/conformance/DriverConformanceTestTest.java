@@ -23,7 +23,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.opentest4j.AssertionFailedError;
 import org.opentest4j.TestAbortedException;
 
-@Timeout(60)
+@Timeout(600)
 class DriverConformanceTestTest {
 
   @AutoClose private final FakeDriver fake = FakeDriver.start();

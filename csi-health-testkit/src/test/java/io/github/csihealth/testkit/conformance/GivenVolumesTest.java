@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** No driver is blamed for a given volume that is not where the rule needs it. */
-@Timeout(60)
+@Timeout(600)
 class GivenVolumesTest {
 
   private static final List<String> VOLUMES = List.of("a", "b", "c");

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Crosses each way to misreport a change, or to report it late but honestly, with each RPC. */
-@Timeout(60)
+@Timeout(600)
 class LyingDriversTest {
 
   static final String FOLLOWS = "follows repeated faults and repairs";

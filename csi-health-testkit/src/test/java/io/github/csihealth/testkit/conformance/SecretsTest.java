@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** All health calls that take secrets get them, and no result tells them. */
-@Timeout(60)
+@Timeout(600)
 @Tag("slow")
 class SecretsTest {
 

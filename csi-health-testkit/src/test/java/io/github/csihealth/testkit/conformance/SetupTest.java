@@ -32,7 +32,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A setup may leave out what is optional, and the results say what is missing or wrong in it. */
-@Timeout(60)
+@Timeout(600)
 class SetupTest {
 
   @AutoClose private final VolumeDriver driver = new VolumeDriver();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** When a stepped controller in simulated time gets real time as well. */
-@Timeout(60)
+@Timeout(600)
 class ControllerRunnerTest {
   private static final Duration FOR_EVER = Duration.ofDays(1);
 

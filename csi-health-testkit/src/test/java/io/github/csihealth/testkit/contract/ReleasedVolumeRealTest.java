@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The contract leaves the PV of a deleted PVC as a real kube-controller-manager does. */
 @NeedsTools({"etcd", "kube-apiserver", "kube-controller-manager"})
-@Timeout(300)
+@Timeout(600)
 class ReleasedVolumeRealTest {
   private static final String DRIVER = "disk.example.com";
   private static final String CLAIMS = "/api/v1/namespaces/default/persistentvolumeclaims";

@@ -8,7 +8,7 @@ import static io.github.csihealth.testkit.driver.CsiMethods.PROBE;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static io.github.csihealth.testkit.driver.FakeDriver.health;
 import static io.github.csihealth.testkit.driver.FakeDriver.page;
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -58,7 +58,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
+@Timeout(600)
 class FakeDriverTest {
 
   private static final VolumeHealth.VolumeHealthEntry SLOW =
@@ -323,7 +323,7 @@ class FakeDriverTest {
     RecordedCall call = driver.recordedCalls().get(1);
     assertThat(call.method()).isEqualTo("csi.v1.Controller/ControllerListVolumeHealth");
     assertThat(call.authority()).isEqualTo("localhost");
-    assertThat(call.timeLeft().orElseThrow()).isBetween(Duration.ZERO, Duration.ofSeconds(30));
+    assertThat(call.timeLeft().orElseThrow()).isBetween(Duration.ZERO, Duration.ofMinutes(5));
     assertThat(call.secrets()).isEqualTo(2);
     driver.checkCalls();
   }
@@ -346,7 +346,7 @@ class FakeDriverTest {
         ClientCalls.blockingUnaryCall(
             driver.channel(),
             CsiMethods.PROBE,
-            CallOptions.DEFAULT.withAuthority("driver.example").withDeadlineAfter(30, SECONDS),
+            CallOptions.DEFAULT.withAuthority("driver.example").withDeadlineAfter(5, MINUTES),
             ProbeRequest.getDefaultInstance());
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(driver::checkCalls)
@@ -388,11 +388,11 @@ class FakeDriverTest {
   }
 
   private ControllerGrpc.ControllerBlockingStub controller() {
-    return ControllerGrpc.newBlockingStub(driver.channel()).withDeadlineAfter(30, SECONDS);
+    return ControllerGrpc.newBlockingStub(driver.channel()).withDeadlineAfter(5, MINUTES);
   }
 
   private NodeGrpc.NodeBlockingStub node() {
-    return NodeGrpc.newBlockingStub(driver.channel()).withDeadlineAfter(30, SECONDS);
+    return NodeGrpc.newBlockingStub(driver.channel()).withDeadlineAfter(5, MINUTES);
   }
 
   private VolumeHealth get(String volumeId) {

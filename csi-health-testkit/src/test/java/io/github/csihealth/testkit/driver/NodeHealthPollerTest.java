@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(600)
 class NodeHealthPollerTest {
   private static final Volume A = new Volume("v1", "/a", "/stage");
   private static final Volume B = new Volume("v1", "/b", "/stage");

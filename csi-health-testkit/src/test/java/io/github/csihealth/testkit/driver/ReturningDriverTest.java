@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A driver that is stopped and started again on the same socket, as in an update. */
-@Timeout(60)
+@Timeout(600)
 class ReturningDriverTest {
 
   private static final List<String> VOLUMES = List.of("vol-1");

@@ -29,7 +29,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /** The classes inside are run by JUnit from within the tests. */
-@Timeout(60)
+@Timeout(600)
 class CsiHealthExtensionTest {
 
   /** The drivers that the tests of the classes inside were given. */

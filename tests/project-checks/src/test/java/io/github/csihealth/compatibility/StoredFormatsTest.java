@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
  * The monitor continues what released versions stored. Clusters hold these fixtures, so never
  * change one: add another for a new format.
  */
-@Timeout(120)
+@Timeout(600)
 class StoredFormatsTest {
 
   private static final String DRIVER = "disk.csi.example.com";

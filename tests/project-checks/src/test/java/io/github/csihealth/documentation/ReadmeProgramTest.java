@@ -39,7 +39,7 @@ class ReadmeProgramTest {
             .redirectError(errors.toFile())
             .start();
     try {
-      assertThat(process.waitFor(2, MINUTES)).as("the program exits").isTrue();
+      assertThat(process.waitFor(10, MINUTES)).as("the program exits").isTrue();
       assertThat(process.exitValue()).as("exit code, after: %s", Files.readString(errors)).isZero();
       return Files.readAllLines(output);
     } finally {

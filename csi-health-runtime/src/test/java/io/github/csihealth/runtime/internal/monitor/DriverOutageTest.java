@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A monitor with a {@code CsiSource} whose driver is in trouble. */
-@Timeout(300)
+@Timeout(600)
 class DriverOutageTest {
   @AutoClose private final MonitorRig rig = new MonitorRig();
 

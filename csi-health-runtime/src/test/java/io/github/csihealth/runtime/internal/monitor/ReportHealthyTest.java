@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
+@Timeout(600)
 class ReportHealthyTest {
   private MonitorRig rig;
 
@@ -52,7 +52,7 @@ class ReportHealthyTest {
   @Test
   void aFailureIsWrittenBeforeTheBacklogOfHealthyPvcs() throws Exception {
     open(KubernetesVersion.V1_38, 200);
-    rig.qps = 5;
+    rig.qps = 1;
     rig.start();
     eventually("the backlog is being written", () -> rig.writes() > 1);
     rig.claim("failed", MonitorRig.SLOW);

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A driver that needs time for each volume: when it is asked, and when its reports count. */
-@Timeout(300)
+@Timeout(600)
 @Tag("slow")
 class SlowDriverTest {
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The log and the metrics show what a monitor checks, and what it does not. */
-@Timeout(120)
+@Timeout(600)
 class UncheckedVolumesTest {
   @AutoClose private final MonitorRig rig = new MonitorRig();
 

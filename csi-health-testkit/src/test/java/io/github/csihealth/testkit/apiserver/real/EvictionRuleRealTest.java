@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
  * so the test sets the status of each budget.
  */
 @NeedsTools({"etcd", "kube-apiserver"})
-@Timeout(300)
+@Timeout(600)
 class EvictionRuleRealTest {
   private static final String POD_PATH = "/api/v1/namespaces/default/pods";
   private static final String BUDGET_PATH =

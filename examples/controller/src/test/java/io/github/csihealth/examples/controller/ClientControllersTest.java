@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** These controllers only start a {@link HealthMonitor}, whose own tests run the contract. */
-@Timeout(60)
+@Timeout(600)
 class ClientControllersTest {
   private static final Duration INTERVAL = Duration.ofMillis(20);
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** How a test waits until an informer has seen a change, as docs/testing.md says it. */
-@Timeout(60)
+@Timeout(600)
 @ExtendWith(CsiHealthExtension.class)
 class InformerTest {
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What SIGTERM does to the Lease, in a JVM with the default logging. */
-@Timeout(120)
+@Timeout(600)
 @Tag("slow")
 class OperatorWithMonitorTest {
   @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();

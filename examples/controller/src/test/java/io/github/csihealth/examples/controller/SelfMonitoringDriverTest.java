@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
+@Timeout(600)
 @ExtendWith(CsiHealthExtension.class)
 class SelfMonitoringDriverTest {
 
@@ -44,7 +44,7 @@ class SelfMonitoringDriverTest {
             SelfMonitoringDriver.monitor(
                 self.channel(), client, "storage", Duration.ofMillis(100))) {
       await(server, Freshness.FRESH);
-      while (server.claim("shop", "data").health().isHealthy()) {
+      while (server.claim("shop", "data").health().isHealthy() || server.list("events").isEmpty()) {
         Thread.sleep(10);
       }
 

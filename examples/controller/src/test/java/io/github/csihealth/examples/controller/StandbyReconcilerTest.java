@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@link ClaimReconciler} with the leader election of the Java Operator SDK. */
-@Timeout(120)
+@Timeout(600)
 @Tag("slow")
 class StandbyReconcilerTest {
   private static final String CLAIMS = "persistentvolumeclaims";

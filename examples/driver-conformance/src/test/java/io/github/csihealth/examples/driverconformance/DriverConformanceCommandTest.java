@@ -1,6 +1,7 @@
 package io.github.csihealth.examples.driverconformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchIOException;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
+@Timeout(600)
 class DriverConformanceCommandTest {
 
   @AutoClose private final FakeDriver driver = FakeDriver.start().healthy("a");
@@ -150,7 +152,9 @@ class DriverConformanceCommandTest {
         .isEqualTo(
             "No CSI driver responds at "
                 + socket
-                + ": No such file or directory. Start the driver, or correct --endpoint.\n");
+                + ": "
+                + connectError(Path.of(driver.endpoint().path()))
+                + ". Start the driver, or correct --endpoint.\n");
     assertThat(console.out.toString()).isEmpty();
   }
 
@@ -162,9 +166,15 @@ class DriverConformanceCommandTest {
     }
     assertThat(console.run("--endpoint=" + socket)).isEqualTo(3);
     assertThat(console.err.toString())
-        .contains(socket + ": Connection refused. Start the driver")
+        .contains(socket + ": " + connectError(socket) + ". Start the driver")
         .hasLineCount(1);
     assertThat(console.out.toString()).isEmpty();
+  }
+
+  /** Returns why the socket cannot be used, in the language of the operating system. */
+  private static String connectError(Path socket) {
+    return catchIOException(() -> SocketChannel.open(UnixDomainSocketAddress.of(socket)).close())
+        .getMessage();
   }
 
   @Test

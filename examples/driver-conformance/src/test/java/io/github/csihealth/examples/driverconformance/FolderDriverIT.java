@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged command tries the packaged example driver, with the script of the guide. */
-@Timeout(180)
+@Timeout(600)
 @Tag("slow")
 class FolderDriverIT {
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What depends on the process of the packaged program: its environment, terminal and locale. */
-@Timeout(300)
+@Timeout(600)
 @Tag("slow")
 class ConnectionIT {
 

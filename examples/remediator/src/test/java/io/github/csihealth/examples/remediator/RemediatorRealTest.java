@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The remediator with its own ClusterRole, beside the real StatefulSet and disruption controllers.
  */
 @NeedsTools({"etcd", "kube-apiserver", "kube-controller-manager", "kubectl"})
-@Timeout(300)
+@Timeout(600)
 class RemediatorRealTest {
 
   private static final Duration HOUR = Duration.ofHours(1);

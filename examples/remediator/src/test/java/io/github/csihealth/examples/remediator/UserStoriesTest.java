@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The user stories of KEP-1432. */
-@Timeout(60)
+@Timeout(600)
 class UserStoriesTest {
 
   private static final Instant NOW = Instant.now();

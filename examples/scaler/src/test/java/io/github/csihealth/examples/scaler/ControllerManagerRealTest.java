@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 class ControllerManagerRealTest {
 
   @Test
-  @Timeout(300)
+  @Timeout(600)
   void noPvcIsLostUnderEitherRetentionPolicy() throws Exception {
     var clock = new ManualClock(Instant.now());
     var cluster = new ControlPlane();

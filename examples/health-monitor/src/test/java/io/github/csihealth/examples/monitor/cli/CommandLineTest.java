@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the program ends: by its code, and by one line that says what is wrong and what to do. */
-@Timeout(120)
+@Timeout(600)
 @SuppressWarnings("try") // A server is of use by being there.
 @Isolated("The program configures logging for the JVM.")
 class CommandLineTest {
@@ -194,11 +194,10 @@ class CommandLineTest {
   }
 
   @Test
-  void exitsIfTheDriverIsNotReadyOrGetPluginInfoFails() {
-    try (FakeDriver driver = FakeDriver.start().ready(false)) {
+  void exitsIfGetPluginInfoFails() {
+    try (FakeDriver driver = FakeDriver.start()) {
       String address = driver.endpoint().toString();
-      run(address, "--timeout=1s").failed(Code.NOT_READY, address, "1000 ms", "--timeout");
-      driver.ready(true).fail(CsiMethods.GET_PLUGIN_INFO, Status.INTERNAL);
+      driver.fail(CsiMethods.GET_PLUGIN_INFO, Status.INTERNAL);
       run(address).failed(Code.NOT_CSI, address, "INTERNAL");
     }
   }

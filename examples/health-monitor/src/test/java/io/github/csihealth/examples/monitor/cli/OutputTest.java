@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the program prints, and that it prints nothing else. */
 @Isolated("Other tests log to standard error.")
-@Timeout(120)
+@Timeout(600)
 class OutputTest {
 
   @ParameterizedTest

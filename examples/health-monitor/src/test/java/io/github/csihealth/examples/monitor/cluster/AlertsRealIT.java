@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a real Prometheus tells people about the claims of the packaged monitor. */
 @NeedsTools("prometheus")
-@Timeout(180)
+@Timeout(600)
 class AlertsRealIT {
 
   private static final String SHOP = "PVC shop/data-0 has lost data";

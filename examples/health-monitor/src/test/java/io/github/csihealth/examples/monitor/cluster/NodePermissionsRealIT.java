@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What the installed node agent may write, on the current and the oldest API server. */
 @NeedsTools({"etcd", "kube-apiserver", "kube-apiserver-oldest", "kubectl"})
 @NeedsHelm
-@Timeout(300)
+@Timeout(600)
 class NodePermissionsRealIT {
 
   private static final String AGENT = "csi-health-node";

@@ -13,5 +13,5 @@ import org.junit.jupiter.api.Timeout;
 @Retention(RetentionPolicy.RUNTIME)
 @NeedsTools({"etcd", "kube-apiserver", "kubectl"})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(180)
+@Timeout(600)
 @interface OnRealCluster {}

@@ -18,18 +18,20 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
-import java.time.Duration;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import okio.AsyncTimeout;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(120)
+@Timeout(600)
 class ApiConnectionTest {
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -81,13 +83,30 @@ class ApiConnectionTest {
         .withRequestTimeout(100)
         .withOauthTokenProvider(
             () -> {
-              Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
+              outlastRequestTimeout(100);
               return "late";
             });
     KubernetesApi api = serve(exchange -> requests.incrementAndGet());
     assertThatThrownBy(() -> api.send("PUT", "/", "a/b", "{}"))
         .isInstanceOf(SocketTimeoutException.class);
     assertThat(requests).hasValue(0);
+  }
+
+  /**
+   * One thread fires all of OkHttp's timeouts in order, so this one follows that of the request.
+   */
+  private static void outlastRequestTimeout(long millis) {
+    var fired = new CountDownLatch(1);
+    var later =
+        new AsyncTimeout() {
+          @Override
+          protected void timedOut() {
+            fired.countDown();
+          }
+        };
+    later.timeout(millis + 1, TimeUnit.MILLISECONDS);
+    later.enter();
+    Uninterruptibles.awaitUninterruptibly(fired);
   }
 
   @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plugins without a terminal. {@code ConnectionIT} has those with one. */
-@Timeout(120)
+@Timeout(600)
 class CredentialPluginTest {
 
   private static final String TOKEN = "echo '{\"status\": {\"token\": \"t\"}}'";

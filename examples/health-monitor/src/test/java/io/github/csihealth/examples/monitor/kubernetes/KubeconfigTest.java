@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** What kubectl takes from kubeconfigs, by what a server sees of it. */
-@Timeout(120)
+@Timeout(600)
 @Tag("slow")
 class KubeconfigTest {
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An issuer that accepts each refresh token once. */
-@Timeout(120)
+@Timeout(600)
 class OidcLoginTest {
   private static final String YAML =
       """

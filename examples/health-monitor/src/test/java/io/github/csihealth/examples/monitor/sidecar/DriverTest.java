@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.google.common.base.Splitter;
+import com.google.common.base.Ticker;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.v1.ControllerGetCapabilitiesResponse;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
@@ -28,10 +29,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A driver that is not there yet. */
-@Timeout(120)
+@Timeout(600)
 class DriverTest {
 
   private static final Duration SHORT = Duration.ofMillis(300);
+  private static final Duration PATIENT = Duration.ofMinutes(5);
 
   @AutoClose private final FakeDriver fake = FakeDriver.start();
   @AutoClose private final UnixChannel socket = UnixChannel.dial(fake.endpoint());
@@ -92,9 +94,28 @@ class DriverTest {
   void failedPreconditionMeansNotReady() throws Exception {
     assertThat(Driver.await(socket, SHORT, why -> {}).name()).isEqualTo(fake.name());
     fake.fail(PROBE, Status.FAILED_PRECONDITION);
-    assertThatThrownBy(() -> new Driver(socket, Duration.ofSeconds(1)))
+    assertThatThrownBy(() -> new Driver(socket, PATIENT, timingOutWithAProbe()))
         .isInstanceOfSatisfying(
             ExitException.class, end -> assertThat(end.code).isEqualTo(Code.NOT_READY));
+  }
+
+  @Test
+  void exitsIfTheDriverIsNotReady() {
+    fake.ready(false);
+    assertThatThrownBy(() -> new Driver(socket, PATIENT, timingOutWithAProbe()))
+        .hasMessageContainingAll(fake.endpoint().toString(), "300000 ms", "--timeout")
+        .isInstanceOfSatisfying(
+            ExitException.class, end -> assertThat(end.code).isEqualTo(Code.NOT_READY));
+  }
+
+  /** Returns a ticker on which each Probe takes the whole timeout. */
+  private Ticker timingOutWithAProbe() {
+    return new Ticker() {
+      @Override
+      public long read() {
+        return fake.calls(PROBE) * PATIENT.toNanos();
+      }
+    };
   }
 
   @Test

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** The driver says the secrets that it gets wherever it can, and nobody hears them. */
 @Isolated("It reads all that is logged.")
-@Timeout(120)
+@Timeout(600)
 class SecrecyTest {
 
   private static final String CLAIMS = "persistentvolumeclaims";

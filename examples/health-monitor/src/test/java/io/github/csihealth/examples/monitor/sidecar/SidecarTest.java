@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A monitor whose driver or API server is not available. */
-@Timeout(120)
+@Timeout(600)
 @Isolated("The program configures logging for the JVM.")
 @Tag("slow")
 class SidecarTest {

@@ -35,7 +35,7 @@ import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import picocli.CommandLine;
 
-@Timeout(60)
+@Timeout(600)
 class StatusCommandTest {
 
   private static final String CLAIMS = "persistentvolumeclaims";

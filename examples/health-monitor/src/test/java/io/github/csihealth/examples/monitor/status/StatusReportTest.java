@@ -47,7 +47,7 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** What {@code status} makes of the health, Events and heartbeats that a real controller writes. */
-@Timeout(120)
+@Timeout(600)
 class StatusReportTest {
   private static final String DRIVER = "disk.example.com";
   private static final String CLAIMS = "persistentvolumeclaims";

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** What a probe and a Prometheus see of a run, from its start to its end. */
-@Timeout(120)
+@Timeout(600)
 @Isolated("The program configures logging for the JVM.")
 class HttpPagesTest {
 

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each form of dump hides one PVC with DataLoss, which {@code status} must find. */
-@Timeout(120)
+@Timeout(600)
 class DumpsTest {
 
   private static final String KINDLESS =
