@@ -347,6 +347,9 @@ final class ChangeRules {
   private Optional<String> pollUntilRight(List<String> polled, Duration limit)
       throws RuleEndedException {
     var time = Stopwatch.createStarted();
+    // A poll that began in time is not the last, because this JVM may have paused since its
+    // response.
+    long pollStartNanos = 0;
     int rightPolls = 0;
     while (rightPolls < STABLE_POLLS) {
       var sightings = view.poll(trial, polled);
@@ -354,12 +357,13 @@ final class ChangeRules {
       Optional<String> wrong = find(sightings, (id, state) -> state != actual(id));
       if (wrong.isEmpty()) {
         rightPolls++;
-      } else if (time.elapsed(NANOSECONDS) < limit.toNanos()) {
+      } else if (pollStartNanos < limit.toNanos()) {
         rightPolls = 0;
         pause();
       } else {
         return wrong;
       }
+      pollStartNanos = time.elapsed(NANOSECONDS);
     }
     return Optional.empty();
   }

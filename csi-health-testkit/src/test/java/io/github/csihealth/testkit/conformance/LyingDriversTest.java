@@ -379,6 +379,16 @@ class LyingDriversTest {
   }
 
   @Test
+  void aPollThatOutlastsTheTimeForAChangeIsFollowedByAnother() {
+    HealthView view = HealthView.CURRENT.get(0);
+    Source lagging =
+        (b, id) -> b.readsSinceChange++ == 0 ? b.cache.getOrDefault(id, false) : b.readAndCache(id);
+    var conformance = driver(view, new Backend(), lagging);
+    conformance.maxWait = Duration.ofNanos(3);
+    assertVerdict(check(conformance, view, FOLLOWS), Verdict.PASS);
+  }
+
+  @Test
   void aListMayNotEndEarlyIfTheOutageBeginsBetweenPages() {
     HealthView view = new HealthView(HealthCall.LIST, null);
     var endsEarly =
