@@ -41,7 +41,15 @@ class DeployFilesTest {
 
   /** The labels that a Prometheus adds. */
   private static final Set<String> OF_PROMETHEUS =
-      Set.of("exported_namespace", "instance", "job", "pod", "alertname", "alertstate", "severity");
+      Set.of(
+          "cluster",
+          "exported_namespace",
+          "instance",
+          "job",
+          "pod",
+          "alertname",
+          "alertstate",
+          "severity");
 
   /** Those that only queries about nodes need. */
   private static final Set<String> OF_PROMETHEUS_FOR_NODES = Set.of("__name__", "container");
