@@ -10,6 +10,8 @@ import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.examples.monitor.Ports;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.RunningProgram;
+import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.runtime.LeaderElection;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -168,6 +170,18 @@ class SidecarTest {
     driver.controllerCapabilities(GET_VOLUME_HEALTH);
     eventually("it is ready", () -> readiness().startsWith("ok"));
     assertThat(monitor.stop().code()).isZero();
+  }
+
+  /** So only one replica leads while a selector is rolled out. */
+  @Test
+  void aSelectorRenamesTheHeartbeatButNotTheLeadersLease() throws Exception {
+    String selector = "volume-health!=off";
+    start(server.url(), "--leader-election", "--claim-selector=" + selector);
+    eventually("both Leases exist", () -> server.list("leases").size() == 2);
+    assertThat(server.list("leases").toString())
+        .contains('"' + LeaderElection.defaultLeaseName(driver.name()) + '"')
+        .contains(Heartbeat.leaseName(driver.name(), selector))
+        .doesNotContain(Heartbeat.leaseName(driver.name(), ""));
   }
 
   @Test
