@@ -541,13 +541,12 @@ class GoBackRealTest {
         """
         apiVersion: kubectl.config.k8s.io/v1beta1
         kind: Preference
-        aliases: [{name: alias-from-kuberc, command: version}]
+        aliases: [{name: fromkuberc, command: version}]
         defaults: [%s]
         """
             .formatted(String.join(", ", defaults)));
     Result alias =
-        shell.run(
-            cluster, cluster.kubeconfig(), folder, "", List.of("-c", "kubectl alias-from-kuberc"));
+        shell.run(cluster, cluster.kubeconfig(), folder, "", List.of("-c", "kubectl fromkuberc"));
     assertThat(alias.output()).as("kubectl loads the file").contains("Client Version");
   }
 
