@@ -373,7 +373,7 @@ class UnixSocketsTest {
         UnixChannel newcomer = UnixChannel.dial(endpoint)) {
       Future<?> answer = later(channel);
       StreamObserver<GetPluginInfoResponse> mount = running.take();
-      var stop = CompletableFuture.runAsync(() -> server.stop(Duration.ofMinutes(1)));
+      var stop = CompletableFuture.runAsync(() -> server.stop(Duration.ofHours(1)));
       while (Files.exists(socket())) {
         Thread.onSpinWait();
       }
