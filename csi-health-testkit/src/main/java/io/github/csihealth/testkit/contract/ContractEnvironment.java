@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,7 +55,7 @@ public final class ContractEnvironment {
   volatile boolean isDisturbed;
 
   private volatile @Nullable Instant simulatedTime;
-  private volatile boolean isClockRead;
+  private final AtomicLong clockReads = new AtomicLong();
   private volatile int requestsBeforeStep;
 
   ContractEnvironment(String driverName) throws IOException {
@@ -121,14 +122,19 @@ public final class ContractEnvironment {
   public Clock clock() {
     InstantSource source =
         () -> {
-          isClockRead = true;
+          clockReads.incrementAndGet();
           return now();
         };
     return source.withZone(ZoneOffset.UTC);
   }
 
   boolean isTimeSimulated() {
-    return isClockRead && simulatedTime != null;
+    return clockReads.get() > 0 && simulatedTime != null;
+  }
+
+  /** A number that grows when the controller polls or reads the clock. */
+  long activity() {
+    return clockReads.get() + backend.polls();
   }
 
   /** The time by the clock that the controller uses. */

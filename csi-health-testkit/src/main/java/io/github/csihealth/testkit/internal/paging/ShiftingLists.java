@@ -35,13 +35,31 @@ public final class ShiftingLists {
   private int position;
   private int listNumber;
   private Status.Code get = Status.Code.OK;
+  private boolean owesNormalList;
 
   /** Serves the gap once, for the volumes with these handles. */
   public synchronized void serve(PagingGap next, List<String> volumeHandles) {
     end();
     gap = next;
     handles = volumeHandles;
-    lists = ImmutableList.<Listing>builder().addAll(next.lists()).add(Listing.NORMAL).build();
+    var all = ImmutableList.<Listing>builder();
+    if (owesNormalList) {
+      all.add(Listing.NORMAL);
+    }
+    lists = all.addAll(next.lists()).add(Listing.NORMAL).build();
+  }
+
+  /**
+   * Whether no complete, normal list has followed the latest gap, as for a controller that lists
+   * rarely. Another gap could then add a second absence, which would prove a recovery.
+   */
+  public synchronized boolean owesNormalList() {
+    return owesNormalList;
+  }
+
+  /** Records a list that was served outside this class. */
+  public synchronized void setOwesNormalList(boolean owes) {
+    owesNormalList = owes;
   }
 
   /** Serves the gap again and again, until {@link #end}. */
@@ -110,6 +128,7 @@ public final class ShiftingLists {
   private Rest begin(int maxEntries, List<VolumeHealth> entries) {
     PagingGap current = Objects.requireNonNull(gap);
     get = current.get();
+    owesNormalList = true;
     int size = maxEntries > 0 ? maxEntries : entries.size() + 1;
     if (current.pages() == PagingGap.Pages.ONE_ENTRY) {
       size = 1;
@@ -133,6 +152,7 @@ public final class ShiftingLists {
     listNumber++;
     position = (position + 1) % lists.size();
     if (position == 0 && !repeats) {
+      owesNormalList = false;
       end();
     }
   }

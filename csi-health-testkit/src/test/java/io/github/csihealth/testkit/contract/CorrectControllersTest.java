@@ -1,0 +1,152 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.Habits.AfterError.BACKS_OFF;
+import static io.github.csihealth.testkit.contract.Habits.AfterError.RETRIES_AT_ONCE;
+import static io.github.csihealth.testkit.contract.Habits.AfterError.WAITS_FOR_NEXT_POLL;
+import static io.github.csihealth.testkit.contract.Habits.Baseline.OWN_MEMORY;
+import static io.github.csihealth.testkit.contract.Habits.Baseline.STORED_STATUS;
+import static io.github.csihealth.testkit.contract.Habits.ClockReads.IN_EACH_POLL;
+import static io.github.csihealth.testkit.contract.Habits.ClockReads.NEVER;
+import static io.github.csihealth.testkit.contract.Habits.ClockReads.ONLY_TO_WRITE;
+import static io.github.csihealth.testkit.contract.Habits.Source.GET;
+import static io.github.csihealth.testkit.contract.Habits.Source.LIST;
+import static io.github.csihealth.testkit.contract.Habits.Source.VENDOR_API;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.opentest4j.TestAbortedException;
+
+/** The default contract accepts a correct controller, whatever its habits. */
+@Tag("slow")
+class CorrectControllersTest {
+
+  static List<Habits> eachHabit() {
+    return List.of(
+        new Habits(IN_EACH_POLL, LIST, RETRIES_AT_ONCE, OWN_MEMORY),
+        new Habits(ONLY_TO_WRITE, VENDOR_API, BACKS_OFF, STORED_STATUS),
+        new Habits(NEVER, GET, WAITS_FOR_NEXT_POLL, STORED_STATUS));
+  }
+
+  static List<Habits> remainingPairs() {
+    return List.of(
+        new Habits(IN_EACH_POLL, GET, BACKS_OFF, OWN_MEMORY),
+        new Habits(IN_EACH_POLL, VENDOR_API, WAITS_FOR_NEXT_POLL, STORED_STATUS),
+        new Habits(ONLY_TO_WRITE, LIST, WAITS_FOR_NEXT_POLL, OWN_MEMORY),
+        new Habits(ONLY_TO_WRITE, GET, RETRIES_AT_ONCE, STORED_STATUS),
+        new Habits(NEVER, LIST, BACKS_OFF, STORED_STATUS),
+        new Habits(NEVER, VENDOR_API, RETRIES_AT_ONCE, OWN_MEMORY));
+  }
+
+  @ParameterizedTest
+  @MethodSource("eachHabit")
+  void eachHabitPasses(Habits habits) throws Throwable {
+    assertThat(skippedTests(contractFor(habits, 1))).containsOnlyKeys(inapplicableRules(habits));
+  }
+
+  @Tag("nightly")
+  @ParameterizedTest
+  @MethodSource("remainingPairs")
+  void eachPairOfHabitsPasses(Habits habits) throws Throwable {
+    assertThat(skippedTests(contractFor(habits, 1))).containsOnlyKeys(inapplicableRules(habits));
+  }
+
+  @Test
+  void theTablesCoverEachHabitAndEachPair() {
+    var all = new HashSet<Habits>();
+    for (var clock : Habits.ClockReads.values()) {
+      for (var source : Habits.Source.values()) {
+        for (var afterError : Habits.AfterError.values()) {
+          for (var baseline : Habits.Baseline.values()) {
+            all.add(new Habits(clock, source, afterError, baseline));
+          }
+        }
+      }
+    }
+
+    assertThat(combinations(eachHabit(), 1)).isEqualTo(combinations(all, 1));
+    assertThat(combinations(Iterables.concat(eachHabit(), remainingPairs()), 2))
+        .isEqualTo(combinations(all, 2));
+  }
+
+  /** The contract gives up a paging gap before such a controller has read all of its lists. */
+  @ParameterizedTest
+  @ValueSource(ints = {5, 6, 7, 8, 10, 13, 20})
+  void listingOnlyInSomePollsPasses(int pollsPerList) throws Exception {
+    var habits = new Habits(IN_EACH_POLL, LIST, WAITS_FOR_NEXT_POLL, STORED_STATUS);
+    var session = new ContractSession(contractFor(habits, pollsPerList), new ContractOptions());
+    try {
+      for (var rule :
+          List.of(
+              ContractRule.FAILED_RPCS_CLEAR_NOTHING, ContractRule.ONE_ABSENCE_IS_NO_RECOVERY)) {
+        assertThatCode(() -> session.check(rule)).doesNotThrowAnyException();
+      }
+    } finally {
+      session.close();
+    }
+  }
+
+  private static Set<Set<Object>> combinations(Iterable<Habits> rows, int size) {
+    var combinations = new HashSet<Set<Object>>();
+    for (Habits row : rows) {
+      Set<Object> habits = Set.of(row.clock(), row.source(), row.afterError(), row.baseline());
+      combinations.addAll(Sets.combinations(habits, size));
+    }
+    return combinations;
+  }
+
+  private static ControllerContract contractFor(Habits habits, int pollsPerList) {
+    return new ControllerContract() {
+      @Override
+      protected ControllerUnderTest start(ContractEnvironment env) {
+        return ControllerUnderTest.stepped(new CorrectController(env, habits, pollsPerList)::poll);
+      }
+    };
+  }
+
+  /** Runs all tests, throws the first failure, and returns the reasons for skips by test name. */
+  private static Map<String, String> skippedTests(ControllerContract contract) throws Throwable {
+    var skipped = new HashMap<String, String>();
+    try {
+      for (var tests = contract.contract().iterator(); tests.hasNext(); ) {
+        DynamicTest test = tests.next();
+        try {
+          test.getExecutable().execute();
+        } catch (TestAbortedException e) {
+          skipped.put(test.getDisplayName(), e.getMessage());
+        }
+      }
+    } finally {
+      contract.closeContract();
+    }
+    return skipped;
+  }
+
+  private static Set<String> inapplicableRules(Habits habits) {
+    Set<String> rules = Sets.newHashSet("WATCHES_ARE_RESUMED", "ALL_API_PAGES_ARE_READ");
+    if (habits.clock() == NEVER) {
+      rules.add("REPORTS_ARE_NOT_DELAYED");
+    }
+    if (habits.source() == VENDOR_API) {
+      rules.addAll(
+          List.of(
+              "ALL_PAGES_ARE_READ",
+              "REPEATED_ENTRIES_ARE_TOLERATED",
+              "HUNG_RPCS_TIME_OUT",
+              "DRIVERS_WITHOUT_LIST_ARE_POLLED"));
+    }
+    return rules;
+  }
+}
