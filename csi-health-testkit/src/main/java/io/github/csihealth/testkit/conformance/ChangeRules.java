@@ -259,7 +259,7 @@ final class ChangeRules {
 
   /** Disconnects the backend, for a list between two pages, and later reconnects it. */
   private void outage() throws Exception {
-    HealthView.Poll interrupted = view.begin(trial, volumeIds, 1);
+    HealthView.Poll interrupted = view.begin(trial, volumeIds, PageSize.SMALLEST);
     TrialFaults.Fault outage = trial.faults().disconnectBackend();
     var time = Stopwatch.createStarted();
     requireHonest(List.of(interrupted.finish()));

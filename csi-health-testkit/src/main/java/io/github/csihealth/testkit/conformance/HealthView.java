@@ -116,12 +116,12 @@ record HealthView(HealthCall call, @Nullable LegacyCall legacy) {
     return views.stream().filter(other -> other.call == HealthCall.NODE).toList();
   }
 
-  /** Polls the volumes. A list is read twice: without a limit, and with one entry on each page. */
+  /** Polls the volumes. A list is read twice: without a limit, and in the smallest pages. */
   List<Map<String, Sighting>> poll(Trial trial, List<String> volumeIds) throws RuleEndedException {
     var polls = new ArrayList<Map<String, Sighting>>();
     polls.add(begin(trial, volumeIds, 0).finish());
     if (call == HealthCall.LIST) {
-      polls.add(begin(trial, volumeIds, 1).finish());
+      polls.add(begin(trial, volumeIds, PageSize.SMALLEST).finish());
     }
     return polls;
   }

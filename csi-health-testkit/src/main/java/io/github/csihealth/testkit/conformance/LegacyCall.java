@@ -121,9 +121,13 @@ enum LegacyCall {
   }
 
   static Answer<ListVolumesResponse> list(Trial trial, int maxEntries, String token) {
-    return trial.ask(
-        CsiMethods.LIST_VOLUMES,
-        ListVolumesRequest.newBuilder().setMaxEntries(maxEntries).setStartingToken(token).build());
+    var request = ListVolumesRequest.newBuilder().setStartingToken(token);
+    return trial
+        .pageSize()
+        .request(
+            maxEntries,
+            token,
+            size -> trial.ask(CsiMethods.LIST_VOLUMES, request.setMaxEntries(size).build()));
   }
 
   static List<ListVolumesResponse> pages(Trial trial, int maxEntries) throws RuleEndedException {

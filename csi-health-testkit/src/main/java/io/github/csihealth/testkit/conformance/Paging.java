@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 
 /** What ControllerListVolumeHealth and the legacy ListVolumes have in common. */
 final class Paging {
@@ -34,14 +33,6 @@ final class Paging {
       throw failed(
           "with max_entries %d, the list does not end: the next_token %s repeats or never gets empty"
               .formatted(maxEntries, Report.quote(lastToken)));
-    }
-  }
-
-  static <P> void requireOneEntryEach(List<P> pages, ToIntFunction<P> size)
-      throws RuleEndedException {
-    int largest = pages.stream().mapToInt(size).max().orElse(0);
-    if (largest > 1) {
-      throw failed("with max_entries 1, a page has " + largest + " entries");
     }
   }
 }

@@ -42,6 +42,15 @@ final class RuleEndedException extends Exception {
         "not checked, because it needs two faults at once, and " + failure.getMessage());
   }
 
+  /** A storage API may have a minimum page size. */
+  static RuleEndedException noSecondPage(int pageSize) {
+    return new RuleEndedException(
+        Verdict.WARN,
+        true,
+        "not checked, because the driver rejects max_entries 1, and its whole list fits on a page of "
+            + pageSize);
+  }
+
   /** The driver may be at fault, but that is not certain. */
   static RuleEndedException warning(String detail) {
     return new RuleEndedException(Verdict.WARN, false, detail);
