@@ -1,5 +1,6 @@
 package io.github.csihealth.model;
 
+import static io.github.csihealth.model.StorageHealthCondition.textWithTimes;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableList;
@@ -43,5 +44,12 @@ public record HealthDiff<C extends HealthCondition<C>>(
   /** Returns whether no condition was added, removed or changed. */
   public boolean isEmpty() {
     return added.isEmpty() && removed.isEmpty() && changed.isEmpty();
+  }
+
+  /** Returns a text for debugging, with the transition times of storage conditions. */
+  @Override
+  public String toString() {
+    return "HealthDiff[added=%s, removed=%s, changed=%s]"
+        .formatted(textWithTimes(added), textWithTimes(removed), textWithTimes(changed));
   }
 }

@@ -11,9 +11,11 @@ import com.google.common.base.Strings;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -175,6 +177,8 @@ public record StorageHealthCondition(
 
   /**
    * Returns a text such as {@code StorageDegraded/PathLost volumeMode=Block: 1 of 2 paths is down}.
+   * It is meant for messages, and leaves out the {@link #lastTransitionTime}, which {@link #equals}
+   * compares.
    */
   @Override
   public String toString() {
@@ -184,6 +188,20 @@ public record StorageHealthCondition(
         + (accessMode == null ? "" : " accessMode=" + accessMode.value())
         + (volumeMode == null ? "" : " volumeMode=" + volumeMode.value())
         + (message.isEmpty() ? "" : ": " + message);
+  }
+
+  /** Formats a list for debugging, with the time of each condition that has one. */
+  static String textWithTimes(List<? extends HealthCondition<?>> conditions) {
+    var text = new StringJoiner(", ", "[", "]");
+    for (HealthCondition<?> condition : conditions) {
+      if (condition instanceof StorageHealthCondition storage
+          && storage.lastTransitionTime != null) {
+        text.add(storage + " since " + storage.lastTransitionTime);
+      } else {
+        text.add(condition.toString());
+      }
+    }
+    return text.toString();
   }
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
