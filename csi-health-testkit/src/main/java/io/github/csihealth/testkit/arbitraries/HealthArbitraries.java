@@ -213,6 +213,35 @@ public final class HealthArbitraries {
   }
 
   /**
+   * Generates the successive reports of one volume, to test code that depends on earlier reports,
+   * such as debouncing or flap detection. In a plain {@code List<VolumeHealthReport>}, a fault
+   * almost never repeats.
+   *
+   * <p>A series varies one valid fault through 1 to 10 phases. About nine in ten phases have 1 to 4
+   * reports, and the others have up to 40. A series is never empty, and has about 24 reports on
+   * average. Each phase, including the first, is one of these:
+   *
+   * <table class="striped">
+   * <caption>Phases</caption>
+   * <tr><th>Share</th><th>Reports</th></tr>
+   * <tr><td>25%</td><td>The fault, unchanged</td></tr>
+   * <tr><td>25%</td><td>Healthy</td></tr>
+   * <tr><td>15%</td><td>Unknown, because the check fails</td></tr>
+   * <tr><td>10%</td><td>The fault, with a new message each time</td></tr>
+   * <tr><td>5%</td><td>The fault with the next more severe status, if there is one</td></tr>
+   * <tr><td>5%</td><td>The fault and a second one</td></tr>
+   * <tr><td>5%</td><td>Only the second fault</td></tr>
+   * <tr><td>5%</td><td>Partly unknown: the second fault, while the check for the first fails</td></tr>
+   * <tr><td>5%</td><td>Flapping: the fault and healthy, in turn</td></tr>
+   * </table>
+   *
+   * <p>Reports have no times, so advance your clock by one poll interval for each.
+   */
+  public static Arbitrary<List<VolumeHealthReport>> volumeReportSeries() {
+    return ReportSeries.of(VOLUME.valid());
+  }
+
+  /**
    * Generates volume reports from {@link #invalidVolumeConditionLists}. A report repairs its input,
    * and lists what was wrong in {@code problems()}, which is never empty here.
    */

@@ -9,6 +9,7 @@ import io.github.csihealth.testkit.arbitraries.HealthArbitraries.StorageUpdate;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries.VolumeUpdate;
 import java.util.List;
 import net.jqwik.api.AfterFailureMode;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
@@ -66,6 +67,20 @@ class ShrinkingTest {
     return !update.hasFailedCheck()
         || update.report().conditions().isEmpty()
         || update.stored().diff(update.report()).removed().isEmpty();
+  }
+
+  @Example
+  void conditionsThatDoNotMatterAreRemovedFromALongList() {
+    for (int seed = 1; seed <= 10; seed++) {
+      var shrunk =
+          Counterexamples.find(
+              HealthArbitraries.volumeStatuses(),
+              1000,
+              seed,
+              status -> status.conditions().size() < 4);
+
+      assertThat(shrunk.conditions()).hasSize(4);
+    }
   }
 
   private static <C extends HealthCondition<C>> boolean changesOnlyTheCase(

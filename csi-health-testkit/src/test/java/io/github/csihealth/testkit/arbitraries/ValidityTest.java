@@ -58,6 +58,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Shrinkable;
+import net.jqwik.api.constraints.Size;
 
 /** Values are as valid or invalid as promised, also while they shrink. */
 class ValidityTest {
@@ -234,5 +235,11 @@ class ValidityTest {
       }
     }
     return values;
+  }
+
+  @Property(tries = 20)
+  void anAnnotatedTypeArgumentMakesEachElementInvalid(
+      @ForAll @Size(3) List<@Invalid VolumeHealthReport> reports) {
+    assertThat(reports).noneMatch(report -> report.problems().isEmpty());
   }
 }

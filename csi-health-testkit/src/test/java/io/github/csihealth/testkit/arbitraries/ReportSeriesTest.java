@@ -1,0 +1,112 @@
+package io.github.csihealth.testkit.arbitraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.VolumeHealthReport;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
+import net.jqwik.api.Example;
+
+/** The series find the usual bugs in "act once, at the third report of the same fault". */
+class ReportSeriesTest {
+
+  private enum Bug {
+    NONE,
+    RECOVERY_DOES_NOT_RESET,
+    NEW_MESSAGE_RESETS,
+    FAILED_CHECK_RESETS,
+    ACTS_AGAIN
+  }
+
+  /** Returns the indexes of the reports at which it acts. */
+  private static List<Integer> actions(List<VolumeHealthReport> reports, Bug bug) {
+    var actions = new ArrayList<Integer>();
+    VolumeHealthReport fault = VolumeHealthReport.HEALTHY;
+    int count = 0;
+    for (int i = 0; i < reports.size(); i++) {
+      VolumeHealthReport report = reports.get(i);
+      if (report.isUnknown()) {
+        count = bug == Bug.FAILED_CHECK_RESETS ? 0 : count;
+      } else if (report.isHealthy()) {
+        count = bug == Bug.RECOVERY_DOES_NOT_RESET ? count : 0;
+      } else {
+        boolean isSame =
+            bug == Bug.NEW_MESSAGE_RESETS ? fault.equals(report) : hasSameKeys(fault, report);
+        count = isSame ? count + 1 : 1;
+        fault = report;
+        if (count == 3 || (count > 3 && bug == Bug.ACTS_AGAIN)) {
+          actions.add(i);
+        }
+      }
+    }
+    return actions;
+  }
+
+  private static boolean hasSameKeys(VolumeHealthReport one, VolumeHealthReport other) {
+    return one.diff(other).added().isEmpty() && one.diff(other).removed().isEmpty();
+  }
+
+  @Example
+  void eachBugIsFoundWithEachSeedAndShrinksToAShortSeries() {
+    int minimal = 0;
+    for (Bug bug : EnumSet.complementOf(EnumSet.of(Bug.NONE))) {
+      int shortest = bug == Bug.NEW_MESSAGE_RESETS ? 3 : 4;
+      for (int seed = 1; seed <= 10; seed++) {
+        List<VolumeHealthReport> shrunk =
+            Counterexamples.find(
+                HealthArbitraries.volumeReportSeries(),
+                200,
+                seed,
+                reports -> actions(reports, bug).equals(actions(reports, Bug.NONE)));
+        assertThat(shrunk).as("%s with seed %d", bug, seed).hasSizeBetween(shortest, 2 * shortest);
+        if (shrunk.size() == shortest) {
+          minimal++;
+        }
+      }
+    }
+    assertThat(minimal).isEqualTo(40);
+  }
+
+  @Example
+  void seriesAreAsTheJavadocSays() {
+    List<List<VolumeHealthReport>> all =
+        HealthArbitraries.volumeReportSeries().generator(1000).stream(new Random(1))
+            .limit(1000)
+            .map(each -> each.value())
+            .toList();
+
+    assertThat(all).noneMatch(List::isEmpty);
+    assertThat(all.stream().mapToInt(List::size).average().orElseThrow()).isBetween(21.0, 27.0);
+    assertThat(all.stream().filter(series -> series.get(0).isHealthy()).count())
+        .isBetween(200L, 300L);
+    assertThat(all.stream().flatMap(List::stream))
+        .allMatch(report -> report.isUnknown() || report.problems().isEmpty());
+    assertThat(withStep(all, (before, after) -> !before.diff(after).changed().isEmpty()))
+        .isGreaterThan(300);
+    assertThat(withStep(all, (before, after) -> after.isUnknown() && !after.conditions().isEmpty()))
+        .isGreaterThan(150);
+    assertThat(withStep(all, ReportSeriesTest::worsens)).isGreaterThan(30);
+  }
+
+  private static boolean worsens(VolumeHealthReport before, VolumeHealthReport after) {
+    return before.conditions().size() == 1
+        && after.conditions().size() == 1
+        && before.conditions().get(0).reason().equals(after.conditions().get(0).reason())
+        && after.conditions().get(0).compareTo(before.conditions().get(0)) < 0;
+  }
+
+  private static long withStep(
+      List<List<VolumeHealthReport>> all,
+      BiPredicate<VolumeHealthReport, VolumeHealthReport> step) {
+    return all.stream()
+        .filter(
+            series ->
+                IntStream.range(1, series.size())
+                    .anyMatch(i -> step.test(series.get(i - 1), series.get(i))))
+        .count();
+  }
+}

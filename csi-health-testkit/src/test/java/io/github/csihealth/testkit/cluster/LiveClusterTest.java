@@ -1,0 +1,170 @@
+package io.github.csihealth.testkit.cluster;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.testkit.apiserver.FakeCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The steps of a history beside an operator that changes PVCs, and beside monitors. */
+@Isolated("It replaces System.err")
+class LiveClusterTest {
+
+  private static final String CLAIMS = "persistentvolumeclaims";
+  private static final String VOLUMES = "persistentvolumes";
+  private static final LiveCluster.Key KEY = LiveCluster.KEYS.get(0);
+  private static final List<VolumeHealthCondition> FAULT =
+      List.of(new VolumeHealthCondition(INACCESSIBLE, "DiskFailure", ""));
+
+  private final LiveCluster cluster = new LiveCluster();
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private Claim claim() {
+    return cluster.server().claim(KEY.namespace(), KEY.name());
+  }
+
+  private String nameIn(String resource) {
+    return resource.equals(CLAIMS) ? KEY.name() : claim().volumeName();
+  }
+
+  private String warningsOfAMinute() {
+    var text = new ByteArrayOutputStream();
+    PrintStream original = System.err;
+    System.setErr(new PrintStream(text, true, UTF_8));
+    try {
+      cluster.finishStep();
+    } finally {
+      System.setErr(original);
+    }
+    return text.toString(UTF_8);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {CLAIMS, VOLUMES})
+  void stepsSkipWhatTheOperatorHasDeleted(String resource) {
+    cluster.server().delete(resource, KEY.namespace(), nameIn(resource));
+    List<Claim> before = cluster.claims();
+
+    cluster.report(KEY, FAULT);
+    cluster.recreate(KEY, List.of());
+
+    assertThat(cluster.claims()).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {CLAIMS, VOLUMES})
+  void aFinalizerPreventsRecreationButNoReport(String resource) {
+    String uid = claim().uid();
+    cluster
+        .server()
+        .patch(
+            resource,
+            KEY.namespace(),
+            nameIn(resource),
+            "{\"metadata\": {\"finalizers\": [\"example.com/backup\"]}}");
+
+    cluster.recreate(KEY, List.of());
+    cluster.report(KEY, FAULT);
+
+    assertThat(claim().uid()).isEqualTo(uid);
+    assertThat(claim().health().conditions()).isEqualTo(FAULT);
+  }
+
+  @Test
+  void otherThreadsNeverSeeHalfAStep() {
+    var steps =
+        CompletableFuture.runAsync(
+            () -> {
+              for (int i = 0; i < 300; i++) {
+                cluster.recreate(KEY, List.of());
+              }
+            });
+    while (!steps.isDone()) {
+      assertThat(cluster.server().list(CLAIMS)).hasSize(4);
+    }
+    steps.join();
+  }
+
+  @Test
+  void itsOwnMonitorKeepsFaultsAndPublishesAHeartbeat() {
+    assertThat(cluster.startMonitor()).isSameAs(cluster.startMonitor());
+
+    cluster.report(KEY, FAULT);
+    assertThat(warningsOfAMinute()).doesNotContain("startMonitor");
+    assertThat(claim().health().conditions()).isEqualTo(FAULT);
+    assertThat(cluster.server().list("leases")).hasSize(1);
+
+    cluster.report(KEY, List.of());
+    assertThat(warningsOfAMinute()).doesNotContain("startMonitor");
+  }
+
+  @Test
+  void itsOwnMonitorKeepsAnUnknownStatus() {
+    var unknown =
+        List.of(new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "Unplugged", ""));
+    cluster.startMonitor();
+
+    cluster.recreate(KEY, unknown);
+    cluster.finishStep();
+
+    assertThat(claim().health().conditions()).isEqualTo(unknown);
+  }
+
+  @Test
+  void anotherMonitorCausesOneWarning() {
+    try (var other = FakeCluster.on(cluster.server())) {
+      other.monitor();
+      cluster.report(KEY, FAULT);
+
+      assertThat(warningsOfAMinute()).contains("shop/data-db-0", "LiveCluster.startMonitor()");
+      assertThat(warningsOfAMinute()).doesNotContain("startMonitor");
+    }
+  }
+
+  @Test
+  void onlyTheOperatorDestroysVolumes() {
+    FakeCluster controllers = cluster.startMonitor().bindNewClaims();
+
+    cluster.recreate(KEY, List.of());
+    assertThat(controllers.destroyedVolumes()).isEmpty();
+
+    cluster.server().delete(CLAIMS, KEY.namespace(), KEY.name());
+    assertThat(controllers.destroyedVolumes()).hasSize(1);
+  }
+
+  @Test
+  void aNewVolumeKeepsTheUsersPolicyButNoRecordOfAReplacement() {
+    cluster
+        .server()
+        .patch(
+            VOLUMES,
+            "",
+            nameIn(VOLUMES),
+            """
+        {"metadata": {"labels": {"csihealth.github.io/replaced": "true", "tier": "gold"}},
+         "spec": {"persistentVolumeReclaimPolicy": "Retain"}}""");
+    cluster.startMonitor();
+
+    cluster.recreate(KEY, List.of());
+
+    assertThat(cluster.server().get(VOLUMES, "", nameIn(VOLUMES)).orElseThrow())
+        .contains("gold", "Retain")
+        .doesNotContain("replaced");
+  }
+}

@@ -1,0 +1,20 @@
+// The property of docs/testing.md about replacements: as it is, with a planted bug, and with an idle operator.
+import io.github.csihealth.consumers.Sources
+
+def sources = new Sources(root, basedir)
+sources.copy('examples/standalone/controller', 'controller')
+String jqwik = sources.read('examples/standalone/reader/pom.xml').find(/(?s)<dependency>\s*<groupId>net.jqwik.*?<\/dependency>/)
+sources.replace('controller/pom.xml', '\n  </dependencies>', "$jqwik</dependencies>")
+
+String test = sources.codeBlocks('testing.md', 'java').find { it.contains('class ReplacementTest') }
+    .replace('@Property(', '@Property(seed = "1", ')
+String bug = 'if (health.mayReplace("shop", pvc, policy).isSafe()) cluster.server().delete("persistentvolumeclaims", "shop", pvc);'
+
+[
+  ReplacementTest: test,
+  HastyReplacementTest: test.replace('ReplacementStep step', "$bug ReplacementStep step"),
+  IdleReplacementTest: test.replace('FakeCluster.MONITOR_NAMESPACE', '"elsewhere"').replace('tries = 20', 'tries = 2'),
+].each { name, code ->
+  sources.write("controller/src/test/java/${name}.java", code.replace('class ReplacementTest', "class $name"))
+}
+true
