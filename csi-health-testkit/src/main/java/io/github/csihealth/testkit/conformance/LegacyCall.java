@@ -126,7 +126,6 @@ enum LegacyCall {
         .pageSize()
         .request(
             maxEntries,
-            token,
             size -> trial.ask(CsiMethods.LIST_VOLUMES, request.setMaxEntries(size).build()));
   }
 

@@ -3,6 +3,7 @@ package io.github.csihealth.testkit.conformance;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.failed;
 
 import io.grpc.Status;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -17,11 +18,14 @@ final class PageSize {
   /** As a {@code maxEntries}, it stands for the smallest size that the driver accepts. */
   static final int SMALLEST = 1;
 
-  private static final List<Integer> LARGER_SIZES = List.of(2, 5, 10, 20, 50, 100);
+  private static final List<Integer> SIZES = List.of(SMALLEST, 2, 5, 10, 20, 50, 100);
   private static final Set<Status.Code> REJECTIONS =
       Set.of(Status.Code.INVALID_ARGUMENT, Status.Code.OUT_OF_RANGE);
 
   private int smallest = SMALLEST;
+
+  /** Once a size has worked, a rejection has another cause, such as an outage. */
+  private boolean isKnown;
 
   /** Returns the size that is sent for a {@code maxEntries}. */
   int resolve(int maxEntries) {
@@ -31,19 +35,22 @@ final class PageSize {
   /**
    * Requests a page. If the driver rejects the smallest size for a first page, tries larger ones.
    */
-  <P> Answer<P> request(int maxEntries, String token, IntFunction<Answer<P>> callWithSize) {
-    Answer<P> first = callWithSize.apply(resolve(maxEntries));
-    if (maxEntries != SMALLEST || !token.isEmpty() || !isRejection(first)) {
-      return first;
+  <P> Answer<P> request(int maxEntries, IntFunction<Answer<P>> callWithSize) {
+    if (maxEntries != SMALLEST || isKnown) {
+      return callWithSize.apply(resolve(maxEntries));
     }
-    for (int size : LARGER_SIZES) {
-      Answer<P> retry = callWithSize.apply(size);
-      if (!isRejection(retry)) {
-        smallest = size;
-        return retry;
-      }
+    Iterator<Integer> sizes = SIZES.iterator();
+    int size;
+    Answer<P> answer;
+    do {
+      size = sizes.next();
+      answer = callWithSize.apply(size);
+    } while (isRejection(answer) && sizes.hasNext());
+    if (answer.status().isOk()) {
+      smallest = size;
+      isKnown = true;
     }
-    return first;
+    return answer;
   }
 
   private static boolean isRejection(Answer<?> answer) {
