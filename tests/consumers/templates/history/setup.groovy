@@ -13,7 +13,7 @@ String bug = 'if (health.mayReplace("shop", pvc, policy).isSafe()) cluster.serve
 [
   ReplacementTest: test,
   HastyReplacementTest: test.replace('ReplacementStep step', "$bug ReplacementStep step"),
-  IdleReplacementTest: test.replace('FakeCluster.MONITOR_NAMESPACE', '"elsewhere"').replace('tries = 20', 'tries = 2'),
+  IdleReplacementTest: test.replace('FakeCluster.MONITOR_NAMESPACE', '"elsewhere"').replace('tries = 12', 'tries = 2'),
 ].each { name, code ->
   sources.write("controller/src/test/java/${name}.java", code.replace('class ReplacementTest', "class $name"))
 }

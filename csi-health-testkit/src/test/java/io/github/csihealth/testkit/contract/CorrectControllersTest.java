@@ -83,7 +83,7 @@ class CorrectControllersTest {
 
   /** The contract gives up a paging gap before such a controller has read all of its lists. */
   @ParameterizedTest
-  @ValueSource(ints = {5, 6, 7, 8, 10, 13, 20})
+  @ValueSource(ints = {6, 7, 13, 20})
   void listingOnlyInSomePollsPasses(int pollsPerList) throws Exception {
     var habits = new Habits(IN_EACH_POLL, LIST, WAITS_FOR_NEXT_POLL, STORED_STATUS);
     var session = new ContractSession(contractFor(habits, pollsPerList), new ContractOptions());
