@@ -38,3 +38,14 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [create]
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: database-operator, namespace: storage}
+---
+# With WATCH_NAMESPACE, replace this with the bindings that the README lists.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: database-operator}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: database-operator}
+subjects: [{kind: ServiceAccount, name: database-operator, namespace: storage}]

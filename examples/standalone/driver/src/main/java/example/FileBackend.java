@@ -7,6 +7,7 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Status;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -20,8 +21,9 @@ record FileBackend(Path file) implements DiskDriver.Backend {
   @Override
   public Map<String, VolumeHealthReport> disks() {
     var states = new Properties();
-    try (var lines = Files.newBufferedReader(file)) {
-      states.load(lines);
+    try {
+      // Some editors add a byte order mark, which would become part of the first disk's ID.
+      states.load(new StringReader(Files.readString(file).replace("\uFEFF", "")));
     } catch (IOException e) {
       throw Status.UNAVAILABLE.withDescription("cannot read the disks: " + e).asRuntimeException();
     }

@@ -17,7 +17,6 @@ import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 
 /** Runs each database in one pod, and gives it a new volume when its disk has failed. */
 @GradualRetry(maxAttempts = -1, maxInterval = 30_000) // By default, it gives up after five retries.
@@ -48,23 +47,30 @@ public class DatabaseReconciler implements Reconciler<Database> {
   }
 
   private static void start(String[] args) throws Exception {
-    String namespace = System.getenv("WATCH_NAMESPACE");
-    String trustedDriver = System.getenv("TRUSTED_DRIVER");
-    var operator = new Operator();
+    String namespace = System.getenv().getOrDefault("WATCH_NAMESPACE", "");
+    String trustedDriver = System.getenv().getOrDefault("TRUSTED_DRIVER", "");
+    var operator = new Operator(options -> options
+        .withCloseClientOnStop(false) // The watcher uses the client until the JVM exits.
+        .withReconciliationTerminationTimeout(Duration.ofSeconds(10)));
     var client = operator.getKubernetesClient();
     var watcher = HealthWatcher.builder(Fabric8.api(client)).podSelector(Manifests.LABEL);
-    if (namespace != null) {
+    if (!namespace.isBlank()) {
       watcher.inNamespaces(namespace);
     }
-    if (trustedDriver != null) {
+    if (!trustedDriver.isBlank()) {
       watcher.trustWithoutHeartbeat(trustedDriver);
     }
-    if (trustedDriver == null || args.length > 0) {
+    if (trustedDriver.isBlank() || args.length > 0) {
       watcher.trustHeartbeatsIn(args.length == 0 ? "storage" : args[0]);
     }
     operator.register(
         new DatabaseReconciler(client, new StorageHealth(watcher.start()), Duration.ofMinutes(1)),
-        options -> Optional.ofNullable(namespace).ifPresent(options::settingNamespace));
+        options -> {
+          if (!namespace.isBlank()) {
+            options.settingNamespace(namespace);
+          }
+        });
+    operator.installShutdownHook(); // On SIGTERM, running reconciliations can finish.
     operator.start();
   }
 
@@ -113,7 +119,9 @@ public class DatabaseReconciler implements Reconciler<Database> {
     } else if (step.needsAttention()) {
       warn(database, "ReplacementBlocked", step.message());
     }
-    if (step.reason() != Decision.Reason.NOT_FAILED) {
+    boolean awaitsPvc = // As each new database does.
+        step.kind() == ReplacementStep.Kind.WAITING && step.reason() == Decision.Reason.NO_CLAIM;
+    if (step.reason() != Decision.Reason.NOT_FAILED && !awaitsPvc) {
       LOG.log(System.Logger.Level.INFO, database.getMetadata().getName() + ": " + step.message());
     }
   }

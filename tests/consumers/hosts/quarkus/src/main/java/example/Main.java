@@ -19,6 +19,8 @@ public class Main implements QuarkusApplication {
     var reconciler = new SettingsReconciler();
     operator.register(reconciler, new BaseConfigurationService().getConfigurationFor(reconciler));
     operator.start();
+    // These two waits are only for the test. In your application, call Quarkus.waitForExit()
+    // instead, or Quarkus.asyncExit cannot end it.
     SettingsReconciler.DONE.await();
     Storage.awaitFailure(replacer, policy);
     return 0;

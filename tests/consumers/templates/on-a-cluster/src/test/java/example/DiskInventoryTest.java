@@ -90,6 +90,13 @@ class DiskInventoryTest implements DiskDriver.Backend {
   }
 
   @Test
+  void aByteOrderMarkHidesNoDisk() throws Exception {
+    Path file = Files.writeString(folder.resolve("disks"), "\uFEFFa=offline\r\nb=online\r\n");
+
+    assertThat(new FileBackend(file).disks()).isEqualTo(disks);
+  }
+
+  @Test
   void aFaultClearsAlthoughEachScanOutlastsTheTimeout() throws Exception {
     Duration timeout = Duration.ofSeconds(1);
     inventory =

@@ -181,6 +181,7 @@ class MyControllerOnAClusterTest {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-Dhost=127.0.0.1",
                 "-Dport=" + port,
                 "-cp",
                 TEMPLATE + "/target/classes" + File.pathSeparator + TEMPLATE + "/target/lib/*",

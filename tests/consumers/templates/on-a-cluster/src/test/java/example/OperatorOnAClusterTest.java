@@ -15,6 +15,7 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.runtime.Fabric8;
 import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.testkit.apiserver.ControlPlane;
+import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,8 +118,14 @@ class OperatorOnAClusterTest {
   @Test
   void aFailedDiskIsReplaced() throws Exception {
     namespace = "default";
-    String kubeconfig = cluster.kubeconfig("database-operator", OPERATOR.resolve("rbac.yaml"));
-    startOperator(kubeconfig, Map.of(), "kube-system");
+    apply("apiVersion: v1\nkind: Namespace\nmetadata: {name: storage}");
+    admin.resourceList(Files.readString(OPERATOR.resolve("rbac.yaml"))).create();
+    var account = admin.serviceAccounts().inNamespace("storage").withName("database-operator");
+    String kubeconfig =
+        KubeApiServer.kubeconfig(
+            admin.getMasterUrl().toString(), account.tokenRequest().getStatus().getToken());
+    startOperator(kubeconfig, Map.of("WATCH_NAMESPACE", "", "TRUSTED_DRIVER", ""), "kube-system");
+
     try (var monitor =
         HealthMonitor.builder(Fabric8.api(admin), DRIVER)
             .source(handles -> handles.stream().collect(toMap(handle -> handle, this::health)))
@@ -126,6 +133,7 @@ class OperatorOnAClusterTest {
             .heartbeat("kube-system")
             .start()) {
       createDatabase("db");
+      assertThat(folder.resolve("log")).content().doesNotContain("There is no PVC");
       Claim failed = claim();
 
       failedVolumes.add(failed.uid()); // It is also the handle of the volume.
@@ -143,6 +151,7 @@ class OperatorOnAClusterTest {
         cluster.kubeconfig("database-operator-volumes", OPERATOR.resolve("rbac-volumes.yaml"));
     apply(
         Files.readString(OPERATOR.resolve("rbac.yaml"))
+            .split("---")[0]
             .replace("kind: ClusterRole", "kind: Role")
             .replace("name: database-operator", "name: database-operator, namespace: shop"));
     apply(

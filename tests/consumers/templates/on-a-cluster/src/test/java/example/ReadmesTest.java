@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
 import example.TemplateCopy.Program;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -91,6 +94,11 @@ class ReadmesTest {
     assertThat(template.start(command, "").exitsWith(1))
         .as("a second replica")
         .contains("csi.sock");
+    assertThat(
+            run(
+                "csi-sanity --csi.endpoint=unix://$PWD/csi.sock --csi.mountdir=$PWD/mount --csi.stagingdir=$PWD/staging"
+                    + " --ginkgo.focus='Identity Service' --ginkgo.no-color"))
+        .contains("3 Passed | 0 Failed");
     assertThat(run(template.commands.next())).contains("Inaccessible/Offline");
     assertThat(run(template.commands.next())).contains("The driver conforms");
 
@@ -110,6 +118,27 @@ class ReadmesTest {
     build("controller");
     run(template.commands.next());
     assertMonitorsSafely("controller", template.commands.next());
+
+    String imageCommands = template.commands.next(); // The end-to-end tests build the image.
+    run("kubectl label namespace storage pod-security.kubernetes.io/enforce=restricted");
+    assertThat(run(template.commands.next())).doesNotContain("Warning");
+    var deployment =
+        admin.apps().deployments().inNamespace("storage").withName("my-controller").get().getSpec();
+    PodSpec spec = deployment.getTemplate().getSpec();
+    var pod =
+        new PodBuilder()
+            .withNewMetadata()
+            .withName("admitted")
+            .endMetadata()
+            .withSpec(spec)
+            .build();
+    admin.pods().inNamespace("storage").resource(pod).dryRun().create();
+
+    Container container = spec.getContainers().get(0);
+    assertThat(deployment.getReplicas()).isEqualTo(2);
+    assertThat(imageCommands).contains(container.getImage());
+    assertThat(run("cat \"$SDK/examples/health-monitor/deploy/pod-monitor/pod-monitor.yaml\""))
+        .contains("selector: {}", "port: " + container.getPorts().get(0).getName() + "\n");
   }
 
   @Test

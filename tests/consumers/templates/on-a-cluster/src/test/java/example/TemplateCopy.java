@@ -89,7 +89,8 @@ final class TemplateCopy {
     environment.put("MAVEN_OPTS", "-Dmaven.repo.local=" + System.getProperty("localRepository"));
     environment.put(
         "JAVA_TOOL_OPTIONS",
-        "-XX:TieredStopAtLevel=1 -Dport=0 -Dserver.address=127.0.0.1 -Dserver.port=" + port);
+        "-XX:TieredStopAtLevel=1 -Dhost=127.0.0.1 -Dport=0 -Dserver.address=127.0.0.1 -Dserver.port="
+            + port);
     var program = new Program(shell.start(), log, port);
     programs.add(program);
     return program;

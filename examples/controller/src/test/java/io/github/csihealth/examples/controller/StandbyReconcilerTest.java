@@ -74,4 +74,12 @@ class StandbyReconcilerTest {
       operator.stop();
     }
   }
+
+  /** The guide's advice depends on this behavior of the framework. */
+  @Test
+  void onlyBuildForTestMakesAReplicaExitWhenItLosesTheLease() {
+    assertThat(aLeaderElectionConfiguration("operator").build().isExitOnStopLeading()).isFalse();
+    assertThat(aLeaderElectionConfiguration("operator").buildForTest(true).isExitOnStopLeading())
+        .isTrue();
+  }
 }

@@ -1,0 +1,3 @@
+import io.github.csihealth.consumers.Sources
+
+new Sources(root, basedir).copy('examples/standalone/controller', 'copy')
