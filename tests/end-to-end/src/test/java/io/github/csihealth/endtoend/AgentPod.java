@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A pod of the node agent, and its metrics. */
+/** A pod of the node agent or of the controller template, and its metrics. */
 record AgentPod(Resource<Pod> pod, int port) {
 
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
