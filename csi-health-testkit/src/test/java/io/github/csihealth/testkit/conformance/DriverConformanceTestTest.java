@@ -37,14 +37,14 @@ class DriverConformanceTestTest {
       };
 
   @Test
-  void theVerdictOfARuleIsTheEndOfItsTest() throws Exception {
+  void theVerdictOfARuleIsTheOutcomeOfItsTest() throws Exception {
     fake.named("not a domain name")
         .controllerCapabilities(ControllerServiceCapability.RPC.Type.GET_VOLUME_HEALTH)
         .nodeCapabilities()
         .setHealth("vol-1", entry(VolumeHealthErrorType.DEGRADED, "AllGood", ""));
     var published = new HashMap<String, String>();
 
-    Map<String, Optional<Throwable>> ends =
+    Map<String, Optional<Throwable>> outcomes =
         tests
             .rules(published::putAll)
             .collect(
@@ -52,19 +52,19 @@ class DriverConformanceTestTest {
                     test -> test.getDisplayName(),
                     test -> Optional.ofNullable(catchThrowable(test.getExecutable()::execute))));
 
-    assertThat(ends).hasSameSizeAs(DriverConformance.rules());
-    assertThat(ends.get("ControllerGetVolumeHealth answers")).isEmpty();
-    assertThat(ends.get("GetPluginInfo answers with a domain name").orElseThrow())
+    assertThat(outcomes).hasSameSizeAs(DriverConformance.rules());
+    assertThat(outcomes.get("ControllerGetVolumeHealth answers")).isEmpty();
+    assertThat(outcomes.get("GetPluginInfo answers with a domain name").orElseThrow())
         .isInstanceOf(AssertionFailedError.class)
         .hasMessageContaining("not a domain name");
-    assertThat(ends.get("ControllerGetVolumeHealth reports a fault").orElseThrow())
+    assertThat(outcomes.get("ControllerGetVolumeHealth reports a fault").orElseThrow())
         .isInstanceOf(TestAbortedException.class)
         .hasMessageContaining("INCONCLUSIVE: needs a fault");
-    assertThat(ends.get("ControllerListVolumeHealth answers").orElseThrow())
+    assertThat(outcomes.get("ControllerListVolumeHealth answers").orElseThrow())
         .isInstanceOf(TestAbortedException.class)
         .hasMessageContaining("SKIPPED: the driver does not offer");
     String optional = "ControllerGetVolumeHealth reports no conditions of a healthy volume";
-    assertThat(ends.get(optional)).isEmpty();
+    assertThat(outcomes.get(optional)).isEmpty();
     assertThat(published).containsOnlyKeys(optional);
   }
 
@@ -74,9 +74,9 @@ class DriverConformanceTestTest {
             tests.rules(entries -> {}).map(test -> catchThrowable(test.getExecutable()::execute)))
         .as("the volume does not exist")
         .anyMatch(
-            end ->
-                end instanceof AssertionFailedError
-                    && end.getMessage().contains("no volume vol-1"));
+            outcome ->
+                outcome instanceof AssertionFailedError
+                    && outcome.getMessage().contains("no volume vol-1"));
     fake.stop();
     assertThat(
             tests.rules(entries -> {}).map(test -> catchThrowable(test.getExecutable()::execute)))

@@ -34,6 +34,7 @@ final class SecretShapes {
               + "|server|array|site|location|network|interface|scheme|format|organization|environment|role|prefix|insecure)"
               + "([-_.]?id)?");
 
+  /** Matches a short value with at most three digits, such as {@code pool-12}. */
   private static final Pattern NAME = Pattern.compile("(?!(.*[0-9]){4})[\\w.-]{1,24}");
 
   /**
@@ -42,9 +43,13 @@ final class SecretShapes {
    */
   private static final List<Pattern> FIELDS =
       List.of(
+          // As in: "password": "the value"
           Pattern.compile("[\"'>]([^\"'<>\\n]{8,}+)(?=[\"'<](?!\\s*:))"),
+          // As in: password = the rest of the line
           Pattern.compile("[:=] *+(.{8,})"),
+          // As in: user=admin;password=the-value;port=1
           Pattern.compile("[:=]([^\\s:=,;@&/]{8,})"),
+          // As in: the-value|other
           Pattern.compile("(?<![^\\s\"':=,;@&/|])([^\\s\"':=,;@&/|]{8,}+)(?![\"']? *[:=])"));
 
   private SecretShapes() {}

@@ -1,8 +1,9 @@
 package io.github.csihealth.reconcile.internal.node;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Maps;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.model.StorageHealthReport;
@@ -56,13 +57,13 @@ public final class TrackedStorage extends NodeObject<TrackedStorage.Copy> {
 
   @Override
   protected List<NodePatch> missingWrites() {
-    return NodePatch.inOrder(byDriver.keySet().stream().map(this::toStatus));
+    return NodePatch.inOrder(byDriver.keySet().stream().map(this::patchFor));
   }
 
-  private NodePatch toStatus(String driver) {
+  private NodePatch patchFor(String driver) {
+    boolean isRegistered = newest().csiNode.drivers().contains(driver);
     StorageHealthStatus wanted =
-        Maps.filterKeys(byDriver, newest().csiNode.drivers()::contains)
-            .getOrDefault(driver, StorageHealthStatus.ABSENT);
+        isRegistered ? requireNonNull(byDriver.get(driver)) : StorageHealthStatus.ABSENT;
     // A backend serves many volumes, so its patch has the highest priority.
     return new NodePatch(
         driver,

@@ -30,7 +30,7 @@ public abstract class Source {
    *
    * @param isConfirmed whether the source responded for the volume with this handle
    * @param deleted the handles of the volumes that are known to be deleted on the backend
-   * @param isCounted whether the source reported health
+   * @param hasReportedHealth whether the source reported health
    * @param interval the poll interval that applies now
    * @param pause until the next poll. It is shorter than the interval if calls are spread over that
    */
@@ -38,7 +38,7 @@ public abstract class Source {
       Map<String, VolumeHealthReport> reports,
       Predicate<String> isConfirmed,
       Set<String> deleted,
-      boolean isCounted,
+      boolean hasReportedHealth,
       Optional<Problem> problem,
       Duration interval,
       Duration pause) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.testkit.apiserver.Rest;
 import io.github.csihealth.testkit.apiserver.ServerFixture;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +26,7 @@ class ServerSideApplyTest extends ServerFixture {
     Rest.Answer answer = apply("two", TEN, condition("Degraded", "B"));
 
     assertThat(answer.code()).isEqualTo(200);
-    assertThat(reasons(answer)).isEqualTo("[\"A\",\"B\"]");
+    assertThat(reasons(answer)).containsExactly("A", "B");
   }
 
   @Test
@@ -54,7 +55,7 @@ class ServerSideApplyTest extends ServerFixture {
 
     Rest.Answer answer = apply("one", TEN, condition("DataLoss", "L"));
 
-    assertThat(reasons(answer)).isEqualTo("[\"S\",\"L\"]");
+    assertThat(reasons(answer)).containsExactly("S", "L");
   }
 
   @Test
@@ -180,15 +181,7 @@ class ServerSideApplyTest extends ServerFixture {
     return "{\"status\": \"%s\", \"reason\": \"%s\"}".formatted(status, reason);
   }
 
-  private static String reasons(Rest.Answer answer) {
-    return answer
-        .json()
-        .at("/status/healthStatus/healthConditions")
-        .findValuesAsText("reason")
-        .stream()
-        .map(reason -> "\"" + reason + "\"")
-        .toList()
-        .toString()
-        .replace(" ", "");
+  private static List<String> reasons(Rest.Answer answer) {
+    return answer.json().at("/status/healthStatus/healthConditions").findValuesAsText("reason");
   }
 }

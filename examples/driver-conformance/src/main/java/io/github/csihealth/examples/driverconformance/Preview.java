@@ -167,7 +167,7 @@ final class Preview implements AutoCloseable {
     var texts = new ArrayList<String>();
     conditions.forEach(condition -> texts.add(condition.toString()));
     if (conditions.isEmpty()) {
-      texts.add(server.version() == V1_37 ? "nothing: it looks healthy" : "nothing: not reported");
+      texts.add(server.version() == V1_37 ? "nothing is stored" : "nothing: not reported");
     }
     reasons.forEach(reason -> texts.add("! " + reason));
     for (int i = 0; i < texts.size(); i++) {

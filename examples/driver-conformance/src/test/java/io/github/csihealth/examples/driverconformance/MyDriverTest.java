@@ -5,6 +5,7 @@ import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.testkit.conformance.DriverConformance;
 import io.github.csihealth.testkit.conformance.DriverConformanceTest;
 import io.github.csihealth.testkit.conformance.FaultInjector;
+import io.github.csihealth.testkit.conformance.RuleResult;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.MethodDescriptor;
@@ -31,6 +32,12 @@ class MyDriverTest extends DriverConformanceTest {
         .volumes(List.of("a", "b", "c")) // Not needed if the driver can create volumes.
         .secrets(Map.of("userID", "health", "userKey", "AQBx=="))
         .faults(new DownReplicas());
+  }
+
+  /** Each volume breaks independently here, so a warning points to a bug in the driver. */
+  @Override
+  protected boolean failsOnWarning(RuleResult warning) {
+    return true;
   }
 
   /** Injects faults as they occur in your storage. */

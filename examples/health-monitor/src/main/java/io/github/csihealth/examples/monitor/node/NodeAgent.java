@@ -86,11 +86,6 @@ public final class NodeAgent implements AutoCloseable {
   /** When the current round started, by {@link System#nanoTime}; null between rounds. */
   private volatile @Nullable Long roundStarted;
 
-  /** An agent that publishes no {@link NodeReport}. */
-  public NodeAgent(ApiConnection connection, Settings settings) {
-    this(connection, settings, Optional.empty());
-  }
-
   public NodeAgent(
       ApiConnection connection, Settings settings, Optional<ReportPublisher.Place> lease) {
     this.connection = connection;

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -106,7 +107,7 @@ class ReleasedChartRealIT {
 
     var thread = Executors.newSingleThreadExecutor();
     try (var connection = ApiConnection.open(Config.fromKubeconfig(kubeconfigOfAgentOn(node)));
-        var agent = new NodeAgent(connection, settingsFor(node))) {
+        var agent = new NodeAgent(connection, settingsFor(node), Optional.empty())) {
       var unused =
           thread.submit(
               () -> {

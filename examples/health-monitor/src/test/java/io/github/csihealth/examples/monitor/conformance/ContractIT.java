@@ -25,7 +25,7 @@ class ContractIT extends ControllerContract {
         "target/health-monitor.jar",
         "run",
         "--kubeconfig=" + env.kubeconfig(),
-        "--csi-address=" + env.driverEndpoint(),
+        "--csi-address=" + env.driverAddress(),
         "--list-volumes-interval=50ms",
         "--monitor-interval=50ms");
   }

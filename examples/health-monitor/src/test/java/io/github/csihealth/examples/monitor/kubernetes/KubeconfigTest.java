@@ -51,7 +51,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-/** What kubectl takes from kubeconfigs, by what a server sees of it. */
+/**
+ * Checks that kubeconfigs work as in kubectl, by inspecting the requests that a server receives.
+ */
 @Timeout(600)
 @Tag("slow")
 class KubeconfigTest {
@@ -93,7 +95,7 @@ class KubeconfigTest {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   }
 
-  /** Of one server and one user, whose fields are YAML in one line. */
+  /** Writes a kubeconfig with one cluster and one user, each given as a line of YAML. */
   private Path kubeconfig(String cluster, String user) throws IOException {
     return Files.writeString(
         folder.resolve("config"),
@@ -127,7 +129,7 @@ class KubeconfigTest {
   }
 
   private String authorization(String user) throws Exception {
-    String address = server == null ? serve(HttpServer.create(free(), 0)) : "";
+    String address = serve(HttpServer.create(free(), 0));
     call(kubeconfig("{server: 'http://" + address + "'}", user));
     return seen.get().getFirst("Authorization");
   }
@@ -409,7 +411,7 @@ class KubeconfigTest {
     assertThat(seen.get().get("Impersonate-Group")).containsExactly("a", "b");
   }
 
-  /** The keys of cert-manager and openssl are of PKCS #8, which does not say what they are for. */
+  /** cert-manager and openssl write PKCS #8 keys, whose PEM header does not name the algorithm. */
   @ParameterizedTest
   @CsvSource({"EC, false", "RSA, true"})
   void aCertificateMayProveTheUser(String algorithm, boolean isData) throws Exception {
@@ -469,7 +471,7 @@ class KubeconfigTest {
     return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
   }
 
-  /** It has the key, too, and lets only in who has it or one of the others. */
+  /** A TLS server that uses the first key, and requires one of these client certificates. */
   private static HttpsServer tlsServer(KeyStore store, KeyStore... others) throws Exception {
     var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     keys.init(store, PASSWORD);

@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -39,7 +40,7 @@ class NodeAgentTest extends AgentFixture {
 
   @BeforeEach
   void create() {
-    agent = new NodeAgent(connection, settings(Duration.ofMillis(50), true));
+    agent = new NodeAgent(connection, settings(Duration.ofMillis(50), true), Optional.empty());
   }
 
   @Test
@@ -142,7 +143,9 @@ class NodeAgentTest extends AgentFixture {
     try (var other = FakeDriver.start().named("other")) {
       var sockets = Map.of("polled", driver.endpoint(), "other", other.endpoint());
       agent.close();
-      agent = new NodeAgent(connection, settings(Duration.ofMillis(50), true, sockets));
+      agent =
+          new NodeAgent(
+              connection, settings(Duration.ofMillis(50), true, sockets), Optional.empty());
       driver.fail(IdentityGrpc.getGetPluginInfoMethod(), DriverFault.hang());
       other.setHealth("db", PATH_DOWN);
       publish("web", "polled");
