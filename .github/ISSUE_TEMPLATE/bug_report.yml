@@ -39,7 +39,7 @@ body:
     attributes:
       label: Versions
       value: |
-        - SDK or `health-monitor --version`:
+        - The commit of the SDK that you built (`git rev-parse --short HEAD`):
         - Java:
         - Kubernetes, and whether the feature gate CSIVolumeHealth is enabled:
         - CSI driver:
