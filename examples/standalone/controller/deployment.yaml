@@ -50,7 +50,8 @@ spec:
         - {name: tmp, emptyDir: {}}
         - {name: vendor, configMap: {name: my-controller-volumes}}
 ---
-# Stands in for your storage API. Remove it, with the volume "vendor", once you have replaced Vendor.java.
+# Stands in for your storage API. Once you have replaced Vendor.java, remove this ConfigMap,
+# the volume "vendor" and its mount.
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: my-controller-volumes, namespace: storage}
