@@ -44,20 +44,20 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** {@link UnixChannel} and {@link UnixServer}, each against the other. */
 @Timeout(600)
 @SuppressWarnings("try") // A server is of use by being there.
 class UnixSocketsTest {
 
-  /** Not JUnit's own, whose name may be too long for a socket. */
   private Path directory;
-
   private UnixEndpoint endpoint;
 
   @BeforeEach
   void makeDirectory() throws IOException {
-    directory = Files.createTempDirectory(Path.of("/tmp"), "csi");
+    directory = ShortTempDir.create();
     endpoint = UnixEndpoint.parse("unix://" + directory.resolve("csi.sock"));
   }
 
@@ -290,6 +290,7 @@ class UnixSocketsTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void whoMayNotUseASocketLearnsWhatToDo() throws Exception {
     Object user = Files.getAttribute(directory, "unix:uid");
     assumeFalse(user.equals(0), "root may use every socket");

@@ -24,7 +24,18 @@ import org.jspecify.annotations.Nullable;
 final class UnixListener extends AbstractNioMessageChannel implements ServerChannel {
   private static final ChannelMetadata METADATA = new ChannelMetadata(false);
 
-  private final ChannelConfig config = new DefaultChannelConfig(this);
+  private final ChannelConfig config =
+      new DefaultChannelConfig(this) {
+        /**
+         * Stops accepting. Netty asks for that for a second after a failed accept, so that a
+         * process without free file descriptors does not retry in a busy loop.
+         */
+        @Override
+        protected void autoReadCleared() {
+          clearReadPending();
+        }
+      };
+
   private final ServerSocketChannel socket;
   private final ChannelGroup connections;
   private volatile @Nullable UnixDomainSocketAddress bound;
