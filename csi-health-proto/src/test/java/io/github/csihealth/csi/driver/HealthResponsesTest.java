@@ -23,6 +23,7 @@ import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.stub.StreamObserver;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +89,12 @@ class HealthResponsesTest {
     backend = backend(null);
     assertThat(List.of(get("a"), node("a", "/mnt"))).containsOnly(degraded("Slow", ""));
     assertThat(storage()).isEqualTo(backend(""));
+  }
+
+  @Test
+  void absolutePathsOfThisMachineAndOfALinuxNodeAreAccepted() {
+    reports.put("a", VolumeHealthReport.HEALTHY);
+    assertThat(node("a", Path.of("a").toAbsolutePath().toString())).isEqualTo(node("a", "/mnt/a"));
   }
 
   @Test

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,7 +22,6 @@ class UnixEndpointTest {
     "unix:./csi.sock, ./csi.sock",
     "/csi/csi.sock, /csi/csi.sock",
     "csi.sock, csi.sock",
-    "./odd:name.sock, ./odd:name.sock",
     "unix:///with%20percent, /with%20percent",
     "unix:///with space, /with space",
   })
@@ -28,6 +30,23 @@ class UnixEndpointTest {
     assertThat(endpoint.path()).isEqualTo(path);
     assertThat(endpoint).hasToString("unix:" + path);
     assertThat(UnixEndpoint.parse(endpoint.toString())).isEqualTo(endpoint);
+  }
+
+  @ParameterizedTest
+  @EnabledOnOs(OS.WINDOWS)
+  @ValueSource(strings = {"C:\\csi\\csi.sock", "d:/csi.sock"})
+  void readsAPathWithADrive(String path) {
+    readsEveryForm(path, path);
+    readsEveryForm("unix:" + path, path);
+    readsEveryForm("unix://" + path, path);
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "There, a colon ends the name of a drive")
+  void aColonBelongsToAFileNameOrAScheme() {
+    readsEveryForm("./odd:name.sock", "./odd:name.sock");
+    refusesOtherSchemes("C:\\csi.sock");
+    refusesAHost("unix://C:/csi.sock");
   }
 
   @ParameterizedTest
