@@ -66,6 +66,12 @@ public final class NodeAgent implements AutoCloseable {
 
     /** Fails unless the kubelet's mounts are visible to this process. */
     public void requireMounts() throws ExitException {
+      String system = System.getProperty("os.name");
+      if (!system.equals("Linux")) {
+        throw new ExitException(
+            ExitException.Code.KUBELET_DIRECTORY,
+            "the node agent needs Linux, but this is " + system + ": run it on a Linux node");
+      }
       new KubeletDirectory(kubeletDirectory).requirePropagation(mounts);
     }
   }

@@ -30,6 +30,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -166,9 +169,17 @@ class CommandLineTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void aWrongKubeletDirectoryIsExplained() {
     LoggingProgram.run("node", "--node-name=node", "--kubelet-dir=" + folder)
         .failed(Code.KUBELET_DIRECTORY, "--root-dir");
+  }
+
+  @Test
+  @DisabledOnOs(OS.LINUX)
+  void theNodeAgentSaysThatItNeedsLinux() {
+    LoggingProgram.run("node", "--node-name=node", "--kubelet-dir=" + folder)
+        .failed(Code.KUBELET_DIRECTORY, "the node agent needs Linux");
   }
 
   // ---- The driver
@@ -235,7 +246,7 @@ class CommandLineTest {
       })
   void aFileThatIsNotAKubeconfigIsNotQuoted(String content) throws IOException {
     Program program = run(socket, kubeconfig(content));
-    program.failed(Code.USAGE, folder + "/config");
+    program.failed(Code.USAGE, folder.resolve("config").toString());
     assertThat(program.err()).doesNotContain(SECRET);
   }
 
@@ -246,7 +257,7 @@ class CommandLineTest {
     kubeconfig("http://127.0.0.1:1", "{}");
     String whole = Files.readString(folder.resolve("config"));
     run(socket, kubeconfig(whole.replace(part, replacement)))
-        .failed(Code.USAGE, folder + "/config");
+        .failed(Code.USAGE, folder.resolve("config").toString());
   }
 
   @ParameterizedTest
