@@ -1,7 +1,9 @@
 package io.github.csihealth.examples.monitor;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ObjectArrays;
@@ -12,15 +14,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The package for operators, unpacked: all that its program needs beside it is Java. */
@@ -32,14 +39,26 @@ class PackageIT {
   /** Names the program, and is elsewhere. */
   private static Path link;
 
+  private static final Map<Path, Integer> MODES = new HashMap<>();
+
   @BeforeAll
-  static void unpack() throws IOException, InterruptedException {
-    Path home = Files.createDirectory(folder.resolve("a folder"));
-    var tar =
-        new ProcessBuilder("tar", "-xzf", "target/health-monitor.tar.gz", "-C", home.toString());
-    assertThat(tar.inheritIO().start().waitFor()).isZero();
-    Path program = home.resolve("health-monitor/bin/health-monitor");
-    link = Files.createSymbolicLink(folder.resolve("a link"), program);
+  static void unpack() throws IOException {
+    var archive = Path.of("target/health-monitor.tar.gz");
+    try (var tar = new TarArchiveInputStream(new GZIPInputStream(Files.newInputStream(archive)))) {
+      for (var entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+        if (entry.isFile()) {
+          Path file = entry.resolveIn(home().getParent());
+          Files.createDirectories(file.getParent());
+          Files.copy(tar, file);
+          file.toFile().setExecutable((entry.getMode() & 0100) != 0);
+          MODES.put(file, entry.getMode() & 0777);
+        }
+      }
+    }
+    if (!OS.WINDOWS.isCurrentOs()) {
+      link =
+          Files.createSymbolicLink(folder.resolve("a link"), home().resolve("bin/health-monitor"));
+    }
   }
 
   private static Path home() {
@@ -59,6 +78,15 @@ class PackageIT {
     String out = new String(process.getInputStream().readAllBytes(), UTF_8);
     String err = new String(process.getErrorStream().readAllBytes(), UTF_8);
     return new Program(process.waitFor(), out, err);
+  }
+
+  @Test
+  void eachScriptIsExecutableAndHasUnixLineEndings() {
+    assertThat(MODES.keySet())
+        .filteredOn(file -> contentOf(file.toFile(), ISO_8859_1).startsWith("#!"))
+        .contains(home().resolve("bin/health-monitor"), home().resolve("deploy/helm/post-render"))
+        .allSatisfy(script -> assertThat(MODES.get(script)).isEqualTo(0755))
+        .allSatisfy(script -> assertThat(script).content(UTF_8).doesNotContain("\r"));
   }
 
   @Test
@@ -142,6 +170,7 @@ class PackageIT {
   }
 
   @Test
+  @EnabledOnOs({OS.LINUX, OS.MAC})
   void theKubectlPluginRunsStatusUnderItsOwnName() throws Exception {
     Path plugin =
         Files.createSymbolicLink(
@@ -157,6 +186,7 @@ class PackageIT {
 
   @Test
   @Tag("slow")
+  @EnabledOnOs({OS.LINUX, OS.MAC})
   void theDemoRunsWithoutAWarning() throws Exception {
     Program program = run(Map.of(), "demo");
     assertThat(program.err()).isEmpty();
@@ -164,6 +194,7 @@ class PackageIT {
   }
 
   @Test
+  @EnabledOnOs({OS.LINUX, OS.MAC})
   void theSettingsOfTheJvmCanBeChanged() throws Exception {
     var options = Map.of("JAVA_OPTS", "-Xmx20m -XX:+PrintCommandLineFlags");
     assertThat(run(options, "--version").out())
@@ -172,6 +203,7 @@ class PackageIT {
   }
 
   @Test
+  @EnabledOnOs({OS.LINUX, OS.MAC})
   void javaToolOptionsCanSelectAnotherGarbageCollector() throws Exception {
     var options = Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC", "JAVA_OPTS", "-XX:-UseSerialGC");
     Program program = run(options, "--version");
@@ -179,6 +211,7 @@ class PackageIT {
   }
 
   @Test
+  @EnabledOnOs({OS.LINUX, OS.MAC})
   void sigtermStopsTheSidecar() throws Exception {
     String kubeconfig =
         """
@@ -199,6 +232,7 @@ class PackageIT {
   }
 
   @Test
+  @EnabledOnOs({OS.LINUX, OS.MAC})
   void theLauncherNamesTheRequiredJavaVersion() throws Exception {
     Path java = folder.resolve("bin/java");
     var environment = Map.of("JAVA_HOME", folder.toString());
