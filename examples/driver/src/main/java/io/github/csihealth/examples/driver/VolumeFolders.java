@@ -3,6 +3,7 @@ package io.github.csihealth.examples.driver;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +50,8 @@ final class VolumeFolders {
   synchronized void delete(String volumeId) throws IOException {
     Optional<Path> folder = find(volumeId);
     if (folder.isPresent()) {
-      MoreFiles.deleteRecursively(folder.get());
+      // Only Windows and macOS need the option. On Linux, Guava still guards against link races.
+      MoreFiles.deleteRecursively(folder.get(), RecursiveDeleteOption.ALLOW_INSECURE);
     }
   }
 
