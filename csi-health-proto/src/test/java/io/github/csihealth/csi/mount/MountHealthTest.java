@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The checks on ordinary folders, with a mount table and a sysfs that the test writes. */
+@EnabledOnOs(OS.LINUX)
 class MountHealthTest {
 
   private static final String MOUNTED = "2 1 8:1 / @ rw - xfs /dev/sda1 rw";
@@ -296,7 +297,6 @@ class MountHealthTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
   void aProbeRemovesWhatAnEarlierProcessLeftAndFollowsNoLink() throws IOException {
     table(MOUNTED);
     Path data = write("data", "kept");

@@ -3,6 +3,7 @@ package io.github.csihealth.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.ProjectFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,11 @@ class Base64DecoderTest {
   void noMainSourceUsesTheDecoderOfTheJdk() throws IOException {
     List<Path> sources =
         ProjectFiles.under(ProjectFiles.ROOT).stream()
-            .filter(file -> file.toString().matches(".*/src/main/.*\\.java"))
+            .filter(
+                file ->
+                    file.toString()
+                        .replace(File.separatorChar, '/')
+                        .matches(".*/src/main/.*\\.java"))
             .toList();
     assertThat(sources).anyMatch(file -> file.endsWith("HeartbeatLease.java"));
     for (Path source : sources) {

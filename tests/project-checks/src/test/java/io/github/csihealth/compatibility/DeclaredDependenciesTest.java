@@ -3,6 +3,7 @@ package io.github.csihealth.compatibility;
 import static io.github.csihealth.ProjectFiles.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.ProjectFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,9 +43,7 @@ class DeclaredDependenciesTest {
   }
 
   private static Node publishedPom(String module) throws Exception {
-    Path ownBuild = Path.of(System.getProperty("csihealth.buildDirectory"));
-    Path build = Path.of("").toAbsolutePath().relativize(ownBuild);
-    Path pom = ROOT.resolve(module).resolve(build).resolve("pom.xml");
+    Path pom = ProjectFiles.classesOf(module).resolveSibling("pom.xml");
     return DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(pom.toFile());
   }
 

@@ -24,6 +24,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(600)
@@ -58,6 +60,9 @@ class DriverConformanceCommandTest {
   }
 
   @Test
+  @EnabledOnOs(
+      value = {OS.LINUX, OS.MAC},
+      disabledReason = "--inject runs /bin/sh")
   void faultsAreMadeByTheCommand() {
     assertThat(console.run(endpoint, "--volume-id=a", "--inject=exit 7; :")).isEqualTo(3);
     assertThat(console.out.toString())
@@ -67,6 +72,9 @@ class DriverConformanceCommandTest {
   }
 
   @Test
+  @EnabledOnOs(
+      value = {OS.LINUX, OS.MAC},
+      disabledReason = "--inject runs /bin/sh")
   void aScriptGetsTheOutageArgumentsOnlyOnRequest(@TempDir Path temp) throws IOException {
     Path log = Files.writeString(temp.resolve("log"), "recover-storage\n");
     String inject = "--inject=echo >> " + log;
@@ -171,9 +179,20 @@ class DriverConformanceCommandTest {
     assertThat(console.out.toString()).isEmpty();
   }
 
-  /** Returns why the socket cannot be used, in the language of the operating system. */
+  /**
+   * Returns why the socket cannot be used, in the words of the operating system. It connects
+   * without blocking, as gRPC does, because the message on Windows names the call that failed.
+   */
   private static String connectError(Path socket) {
-    return catchIOException(() -> SocketChannel.open(UnixDomainSocketAddress.of(socket)).close())
+    return catchIOException(
+            () -> {
+              try (var client = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+                client.configureBlocking(false);
+                client.connect(UnixDomainSocketAddress.of(socket));
+                client.configureBlocking(true);
+                client.finishConnect();
+              }
+            })
         .getMessage();
   }
 

@@ -26,10 +26,13 @@ public final class LoggingProgram {
     var err = new ByteArrayOutputStream();
     System.setOut(new PrintStream(out, true, UTF_8));
     System.setErr(new PrintStream(err, true, UTF_8));
+    // By default, picocli on Windows takes TERM=xterm for a terminal, and prints colors.
+    System.setProperty("picocli.ansi", "tty");
     try {
       int code = MainCommand.execute(environment, arguments);
       return new Program(code, out.toString(UTF_8), err.toString(UTF_8));
     } finally {
+      System.clearProperty("picocli.ansi");
       System.setOut(realOut);
       System.setErr(realErr);
     }

@@ -15,6 +15,12 @@ public record Program(int code, String out, String err) {
   private static final List<String> COMMANDS_THAT_CONFIGURE_LOGGING =
       List.of("run", "node", "demo");
 
+  /** Lines end in {@code \n} on every system. */
+  public Program {
+    out = out.replace(System.lineSeparator(), "\n");
+    err = err.replace(System.lineSeparator(), "\n");
+  }
+
   /** Runs a command that changes nothing in the JVM, so other tests may run beside it. */
   public static Program run(String... arguments) {
     if (!List.of(arguments).contains("--help")) {

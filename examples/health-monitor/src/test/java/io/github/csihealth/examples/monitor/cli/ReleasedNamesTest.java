@@ -43,6 +43,7 @@ import io.github.csihealth.runtime.ProbeResult;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -288,17 +289,16 @@ class ReleasedNamesTest {
         if (file.endsWith("README.md")) {
           continue; // The index is no manifest.
         }
+        String name = file.toString().replace(File.separatorChar, '/');
         if (Files.readString(file).startsWith("#!")) {
-          program.put(file.toString(), "script");
+          program.put(name, "script");
           continue;
         }
         var yaml = new Load(LoadSettings.builder().build());
         for (Object document : yaml.loadAllFromString(Files.readString(file))) {
-          addParts(file.toString(), new JsonMapper().valueToTree(document));
+          addParts(name, new JsonMapper().valueToTree(document));
         }
-        assertThat(program.keySet())
-            .as("files with parts that are known here")
-            .contains(file.toString());
+        assertThat(program.keySet()).as("files with parts that are known here").contains(name);
       }
     }
   }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.kubernetes.FakePlugin.Behavior;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,24 +18,25 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plugins without a terminal. {@code ConnectionIT} has those with one. */
 @Timeout(600)
 class CredentialPluginTest {
 
-  private static final String TOKEN = "echo '{\"status\": {\"token\": \"t\"}}'";
-
   @TempDir private Path folder;
 
-  private CredentialPlugin plugin(String script, String fields, String cluster) {
-    var exec = (ObjectNode) KubeconfigTextTest.parse("{command: sh, " + fields + "}");
-    exec.putArray("args").add("-c").add("cd \"$0\"; " + script).add(folder.toString());
+  private CredentialPlugin plugin(Behavior behavior, String fields, String cluster)
+      throws Exception {
+    var exec = (ObjectNode) KubeconfigTextTest.parse("{" + fields + "}");
+    exec.put("command", FakePlugin.JAVA);
+    FakePlugin.javaArguments(behavior, folder).forEach(exec.putArray("args")::add);
     return new CredentialPlugin(exec, KubeconfigTextTest.parse(cluster));
   }
 
-  private JsonNode run(String script, String fields) throws ExitException {
-    return plugin(script, fields, "{}").run(CredentialPlugin.DEFAULT_TIMEOUT);
+  private JsonNode run(Behavior behavior, String fields) throws Exception {
+    return plugin(behavior, fields, "{}").run(CredentialPlugin.DEFAULT_TIMEOUT);
   }
 
   @ParameterizedTest
@@ -47,7 +48,7 @@ class CredentialPluginTest {
       })
   void anyOutputThatKubectlAcceptsIsRead(String output) throws Exception {
     Files.writeString(folder.resolve("output"), output);
-    assertThat(run("cat output", "env: null").toString()).isEqualTo("{\"token\":\"t\"}");
+    assertThat(run(Behavior.SUCCEEDS, "env: null").toString()).isEqualTo("{\"token\":\"t\"}");
   }
 
   @ParameterizedTest
@@ -55,17 +56,18 @@ class CredentialPluginTest {
       delimiter = '|',
       textBlock =
           """
-          echo secret; exit 3                                            | failed with exit code 3
-          echo '{"status": {"token": "secret"'                           | valid ExecCredential
-          echo 'status: {token: secret, expirationTimestamp: secret}'    | valid ExecCredential
-          echo secret                                                    | must return a token
-          true                                                           | must return a token
-          echo 'status: {token: secret, clientKeyData: secret}'          | both a client certificate
-          yes secret                                                     | more than 1 MiB
+          FAILS          | secret                                               | failed with exit code 3
+          SUCCEEDS       | {"status": {"token": "secret"                        | valid ExecCredential
+          SUCCEEDS       | status: {token: secret, expirationTimestamp: secret} | valid ExecCredential
+          SUCCEEDS       | secret                                               | must return a token
+          SUCCEEDS       | ''                                                   | must return a token
+          SUCCEEDS       | status: {token: secret, clientKeyData: secret}       | both a client certificate
+          PRINTS_FOREVER | secret                                               | more than 1 MiB
           """)
-  void aFailureQuotesNoOutput(String script, String problem) {
-    assertThatThrownBy(() -> run(script, ""))
-        .hasMessageContainingAll("credential plugin 'sh'", problem)
+  void aFailureQuotesNoOutput(Behavior behavior, String output, String problem) throws IOException {
+    Files.writeString(folder.resolve("output"), output);
+    assertThatThrownBy(() -> run(behavior, ""))
+        .hasMessageContainingAll("credential plugin '" + FakePlugin.JAVA + "'", problem)
         .hasMessageNotContaining("secret")
         .hasNoCause();
   }
@@ -73,7 +75,8 @@ class CredentialPluginTest {
   @ParameterizedTest
   @CsvSource({"Always, standard input is not a terminal", "always, invalid interactiveMode"})
   void anImpossibleModeIsRejected(String mode, String problem) {
-    assertThatThrownBy(() -> run(TOKEN, "interactiveMode: " + mode)).hasMessageContaining(problem);
+    assertThatThrownBy(() -> run(Behavior.SUCCEEDS, "interactiveMode: " + mode))
+        .hasMessageContaining(problem);
   }
 
   @Test
@@ -88,15 +91,17 @@ class CredentialPluginTest {
         - {name: client.authentication.k8s.io/exec, extension: {audience: shop}}
         """
             .formatted(Files.writeString(folder.resolve("ca"), "abc"));
-    String script = "cat; printenv KUBERNETES_EXEC_INFO > info; " + TOKEN;
+    Files.writeString(folder.resolve("output"), "status: {token: t}");
 
-    plugin(script, "apiVersion: v", cluster).run(CredentialPlugin.DEFAULT_TIMEOUT);
+    plugin(Behavior.RECORDS_ITS_INPUT, "apiVersion: v", cluster)
+        .run(CredentialPlugin.DEFAULT_TIMEOUT);
     assertThat(info())
         .isEqualTo(
             KubeconfigTextTest.parse(
                 "{kind: ExecCredential, apiVersion: v, spec: {interactive: false}}"));
 
-    plugin(script, "provideClusterInfo: true", cluster).run(CredentialPlugin.DEFAULT_TIMEOUT);
+    plugin(Behavior.RECORDS_ITS_INPUT, "provideClusterInfo: true", cluster)
+        .run(CredentialPlugin.DEFAULT_TIMEOUT);
     assertThat(info().at("/spec/cluster"))
         .isEqualTo(
             KubeconfigTextTest.parse(
@@ -113,15 +118,15 @@ class CredentialPluginTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"exec sleep 600", "exec sleep 600 >&-"})
-  void aHungPluginTimesOut(String script) {
-    assertThatThrownBy(() -> plugin(script, "", "{}").run(Duration.ofMillis(200)))
-        .hasMessageContaining("timed out after 200 ms");
+  @EnumSource(names = {"HANGS", "HANGS_WITHOUT_STDOUT"})
+  void aHungPluginTimesOut(Behavior behavior) {
+    assertThatThrownBy(() -> plugin(behavior, "", "{}").run(Duration.ofSeconds(1)))
+        .hasMessageContaining("timed out after 1000 ms");
   }
 
   @Test
   void anAbandonedPluginIsKilledWithItsChildren() throws Exception {
-    var task = new FutureTask<>(() -> run("sleep 600 & echo $! > tmp; mv tmp pid; wait", ""));
+    var task = new FutureTask<>(() -> run(Behavior.WAITS_FOR_A_CHILD, ""));
     var thread = new Thread(task);
     thread.start();
     Path pid = folder.resolve("pid");
@@ -132,7 +137,7 @@ class CredentialPluginTest {
       thread.interrupt();
       assertThatThrownBy(task::get).hasMessageContaining("was interrupted");
       // In a container, nothing may reap it. A zombie has no command.
-      eventually("the child is killed", () -> child.info().command().isEmpty());
+      eventually("the child is killed", () -> !child.isAlive() || child.info().command().isEmpty());
     } finally {
       child.destroyForcibly();
     }

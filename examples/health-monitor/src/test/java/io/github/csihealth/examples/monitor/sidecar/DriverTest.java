@@ -25,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -119,6 +121,7 @@ class DriverTest {
   }
 
   @Test
+  @EnabledOnOs({OS.LINUX, OS.MAC})
   void aSocketWithoutPermissionIsReportedWithTheFix() throws Exception {
     Path path = Path.of(fake.endpoint().path());
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("---------"));
