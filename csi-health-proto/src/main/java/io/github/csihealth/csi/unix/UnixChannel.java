@@ -74,7 +74,7 @@ public final class UnixChannel implements AutoCloseable {
   /**
    * Opens a channel to this socket, which does not have to exist yet.
    *
-   * @throws IllegalArgumentException if the path is longer than 106 bytes
+   * @throws IllegalArgumentException if the path is longer than 106 bytes, or 102 on macOS
    * @throws IllegalStateException if there is no usable gRPC transport
    */
   public static UnixChannel dial(UnixEndpoint endpoint) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.model.VolumeHealthReport;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the mount checks on a machine without {@code /proc}. */
+/** Runs the mount checks on imitations of other systems. */
 class WithoutLinuxTest {
   private static final String CAUSE = "mount checks need Linux";
 
@@ -24,8 +26,11 @@ class WithoutLinuxTest {
 
   @BeforeEach
   void createChecks() {
-    mounts =
-        new MountHealth(new PathCheck.Options(root, new Time(), Duration.ofHours(1), Set.of()));
+    mounts = checksOf(root);
+  }
+
+  private static MountHealth checksOf(Path root) {
+    return new MountHealth(new PathCheck.Options(root, new Time(), Duration.ofHours(1), Set.of()));
   }
 
   @Test
@@ -45,5 +50,14 @@ class WithoutLinuxTest {
     assertThatThrownBy(() -> mounts.receivesMounts(root))
         .isInstanceOf(NoSuchFileException.class)
         .hasMessageContaining(CAUSE);
+  }
+
+  @Test
+  void aMountTableIsNotEnoughWithoutUnixFileAttributes() throws Exception {
+    try (var drive = FileSystems.newFileSystem(root.resolve("drive.zip"), Map.of("create", true))) {
+      Files.createFile(Files.createDirectories(drive.getPath("/proc/self")).resolve("mountinfo"));
+      assertThatThrownBy(() -> checksOf(drive.getPath("/")).receivesMounts(root))
+          .hasMessageContaining(CAUSE);
+    }
   }
 }

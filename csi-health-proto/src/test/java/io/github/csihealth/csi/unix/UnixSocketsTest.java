@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.unix;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -83,11 +84,12 @@ class UnixSocketsTest {
     }
   }
 
-  /** One byte less than an endpoint may have: see UnixEndpoint. */
+  /** Less than an endpoint may have: see UnixEndpoint. */
   @Test
   void servesTheLongestPathOfTheJdk() throws Exception {
+    int longest = OS.MAC.isCurrentOs() ? 102 : 106;
     String start = directory + "/";
-    String name = "x".repeat(UnixEndpoint.MAX_PATH_BYTES - 1 - start.length());
+    String name = "x".repeat(longest - start.getBytes(UTF_8).length);
     endpoint = UnixEndpoint.parse(start + name);
     try (UnixServer server = UnixServer.builder(endpoint).service(new Named("far")).start();
         UnixChannel channel = UnixChannel.dial(endpoint)) {
@@ -99,8 +101,8 @@ class UnixSocketsTest {
     UnixEndpoint longer = UnixEndpoint.parse(endpoint.path() + "x");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> UnixChannel.dial(longer))
-        .withMessageContaining("107 bytes")
-        .withMessageContaining("only 106");
+        .withMessageContaining((longest + 1) + " bytes")
+        .withMessageContaining("only " + longest);
     assertThatIllegalArgumentException().isThrownBy(() -> UnixServer.builder(longer).start());
   }
 

@@ -16,6 +16,13 @@ import java.util.concurrent.TimeUnit;
  */
 record FaultCommand(String command, boolean hasOutages, Duration timeout) implements FaultInjector {
 
+  FaultCommand {
+    if (System.getProperty("os.name").startsWith("Windows")) {
+      throw new IllegalArgumentException(
+          "--inject needs /bin/sh, which Windows lacks: to inject faults, extend DriverConformanceTest in a JUnit test");
+    }
+  }
+
   @Override
   public void degradeVolume(String volumeId) throws IOException, InterruptedException {
     run("degrade", volumeId);

@@ -20,6 +20,8 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -95,6 +97,13 @@ class DriverConformanceCommandTest {
     assertThat(console.out.toString())
         .contains("PASS          NodeGetStorageHealth hides no fault");
     assertThat(console.run(endpoint, "--inject-outages")).isEqualTo(2);
+  }
+
+  @Test
+  @EnabledOnOs(OS.WINDOWS)
+  void aShellCommandIsRejectedOnWindows() {
+    assertThat(console.run(endpoint, "--inject=true")).isEqualTo(2);
+    assertThat(console.err.toString()).contains("--inject needs /bin/sh", "JUnit");
   }
 
   /** Returns the storage health after the logged arguments of the --inject command. */
@@ -232,8 +241,11 @@ class DriverConformanceCommandTest {
                       FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "Login", "with " + key)))
               .build();
         });
-    assertThat(console.run(endpoint, "--volume-id=a", "--inject=true", "--secrets=" + secrets))
-        .isEqualTo(1);
+    var arguments = new ArrayList<>(List.of(endpoint, "--volume-id=a", "--secrets=" + secrets));
+    if (!OS.WINDOWS.isCurrentOs()) {
+      arguments.add("--inject=true");
+    }
+    assertThat(console.run(arguments.toArray(String[]::new))).isEqualTo(1);
     assertThat(console.out.toString()).contains("repeated a secret").doesNotContain("sesame");
     assertThat(console.err.toString()).doesNotContain("sesame");
     assertThat(driver.requests(CsiMethods.GET_VOLUME_HEALTH).get(0).getSecretsMap())
