@@ -27,7 +27,7 @@ public final class LoggingProgram {
     System.setOut(new PrintStream(out, true, UTF_8));
     System.setErr(new PrintStream(err, true, UTF_8));
     // By default, picocli on Windows takes TERM=xterm for a terminal, and prints colors.
-    System.setProperty("picocli.ansi", "tty");
+    System.setProperty("picocli.ansi", "false");
     try {
       int code = MainCommand.execute(environment, arguments);
       return new Program(code, out.toString(UTF_8), err.toString(UTF_8));
