@@ -257,7 +257,8 @@ class DriverConformanceCommandTest {
     assertThat(console.run("--endpoint=tcp://localhost")).isEqualTo(2);
     assertThat(console.err.toString()).contains("tcp").contains("Usage: driver-conformance");
     assertThat(console.run(endpoint, "--secrets=no/such/file")).isEqualTo(2);
-    assertThat(console.err.toString()).contains("no/such/file: there is no such file");
+    assertThat(console.err.toString())
+        .contains(Path.of("no/such/file") + ": there is no such file");
     assertThat(console.run()).isEqualTo(2);
     assertThat(console.err.toString()).contains("--endpoint");
   }
