@@ -35,6 +35,14 @@ class VolumePathsTest {
         .allSatisfy(use -> assertThatThrownBy(use).hasMessageContaining("not absolute"));
   }
 
+  @Test
+  void conformanceRejectsAPathWithANulCharacter() {
+    var conformance = DriverConformance.of(driver.channel());
+    assertThatThrownBy(() -> conformance.volumePaths(Map.of("vol-1", "/mnt/a\0b")))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("NUL");
+  }
+
   private List<ThrowingCallable> usesOf(String path) {
     var request =
         NodeGetVolumeHealthRequest.newBuilder().setVolumeId("vol-1").setVolumePublishPath(path);
