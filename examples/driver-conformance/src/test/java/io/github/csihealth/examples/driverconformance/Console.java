@@ -2,6 +2,7 @@ package io.github.csihealth.examples.driverconformance;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import org.junit.jupiter.api.condition.OS;
 import picocli.CommandLine;
 
 /** Runs the command as its users do, and keeps what it prints. */
@@ -13,7 +14,10 @@ final class Console {
   /** Returns the exit code. */
   int run(String... arguments) {
     CommandLine command = DriverConformanceCommand.commandLine();
-    command.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
+    if (OS.WINDOWS.isCurrentOs()) {
+      // By default, picocli on Windows takes TERM=xterm for a terminal, and prints colors.
+      command.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
+    }
     command.setOut(new PrintWriter(out, true));
     command.setErr(new PrintWriter(err, true));
     return command.execute(arguments);

@@ -6,6 +6,7 @@ import io.github.csihealth.examples.monitor.cli.MainCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.Map;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * Runs a command in this process, and captures its logs too. That replaces the standard streams and
@@ -26,8 +27,10 @@ public final class LoggingProgram {
     var err = new ByteArrayOutputStream();
     System.setOut(new PrintStream(out, true, UTF_8));
     System.setErr(new PrintStream(err, true, UTF_8));
-    // By default, picocli on Windows takes TERM=xterm for a terminal, and prints colors.
-    System.setProperty("picocli.ansi", "false");
+    if (OS.WINDOWS.isCurrentOs()) {
+      // By default, picocli on Windows takes TERM=xterm for a terminal, and prints colors.
+      System.setProperty("picocli.ansi", "false");
+    }
     try {
       int code = MainCommand.execute(environment, arguments);
       return new Program(code, out.toString(UTF_8), err.toString(UTF_8));
