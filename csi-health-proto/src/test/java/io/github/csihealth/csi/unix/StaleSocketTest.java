@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Imitates Windows. A TCP connect finishes later on every system, as a Unix one may there. */
+/**
+ * Imitates Windows, where a connect to a Unix socket may finish after the call returns. A TCP
+ * connect does so on Linux too, so these tests use TCP.
+ */
 @Timeout(600)
 class StaleSocketTest {
   private static final InetSocketAddress FREE_PORT =

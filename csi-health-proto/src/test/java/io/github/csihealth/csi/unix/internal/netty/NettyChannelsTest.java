@@ -94,9 +94,8 @@ class NettyChannelsTest {
     new Random(1).nextBytes(sent);
     var received = ByteBuffer.allocate(sent.length);
 
-    // The reader shares the writer's thread. It reads only between two rounds of the event loop,
-    // and
-    // when a frame is complete, which frees the socket's buffer in the middle of a flush.
+    // The reader runs on the writer's thread. It reads whenever a frame is complete, which frees
+    // the socket's buffer in the middle of a flush.
     for (int start = 0; start < sent.length; start += FRAME_BYTES) {
       writer.write(frame(sent, start)).addListener(written -> reader.read(received));
     }
