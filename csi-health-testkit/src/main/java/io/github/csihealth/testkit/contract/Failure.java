@@ -8,6 +8,7 @@ import io.github.csihealth.testkit.internal.history.Step;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 
 /** A violation, and the history that ends with it. */
 record Failure(Violation violation, History history) {
@@ -20,6 +21,18 @@ record Failure(Violation violation, History history) {
 
   ContractRule rule() {
     return violation.rule;
+  }
+
+  /** Adds how to reproduce the failure, if the test that found it belongs to another rule. */
+  Failure foundBy(ContractRule test) {
+    if (test == rule()) {
+      return this;
+    }
+    String advice =
+        "\nThe test %s found this violation. Rerun the whole class, because this test may pass alone"
+            .formatted(test);
+    return new Failure(
+        violation.withEvidence(advice, Optional.ofNullable(violation.getCause())), history);
   }
 
   /** Returns the error of the smallest variant of the history that breaks the same rule. */

@@ -13,6 +13,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,7 @@ class ControllerRunnerTest {
 
   private final ScheduledExecutorService informer = Executors.newSingleThreadScheduledExecutor();
   private final List<Instant> polls = new ArrayList<>();
+  private BooleanSupplier isIdle = () -> false;
   private ContractEnvironment env;
   private ControllerRunner runner;
 
@@ -43,6 +46,9 @@ class ControllerRunnerTest {
     var controller =
         ControllerUnderTest.stepped(
             () -> {
+              if (isIdle.getAsBoolean()) {
+                return;
+              }
               polls.add(env.clock().instant());
               env.vendorHealth();
               inEachPoll.run();
@@ -94,5 +100,59 @@ class ControllerRunnerTest {
     start(Duration.ofMillis(50), () -> {});
 
     assertThat(getsRealTime()).isFalse();
+  }
+
+  @Test
+  void idleStepsExcuseNoLongPauseOnTheSimulatedClock() throws Exception {
+    start(FOR_EVER, () -> {});
+    var steps = new AtomicInteger();
+    isIdle = () -> steps.incrementAndGet() % 2 == 0;
+
+    assertThat(runner.await(REPORTS_ARE_STORED, () -> steps.get() > 200)).isTrue();
+    assertThat(env.now()).isBefore(polls.get(0).plus(Duration.ofHours(5)));
+  }
+
+  @Test
+  void theSimulatedTimeOfIdleStepsIsMadeUp() throws Exception {
+    start(FOR_EVER, () -> {});
+    idleFor(30);
+
+    assertThat(getsRealTime()).isTrue();
+    assertThat(env.now()).isAfter(polls.get(1).plus(Duration.ofHours(2)));
+  }
+
+  @Test
+  void aStandstillEndsThePatienceOnlyTogetherWithAFailure() throws Exception {
+    start(Duration.ofMillis(1), () -> {});
+    standStillFor(Duration.ofMillis(1));
+    assertThat(outwaitsAPause()).isTrue();
+
+    runner.recordFailure();
+    assertThat(outwaitsAPause()).isFalse();
+  }
+
+  @Test
+  void aPauseBelowTheTimeoutIsNoStandstill() throws Exception {
+    start(FOR_EVER, () -> {});
+    standStillFor(Duration.ofMillis(1));
+
+    runner.recordFailure();
+    assertThat(outwaitsAPause()).isTrue();
+  }
+
+  private void idleFor(int steps) {
+    var left = new AtomicInteger(steps);
+    isIdle = () -> left.getAndDecrement() > 0;
+  }
+
+  private void standStillFor(Duration limit) throws Exception {
+    isIdle = () -> true;
+    assertThat(runner.await(REPORTS_ARE_STORED, () -> false, limit)).isFalse();
+  }
+
+  private boolean outwaitsAPause() throws Exception {
+    idleFor(30);
+    int before = polls.size();
+    return runner.await(REPORTS_ARE_STORED, () -> polls.size() > before, FOR_EVER);
   }
 }
