@@ -259,6 +259,7 @@ final class ChangeRules {
 
   /** Disconnects the backend, for a list between two pages, and later reconnects it. */
   private void outage() throws Exception {
+    outageWarnings.beginOutage();
     HealthView.Poll interrupted = view.begin(trial, volumeIds, PageSize.SMALLEST);
     TrialFaults.Fault outage = trial.faults().disconnectBackend();
     var time = Stopwatch.createStarted();
@@ -276,6 +277,7 @@ final class ChangeRules {
     } while (polls < OUTAGE_POLLS && time.elapsed(NANOSECONDS) < trial.lag(view).toNanos());
     outage.end();
     expect(volumeIds, "after the backend has returned", trial.recoveryTime(view));
+    outageWarnings.endOutage();
   }
 
   /** Changes the first volume's health while the backend is unreachable. */
@@ -385,7 +387,7 @@ final class ChangeRules {
   private String describe(String volumeId, Sighting sighting) {
     return "%s %s, but looks %s: %s"
         .formatted(
-            view.call() == HealthCall.STORAGE ? "the storage" : "volume " + volumeId,
+            view.call().subject(volumeId),
             faults.containsKey(volumeId) ? "has a fault" : "has no fault",
             sighting.state().name().toLowerCase(Locale.ROOT),
             sighting.evidence());

@@ -28,4 +28,9 @@ enum HealthCall {
   public String toString() {
     return method;
   }
+
+  /** Names what this call reports on, for the detail of a rule. */
+  String subject(String volumeId) {
+    return this == STORAGE ? "the storage" : "volume " + volumeId;
+  }
 }

@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.conformance;
 
 import static io.github.csihealth.testkit.conformance.RuleEndedException.inconclusive;
+import static java.util.Comparator.naturalOrder;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.Message;
@@ -9,7 +10,9 @@ import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ListVolumesResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -52,10 +55,22 @@ record HealthView(HealthCall call, @Nullable LegacyCall legacy) {
    * @param evidence what the driver responded, for the rule's detail
    * @param report the volume's health; empty unless the RPC has responded with a VolumeHealth for
    *     it
+   * @param severity the most severe known status of the volume or the storage, if there is one
    */
-  record Sighting(State state, String evidence, Optional<VolumeHealthReport> report) {
+  record Sighting(
+      State state,
+      String evidence,
+      Optional<VolumeHealthReport> report,
+      Optional<VolumeHealthStatusType> severity) {
     Sighting(State state, String evidence) {
-      this(state, evidence, Optional.empty());
+      this(state, evidence, Optional.empty(), Optional.empty());
+    }
+
+    /** Whether both show a fault, and this one's is less severe. */
+    boolean isMilderThan(Sighting other) {
+      return severity.isPresent()
+          && other.severity.isPresent()
+          && other.severity.get().isMoreSevereThan(severity.get());
     }
   }
 
@@ -229,12 +244,19 @@ record HealthView(HealthCall call, @Nullable LegacyCall legacy) {
 
   private Sighting ofVolume(VolumeHealth health) {
     VolumeHealthReport report = HealthMapping.toReport(health);
-    Sighting sighting = of(Report.of(health), !report.conditions().isEmpty());
-    return new Sighting(sighting.state(), sighting.evidence(), Optional.of(report));
+    Optional<VolumeHealthStatusType> severity =
+        report.conditions().stream().map(VolumeHealthCondition::status).min(naturalOrder());
+    Sighting sighting = of(Report.of(health), severity.isPresent());
+    return new Sighting(sighting.state(), sighting.evidence(), Optional.of(report), severity);
   }
 
   private Sighting ofStorage(NodeGetStorageHealthResponse response) {
-    return of(Report.of(response), !HealthMapping.toReport(response).conditions().isEmpty());
+    Optional<VolumeHealthStatusType> severity =
+        HealthMapping.toReport(response).conditions().stream()
+            .map(condition -> condition.status().severity())
+            .min(naturalOrder());
+    Sighting sighting = of(Report.of(response), severity.isPresent());
+    return new Sighting(sighting.state(), sighting.evidence(), Optional.empty(), severity);
   }
 
   private Sighting of(Report report, boolean hasKnownStatus) {

@@ -11,12 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Compares the conditions during a backend outage with those before it. A driver that cannot reach
- * its backend knows neither that a fault has ended, nor that data is lost.
+ * Compares the conditions during and after a backend outage with those before it. A driver that
+ * cannot reach its backend knows neither that a fault has ended, nor that data is lost.
  */
 final class OutageWarnings {
   private final HealthCall call;
-  private final Map<String, Sighting> beforeOutage = new HashMap<>();
+  private final Map<String, Sighting> whileConnected = new HashMap<>();
+  private Map<String, Sighting> beforeOutage = Map.of();
   private Optional<String> warning = Optional.empty();
 
   OutageWarnings(HealthCall call) {
@@ -24,23 +25,53 @@ final class OutageWarnings {
   }
 
   void recordWhileConnected(List<Map<String, Sighting>> polls) {
-    polls.forEach(beforeOutage::putAll);
+    polls.forEach(whileConnected::putAll);
+  }
+
+  void beginOutage() {
+    beforeOutage = Map.copyOf(whileConnected);
   }
 
   void recordDuringOutage(List<Map<String, Sighting>> polls) {
     for (Map<String, Sighting> poll : polls) {
-      poll.forEach((volumeId, sighting) -> warning = warning.or(() -> compare(volumeId, sighting)));
+      poll.forEach(
+          (volumeId, sighting) -> {
+            keepFirst("during", compareConditions(volumeId, sighting));
+            keepFirst("during", compareSeverity(volumeId, sighting));
+          });
+    }
+  }
+
+  /** Call it once the driver responds again, and before any fault is repaired. */
+  void endOutage() {
+    whileConnected.forEach(
+        (volumeId, sighting) -> keepFirst("after", compareSeverity(volumeId, sighting)));
+  }
+
+  private void keepFirst(String when, Optional<String> finding) {
+    if (warning.isEmpty() && finding.isPresent()) {
+      warning = Optional.of(when + " a backend outage, " + finding.get());
     }
   }
 
   /** Ends the rule with the first warning. Call it last, so that a warning hides no failure. */
   void throwIfAny() throws RuleEndedException {
     if (warning.isPresent()) {
-      throw RuleEndedException.warning("during a backend outage, " + warning.get());
+      throw RuleEndedException.warning(warning.get());
     }
   }
 
-  private Optional<String> compare(String volumeId, Sighting sighting) {
+  private Optional<String> compareSeverity(String volumeId, Sighting sighting) {
+    Sighting earlier = beforeOutage.get(volumeId);
+    if (earlier == null || !sighting.isMilderThan(earlier)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "%s has a milder status, although its fault was not repaired. Before the outage, %s. Now %s. Report the status for as long as the fault lasts"
+            .formatted(call.subject(volumeId), earlier.evidence(), sighting.evidence()));
+  }
+
+  private Optional<String> compareConditions(String volumeId, Sighting sighting) {
     Sighting earlier = beforeOutage.get(volumeId);
     boolean isUnknownFromGet =
         call == HealthCall.GET && sighting.state() == HealthView.State.UNKNOWN;
