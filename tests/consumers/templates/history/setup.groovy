@@ -1,4 +1,4 @@
-// The property of docs/testing.md about replacements: as it is, with a planted bug, and with an idle operator.
+// The property of docs/testing.md about replacements: as it is, with a planted bug, and with an operator that idles or crashes.
 import io.github.csihealth.consumers.Sources
 
 def sources = new Sources(root, basedir)
@@ -13,6 +13,7 @@ String bug = 'if (health.mayReplace("shop", pvc, policy).isSafe()) cluster.serve
 [
   ReplacementTest: test,
   HastyReplacementTest: test.replace('ReplacementStep step', "$bug ReplacementStep step"),
+  CrashingReplacementTest: test.replace('hasReplaced |=', 'if (hasReplaced) throw new IllegalStateException("planted"); hasReplaced |=').replace('ShrinkingMode.FULL', 'ShrinkingMode.OFF'),
   IdleReplacementTest: test.replace('FakeCluster.MONITOR_NAMESPACE', '"elsewhere"').replace('tries = 12', 'tries = 2'),
 ].each { name, code ->
   sources.write("controller/src/test/java/${name}.java", code.replace('class ReplacementTest', "class $name"))

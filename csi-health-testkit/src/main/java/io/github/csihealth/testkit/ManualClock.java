@@ -93,6 +93,10 @@ public final class ManualClock extends Clock {
    * Returns a new scheduler that is driven by this clock. Its tasks only run during {@link
    * #advance}; call {@code advance(Duration.ZERO)} to run those that are already due. Shutting the
    * scheduler down cancels its pending tasks.
+   *
+   * <p>As with any scheduler, a repeating task that throws does not run again, and its future holds
+   * the exception. The clock prints a warning to {@link System#err}, but {@code advance} does not
+   * throw.
    */
   public ScheduledExecutorService scheduler() {
     return new ManualScheduler(this);
