@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -98,18 +99,19 @@ class VolumeReplacerTest {
       // The first replacement never ends, because its pod is not evicted.
       VolumeReplacer replacer =
           VolumeReplacer.on(health).beforeEachStep(step -> step.kind() != Kind.EVICTING_POD);
-      var threads = new ArrayList<Thread>();
+      var calls = new ArrayList<FutureTask<?>>();
       for (int i = 0; i < 6; i++) {
         String claim = "data-db-" + i % 3;
-        threads.add(
-            new Thread(
+        calls.add(
+            new FutureTask<>(
                 () ->
                     IntStream.range(0, 10)
-                        .forEach(round -> replacer.reconcile("shop", claim, () -> safe))));
+                        .forEach(round -> replacer.reconcile("shop", claim, () -> safe)),
+                true));
       }
-      threads.forEach(Thread::start);
-      for (Thread thread : threads) {
-        thread.join();
+      calls.forEach(call -> new Thread(call).start());
+      for (FutureTask<?> call : calls) {
+        call.get();
       }
       assertThat(server.list("persistentvolumeclaims"))
           .filteredOn(json -> json.contains("deletionTimestamp"))

@@ -170,8 +170,13 @@ class OperatorOnAClusterTest {
     // The stored time stays younger than replaceAfterSeconds until the replacement begins.
     var polls = Executors.newSingleThreadScheduledExecutor();
     try {
-      polls.scheduleWithFixedDelay(() -> writeAsUpstream(failed), 0, 3, TimeUnit.SECONDS);
+      var writer =
+          polls.scheduleWithFixedDelay(() -> writeAsUpstream(failed), 0, 3, TimeUnit.SECONDS);
       cluster.await(() -> hasReason("db", "DiskFailure"));
+      cluster.await(writer::isDone);
+      assertThat(admin.raw("/api/v1/namespaces/shop/events"))
+          .as("only the replacement has ended the writer")
+          .contains("ReplacingVolume");
       cluster.await(() -> hasReason("db", "Healthy"));
     } finally {
       polls.shutdownNow();

@@ -9,6 +9,7 @@ import io.github.csihealth.testkit.cluster.LiveCluster;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.Future;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
@@ -38,10 +39,11 @@ class ScalerHistoryTest {
   private static AutoCloseable startScaler(LiveCluster cluster) {
     var client = TestServer.client(cluster.server().kubeconfig());
     var scheduler = cluster.clock().scheduler();
-    Scaler.start(client, cluster.clock(), scheduler);
+    Future<?> loop = Scaler.start(client, cluster.clock(), scheduler);
     return () -> {
       scheduler.shutdown();
       client.close();
+      assertThat(loop).as("the scaler has not crashed").isCancelled();
     };
   }
 

@@ -9,7 +9,10 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.testkit.ManualClock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,6 +30,7 @@ class ScalerTest {
   private KubernetesClient client;
   private Database database;
   private ScheduledExecutorService scheduler;
+  private final List<Future<?>> loops = new ArrayList<>();
 
   @BeforeEach
   void start() throws Exception {
@@ -44,7 +48,7 @@ class ScalerTest {
 
   private void startScaler() {
     scheduler = clock.scheduler();
-    Scaler.start(client, clock, scheduler);
+    loops.add(Scaler.start(client, clock, scheduler));
   }
 
   @AfterEach
@@ -52,6 +56,9 @@ class ScalerTest {
     client.apps().statefulSets().inNamespace(database.namespace()).delete();
     client.close();
     server.close();
+    assertThat(loops)
+        .as("no scaler has crashed")
+        .allMatch(loop -> loop.isCancelled() || !loop.isDone());
   }
 
   private void report(String claim, VolumeHealthStatusType... statuses) {
@@ -347,7 +354,7 @@ class ScalerTest {
   @Test
   void aDryRunOnlyEmitsEvents() {
     scheduler.shutdown();
-    Scaler.start(client, clock, clock.scheduler(), true);
+    loops.add(Scaler.start(client, clock, clock.scheduler(), true));
     fail();
     expect(2, "DryRun");
   }
