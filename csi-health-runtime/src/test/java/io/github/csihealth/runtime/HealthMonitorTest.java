@@ -1,6 +1,8 @@
 package io.github.csihealth.runtime;
 
+import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -78,12 +80,17 @@ class HealthMonitorTest {
   @AfterEach
   void close() {
     server.clearFaults();
-    monitors.forEach(HealthMonitor::close);
+    monitors.forEach(HealthMonitorTest::stop);
     server.close();
   }
 
+  private static void stop(HealthMonitor monitor) {
+    eventuallyReturns("the monitor closes", monitor::close);
+  }
+
   private HealthMonitor.Builder builder() {
-    return HealthMonitor.builder(Clients.plain(server.url()), DRIVER)
+    return HealthMonitor.builder(Clients.plain(server.url(), NEVER), DRIVER)
+        .stallTimeout(NEVER)
         .source(() -> vendor.call())
         .interval(Duration.ofMillis(20))
         .logger(log);
@@ -136,6 +143,7 @@ class HealthMonitorTest {
           return null;
         };
     eventually("it is stale", () -> freshness() == Freshness.STALE && log.has(message));
+    MonitorRig.assertHeartbeatHasNotTimedOut(server);
     assertThat(isHealthy()).isFalse();
     assertThat(monitor.readiness().isOk()).isTrue();
     assertThat(log.lines)
@@ -272,7 +280,7 @@ class HealthMonitorTest {
       eventually("it says so", () -> log.has("8 earlier calls of the source still hang"));
       eventually("their threads have started", () -> calls.get() >= 8);
       assertThat(calls).hasValue(8);
-      monitor.close();
+      stop(monitor);
     } finally {
       release.countDown();
     }
@@ -294,6 +302,7 @@ class HealthMonitorTest {
     eventually("it is stored", () -> !isHealthy() && freshness() == Freshness.FRESH);
     vendor = Map::of;
     eventually("an omitted volume is stale", () -> freshness() == Freshness.STALE);
+    MonitorRig.assertHeartbeatHasNotTimedOut(server);
     assertThat(isHealthy()).isFalse();
     assertThat(handles).containsOnly(List.of("vol-1"));
   }
@@ -307,11 +316,11 @@ class HealthMonitorTest {
     assertThat(second.isLeader()).isFalse();
     assertThat(isHealthy()).isFalse();
 
-    first.close();
+    stop(first);
     first.awaitTermination();
     assertThat(first.readiness()).isEqualTo(new ProbeResult(false, "stopped"));
     eventually("the second writes", () -> isHealthy() && freshness() == Freshness.FRESH);
-    second.close();
+    stop(second);
     assertThat(freshness()).isEqualTo(Freshness.STALE);
   }
 
@@ -362,10 +371,12 @@ class HealthMonitorTest {
   void aReplicaThatMayNotUseTheLeaseIsNoStandby(int status, String message, String advice) {
     HealthMonitor leader = start(builder().leaderElection(PATIENT));
     eventually("it leads", leader::isLeader);
-    HealthMonitor standby = start(builder().leaderElection(PATIENT));
+    var ofStandby = new RecordingLogger();
+    HealthMonitor standby = start(builder().leaderElection(PATIENT).logger(ofStandby));
     awaitStandby(standby);
     server.failNext(Integer.MAX_VALUE, ELECTION, Fault.status(status, "No").withMessage(message));
-    eventually("it is not ready", () -> !standby.readiness().isOk());
+    eventually("a warning", () -> ofStandby.has("cannot be used"));
+    assertThat(standby.readiness().isOk()).as("without the grace period of an outage").isFalse();
     assertThat(standby.readiness().message()).contains(message).endsWith(advice);
     server.clearFaults();
     awaitStandby(standby);
@@ -432,7 +443,7 @@ class HealthMonitorTest {
     server.failNext(Integer.MAX_VALUE, request -> request.verb().equals("list"), Fault.hang());
     HealthMonitor monitor = start(builder());
     eventually("a list hangs", () -> server.requestCount("list", "persistentvolumes", "") > 0);
-    monitor.close();
+    stop(monitor);
     monitor.awaitTermination();
   }
 
@@ -441,7 +452,7 @@ class HealthMonitorTest {
     HealthMonitor.Builder builder = builder().heartbeat("storage");
     HealthMonitor first = start(builder);
     eventually("it is stored", () -> !isHealthy());
-    first.close();
+    stop(first);
     vendor = () -> HEALTHY;
     start(builder);
     eventually("it recovers", () -> isHealthy() && freshness() == Freshness.FRESH);

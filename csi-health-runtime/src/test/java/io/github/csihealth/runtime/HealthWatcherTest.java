@@ -170,7 +170,9 @@ class HealthWatcherTest {
     awaitCondition("True", "Healthy");
 
     watcher.close();
-    awaitCondition("Unknown", "WatchDown");
+    assertThat(condition(null))
+        .returns("Unknown", StatusCondition::status)
+        .returns("WatchDown", StatusCondition::reason);
     watcher = builder(Clients.plain(server.url())).start();
     awaitCondition("Unknown", "NoHeartbeat");
   }

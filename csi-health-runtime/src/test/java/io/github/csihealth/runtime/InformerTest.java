@@ -106,6 +106,21 @@ class InformerTest {
   }
 
   @Test
+  void changesArriveWithoutTheHelpOfTheIdleLimit() throws Exception {
+    claims.close();
+    claims = informer(ApiCaller.CLAIMS).build();
+    claims.start();
+
+    for (Runnable interruption :
+        List.<Runnable>of(() -> {}, () -> {}, server::closeWatches, server::expireWatches)) {
+      interruption.run();
+      String name = "data-" + latest.size();
+      create(name, "a");
+      eventually(name + " is seen", () -> latest.containsKey(name));
+    }
+  }
+
+  @Test
   void aSilentConnectionDoesNotCountAsWatched() {
     relay.setSilent(true);
     eventually("it tells", () -> !claims.isWatched(Duration.ZERO));
@@ -227,22 +242,15 @@ class InformerTest {
 
   @Test
   void aSilentWatchIsReopenedWithoutAWarning() {
-    eventually("new watches", () -> server.requestCount("watch", CLAIMS, "") > 2);
+    // With the default idle limit, so many would take longer than the test waits.
+    eventually("new watches", () -> server.requestCount("watch", CLAIMS, "") > 4);
     assertThat(server.requestCount("list", CLAIMS, "")).isEqualTo(1);
     assertThat(logger.lines).isEmpty();
   }
 
   @Test
   void aWatchOnAPingedConnectionLastsFiveToTenMinutes() throws Exception {
-    KubernetesApi api = Clients.plain(server.url());
-    KubernetesApi pinged =
-        new StreamInterceptor(
-            api,
-            path -> {
-              var plain = api.stream(path);
-              return new KubernetesApi.StreamingResponse(
-                  plain.status(), plain.headers(), plain.body(), plain.abort(), true);
-            });
+    KubernetesApi pinged = StreamInterceptor.pinged(Clients.plain(server.url()));
     try (var volumes =
         informer(pinged, ApiCaller.VOLUMES)
             .timing(Duration.ofMillis(10), Duration.ofMillis(500))

@@ -1,7 +1,9 @@
 package io.github.csihealth.runtime;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -65,7 +67,7 @@ class MonitorLivenessTest {
   void close() {
     faults.repair();
     server.clearFaults();
-    monitors.forEach(HealthMonitor::close);
+    monitors.forEach(monitor -> eventuallyReturns("the monitor closes", monitor::close));
     server.close();
   }
 
@@ -89,6 +91,7 @@ class MonitorLivenessTest {
             })
         .interval(Duration.ofMillis(20))
         .leaderElection(LONG_LEASE)
+        .stallTimeout(NEVER)
         .logger(faults.logger());
   }
 
@@ -111,6 +114,7 @@ class MonitorLivenessTest {
             .source(MonitorLivenessTest::degraded)
             .interval(Duration.ofMillis(20))
             .leaderElection(election)
+            .stallTimeout(NEVER)
             .logger(new RecordingLogger())
             .start());
     return monitors.get(monitors.size() - 1);
@@ -175,9 +179,21 @@ class MonitorLivenessTest {
     awaitStored(addFailedVolume());
 
     faults.repair();
-    standby.close();
+    eventuallyReturns("the standby closes", standby::close);
     eventually("it leads again", leader::isLeader);
     awaitStored(addFailedVolume());
+  }
+
+  @Test
+  void aRequestThatHangsWithoutATimeoutHoldsUpNoOther() {
+    startLeader(faulty());
+    faults.inject("client", "sender", Kind.HANG);
+
+    for (int request = 0; request < 3; request++) {
+      int hung = faults.hits.get();
+      addFailedVolume();
+      eventually("another request is sent", () -> faults.hits.get() > hung);
+    }
   }
 
   @Test
@@ -187,8 +203,8 @@ class MonitorLivenessTest {
     provoke("dispatcher");
     HealthMonitor standby = startStandby(LONG_LEASE);
     eventually("the standby leads", standby::isLeader);
-    leader.close();
-    standby.close();
+    eventuallyReturns("the leader closes", leader::close);
+    eventuallyReturns("the standby closes", standby::close);
     server.clearRequests();
     faults.repair();
     eventually("the term has ended", () -> faults.lines.has("leaving"));
@@ -228,7 +244,7 @@ class MonitorLivenessTest {
       eventually("a write is held back", () -> faults.lines.has("another replica may be leader"));
       assertThat(server.claim("shop", name).health().isHealthy()).isTrue();
       faults.repair();
-      leader.close();
+      eventuallyReturns("the leader closes", leader::close);
     }
   }
 
@@ -295,7 +311,7 @@ class MonitorLivenessTest {
     eventually("it stands by", () -> standby.readiness().isOk());
     server.failNext(
         1, ApiRequest.matching("list", "persistentvolumes", ""), Fault.status(403, "Forbidden"));
-    leader.close();
+    eventuallyReturns("the leader closes", leader::close);
     awaitStored(addFailedVolume());
     assertThat(server.unusedFaults()).isEmpty();
   }

@@ -17,6 +17,17 @@ class StreamInterceptor implements KubernetesApi {
     this.streams = streams;
   }
 
+  /** Returns a client whose watches may be silent for at least five minutes. */
+  static KubernetesApi pinged(KubernetesApi api) {
+    return new StreamInterceptor(
+        api,
+        path -> {
+          var plain = api.stream(path);
+          return new StreamingResponse(
+              plain.status(), plain.headers(), plain.body(), plain.abort(), true);
+        });
+  }
+
   @Override
   public String server() {
     return api.server();

@@ -1,12 +1,18 @@
 package io.github.csihealth.runtime;
 
+import static io.github.csihealth.testkit.support.Eventually.NEVER;
+
 import io.github.csihealth.runtime.internal.client.ApiCaller;
 
-/** Gives the tests of internal packages a client. */
+/** Gives the tests of internal packages a client, and the package-private options. */
 public final class TestCallers {
   private TestCallers() {}
 
   public static ApiCaller of(String url) {
     return ApiCallers.of(Clients.plain(url));
+  }
+
+  public static HealthMonitor.Builder neverStalling(HealthMonitor.Builder builder) {
+    return builder.stallTimeout(NEVER);
   }
 }

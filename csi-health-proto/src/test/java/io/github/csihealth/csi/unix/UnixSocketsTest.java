@@ -162,7 +162,7 @@ class UnixSocketsTest {
     }
   }
 
-  /** gRPC alone would take some minutes for so many attempts. */
+  /** gRPC alone would take over half an hour for so many attempts, and so time out. */
   @Test
   void everyCallMayConnectAtOnce() throws Exception {
     try (ServerSocketChannel refusing = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -171,7 +171,7 @@ class UnixSocketsTest {
       CompletableFuture<Void> attempts =
           CompletableFuture.runAsync(
               () -> {
-                for (int i = 0; i < 10; i++) {
+                for (int i = 0; i < 30; i++) {
                   closeNext(refusing);
                 }
               });

@@ -2,22 +2,28 @@ package io.github.csihealth.runtime.testing;
 
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
 import static io.github.csihealth.testkit.driver.CsiMethods.CONTROLLER_GET_CAPABILITIES;
+import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.runtime.Clients;
 import io.github.csihealth.runtime.CsiSource;
 import io.github.csihealth.runtime.Fabric8;
 import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.runtime.Metric;
 import io.github.csihealth.runtime.MonitorException;
+import io.github.csihealth.runtime.TestCallers;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -47,7 +53,7 @@ public final class MonitorRig {
   public Duration interval = Duration.ofMillis(10);
 
   /** The timeout of each call. By default, it is longer than any test. */
-  public Duration timeout = Duration.ofMinutes(5);
+  public Duration timeout = NEVER;
 
   public CsiSource source = CsiSource.of(fake.channel()).withVolumeSecrets();
 
@@ -72,7 +78,7 @@ public final class MonitorRig {
 
   public HealthMonitor start(String claimSelector) {
     monitor =
-        HealthMonitor.builder(Fabric8.api(client), fake.name())
+        TestCallers.neverStalling(HealthMonitor.builder(Fabric8.api(client), fake.name()))
             .source(source.withPoller(poller -> poller.withMaxCalls(WORKERS)))
             .interval(interval)
             .timeout(timeout)
@@ -129,13 +135,22 @@ public final class MonitorRig {
     return fake.calls(CONTROLLER_GET_CAPABILITIES);
   }
 
+  /**
+   * Any health becomes stale after a minute without polls or renewals. This rules out that cause.
+   */
+  public static void assertHeartbeatHasNotTimedOut(InMemoryApiServer server) {
+    String leases = "{\"items\": " + server.list("leases") + "}";
+    assertThat(leases).as("a poll has ended in time").containsPattern("claims-up-to\":\"\\d");
+    assertThat(Heartbeat.parseList(leases)).noneMatch(lease -> lease.isExpired(Instant.now()));
+  }
+
   public long writes() {
     return server.requestCount("patch", CLAIMS, "status");
   }
 
   public void close() throws Exception {
     if (monitor != null) {
-      monitor.close();
+      eventuallyReturns("the monitor closes", monitor::close);
     }
     client.close();
     server.close();

@@ -8,6 +8,7 @@ import static io.github.csihealth.testkit.driver.CsiMethods.PROBE;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static io.github.csihealth.testkit.driver.FakeDriver.health;
 import static io.github.csihealth.testkit.driver.FakeDriver.page;
+import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -275,7 +276,7 @@ class FakeDriverTest {
 
   @Test
   void aDelayHoldsUpOnlyItsMethod() {
-    driver.healthy("vol-1").delay(GET_VOLUME_HEALTH, Duration.ofMinutes(1));
+    driver.healthy("vol-1").delay(GET_VOLUME_HEALTH, NEVER);
     var delayed = getLater(driver.channel(), "vol-1");
     assertThat(list()).isEmpty();
     assertThat(delayed).isNotDone();

@@ -50,6 +50,9 @@ class SelfMonitoringDriverTest {
 
       Files.delete(backend);
       await(server, Freshness.STALE);
+      assertThat(server.list("leases").toString())
+          .as("the failure is the cause, not a minute without polls")
+          .containsPattern("claims-up-to\":\"\\d");
       assertThat(server.claim("shop", "data").health().has(INACCESSIBLE)).isTrue();
       assertThat(server.list("events")).singleElement().asString().contains("Offline");
       assertThat(monitor.isLeader()).isTrue();

@@ -160,7 +160,7 @@ class PreviewCommandTest {
             "! Unplugged becomes Unknown",
             "PVC      nothing: not reported",
             "CSINode  StorageHealthy")
-        .doesNotContain("looks healthy", "counts as healthy");
+        .doesNotContain("nothing is stored", "counts as healthy");
   }
 
   @Test

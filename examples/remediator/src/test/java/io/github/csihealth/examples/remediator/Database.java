@@ -1,5 +1,7 @@
 package io.github.csihealth.examples.remediator;
 
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
@@ -164,14 +166,22 @@ final class Database {
         .anyMatch(event -> event.getMessage().contains(text));
   }
 
-  /** Waits, while Kubernetes does its part. */
-  void await(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      endPods();
-      endClaims();
-      provision();
-      Thread.sleep(10);
-    }
+  /**
+   * Waits, while Kubernetes does its part. It gives up before five minutes, after which a fault
+   * would be old enough even if the remediator ignored its stored age.
+   */
+  void await(BooleanSupplier condition) {
+    eventually(
+        "the remediator acts",
+        () -> {
+          if (condition.getAsBoolean()) {
+            return true;
+          }
+          endPods();
+          endClaims();
+          provision();
+          return false;
+        });
   }
 
   /** The kubelet lets a pod go that was deleted. */

@@ -175,6 +175,8 @@ class StaleHealthTest {
 
   private void expectBlocked(String message) throws InterruptedException {
     database.await(() -> database.hasEvent(message) || database.events().contains("DeletingClaim"));
+    // Any heartbeat expires while the test waits, so "stale" must not follow another reason.
+    assertThat(database.hasEvent("next heartbeat")).isEqualTo(message.equals("next heartbeat"));
     long attempts = server.requestCount("create", "events", "");
     database.await(() -> server.requestCount("create", "events", "") > attempts);
     assertThat(database.events())

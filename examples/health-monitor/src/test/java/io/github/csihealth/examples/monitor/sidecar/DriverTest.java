@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DriverTest {
 
   private static final Duration SHORT = Duration.ofMillis(300);
-  private static final Duration PATIENT = Duration.ofMinutes(5);
+  private static final Duration PATIENT = Duration.ofHours(1);
 
   @AutoClose private final FakeDriver fake = FakeDriver.start();
   @AutoClose private final UnixChannel socket = UnixChannel.dial(fake.endpoint());
@@ -105,7 +105,7 @@ class DriverTest {
   void exitsIfTheDriverIsNotReady() {
     fake.ready(false);
     assertThatThrownBy(() -> new Driver(socket, PATIENT, timingOutWithAProbe()))
-        .hasMessageContainingAll(fake.endpoint().toString(), "300000 ms", "--timeout")
+        .hasMessageContainingAll(fake.endpoint().toString(), "3600000 ms", "--timeout")
         .isInstanceOfSatisfying(
             ExitException.class, end -> assertThat(end.code).isEqualTo(Code.NOT_READY));
   }

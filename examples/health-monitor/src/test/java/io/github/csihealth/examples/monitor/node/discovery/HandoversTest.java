@@ -15,11 +15,33 @@ import okhttp3.OkHttpClient;
 import org.junit.jupiter.api.Test;
 
 class HandoversTest {
+  private static final Instant START = Instant.parse("2026-01-01T12:00:00Z");
+
   @Test
   void aRunningHolderExcusesTheWaitThroughALongOutageOfTheApiServer() throws Exception {
+    assertThat(isExcusedAfterAnOutage("", Duration.ofHours(1))).isTrue();
+  }
+
+  @Test
+  void anOutageDoesNotExtendTheExcuseOfATerminatingHolder() throws Exception {
+    String terminating =
+        "\"deletionTimestamp\": \"%s\", \"deletionGracePeriodSeconds\": 30,"
+            .formatted(START.minusSeconds(175));
+
+    assertThat(isExcusedAfterAnOutage(terminating, Duration.ofSeconds(4))).isTrue();
+    assertThat(isExcusedAfterAnOutage(terminating, Duration.ofSeconds(5))).isFalse();
+  }
+
+  private static boolean isExcusedAfterAnOutage(String holderMetadata, Duration outage)
+      throws Exception {
     try (var server = InMemoryApiServer.start()) {
       server.boundClaim("shop", "orders", "plain", "orders");
-      server.runPod("shop", "old", "other", "orders");
+      server.create(
+          """
+          {"kind": "Pod", "metadata": {%s "namespace": "shop", "name": "old"}, "status": {"phase": "Running"},
+           "spec": {"nodeName": "other", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]}}
+          """
+              .formatted(holderMetadata));
       JsonNode json =
           new JsonMapper()
               .readTree(
@@ -36,14 +58,14 @@ class HandoversTest {
           new Handovers(
               OkHttp.api(new OkHttpClient(), server.url(), timeout, timeout),
               Duration.ofMinutes(3));
-      Instant start = Instant.now();
       handovers.startRound(List.of(volume));
-      assertThat(handovers.isInProgress(volume, start)).isTrue();
+      assertThat(handovers.isInProgress(volume, START)).isTrue();
 
       server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(503, "ServiceUnavailable"));
       handovers.startRound(List.of(volume));
-      assertThat(handovers.isInProgress(volume, start.plus(Duration.ofHours(1)))).isTrue();
+      boolean isExcused = handovers.isInProgress(volume, START.plus(outage));
       assertThat(server.unusedFaults()).isEmpty();
+      return isExcused;
     }
   }
 }

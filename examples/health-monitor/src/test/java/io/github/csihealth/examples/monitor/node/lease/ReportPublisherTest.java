@@ -100,4 +100,17 @@ class ReportPublisherTest {
     successor.publish(report("third of new"));
     assertThat(lease()).contains("third of new");
   }
+
+  @Test
+  void aLeaseWhoseOwnerCannotBeChangedIsTakenOverInTheSameRound() throws Exception {
+    start("old");
+    server.failNext(
+        Integer.MAX_VALUE,
+        request -> request.body().contains("ownerReferences"),
+        Fault.status(403, "Forbidden").withMessage("cannot set an ownerRef"));
+
+    start("new");
+
+    assertThat(lease()).contains("first of new");
+  }
 }
