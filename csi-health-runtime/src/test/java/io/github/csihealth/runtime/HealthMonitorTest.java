@@ -158,6 +158,20 @@ class HealthMonitorTest {
   }
 
   @Test
+  void aFailedPollEndsFreshnessBeforeTheHeartbeatTimesOut() {
+    start(builder().heartbeat("storage"));
+    eventually("it is stored", () -> !isHealthy() && freshness() == Freshness.FRESH);
+
+    vendor =
+        () -> {
+          throw new IOException("down");
+        };
+
+    eventually("it is stale", () -> freshness() == Freshness.STALE);
+    MonitorRig.assertHeartbeatHasNotTimedOut(server);
+  }
+
+  @Test
   void anExceptionOfTheSourceIsLoggedWithItsStackTraceInEachOutage() {
     var failure = new IOException("refused");
     start(builder());
