@@ -177,6 +177,7 @@ class UnixSocketsTest {
               });
       while (!attempts.isDone()) {
         assertThat(failure(channel).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+        Thread.sleep(1); // A call that fails at once does not notice the interrupt of the timeout.
       }
       attempts.join();
     } finally {
