@@ -5,6 +5,9 @@ sources.copy('examples/controller/src', 'controllers')
 // The change that the guide names for an older Java Operator SDK.
 sources.replace('controllers/main/java/io/github/csihealth/examples/controller/OperatorWithMonitor.java',
     'installShutdownHook()', 'installShutdownHook(java.time.Duration.ofSeconds(10))')
+// That version lacks buildForTest, so the test of that method is left out.
+def standby = new File(basedir, 'controllers/test/java/io/github/csihealth/examples/controller/StandbyReconcilerTest.java')
+standby.text = standby.text.replaceFirst(/(?s)@Test\s+void onlyBuildForTest.*?\n  \}/, '')
 // That version has another name for the option that keeps a test's JVM alive.
 sources.replace('controllers/test/java/io/github/csihealth/examples/controller/StandbyReconcilerTest.java',
     'buildForTest(/* exitOnStopLeading= */ false)', 'withExitOnStopLeading(false).build()')
