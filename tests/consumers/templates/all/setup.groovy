@@ -5,6 +5,10 @@ for (name in ['controller', 'driver', 'reader', 'operator', 'spring']) {
   sources.copyTemplate(name, name)
 }
 
+// The change that the template's README names for an older Java Operator SDK. The newest accepts it too.
+sources.replace('operator/src/main/java/example/DatabaseReconciler.java',
+    'installShutdownHook()', 'installShutdownHook(Duration.ofSeconds(10))')
+
 // The changes that the template's README names for Spring Boot 3.
 sources.copyTemplate('spring', 'spring-3')
 sources.replace('spring-3/pom.xml', 'starter-webmvc', 'starter-web')
