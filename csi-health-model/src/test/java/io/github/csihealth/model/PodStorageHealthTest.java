@@ -205,6 +205,39 @@ class PodStorageHealthTest {
         .isEqualTo(HealthState.NOT_REPORTED);
   }
 
+  /** The pod runs on the node "n". */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          {'state': 'unheal                       | other | healthy   | UNKNOWN
+          ""                                      | other | healthy   | UNKNOWN
+          []                                      | other | healthy   | UNKNOWN
+          {}                                      | other | healthy   | UNKNOWN
+          {'state': 'unhealthy', 'node': 7}       | other | healthy   | UNKNOWN
+          {'state': 'healthy', 'node': 7}         | other | healthy   |
+          {'state': 'melted', 'node': 'third'}    | other | healthy   |
+          {'state': 'unhealthy', 'node': 'third'} | other | healthy   |
+          garbage                                 | n     | healthy   |
+          garbage                                 | n     | unhealthy | DEGRADED
+          """)
+  void anUnreadableCsiAddonsReportIsUnknownUnlessItIsOfAnotherNode(
+      String report, String secondNode, String secondState, VolumeHealthStatusType expected) {
+    String annotations =
+        """
+        'annotations': {'csiaddons.openshift.io/volumehealth.uid-1': '%s',
+          'csiaddons.openshift.io/volumehealth.uid-2': '{\\'node\\': \\'%s\\', \\'state\\': \\'%s\\'}'}
+        """
+            .formatted(report.replace("'", "\\'"), secondNode, secondState);
+    var claims = claimCreatedAt(TIME, annotations, NONE);
+
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), claims, VOLUMES, null).findings())
+        .extracting(Finding::severity)
+        .isEqualTo(Stream.ofNullable(expected).toList());
+  }
+
   /** The PVC was created at 10:00. */
   @ParameterizedTest
   @CsvSource({

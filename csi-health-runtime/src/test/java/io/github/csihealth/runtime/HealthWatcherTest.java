@@ -160,6 +160,24 @@ class HealthWatcherTest {
   }
 
   @Test
+  void anUnreadableNodeReportCausesNoReplacementAndHidesNoFault() {
+    server.patch(
+        "persistentvolumeclaims",
+        "shop",
+        "data-db-0",
+        "{\"metadata\": {\"annotations\": {\"csiaddons.openshift.io/volumehealth.uid\": \"{\"}}}");
+    awaitCondition("Unknown", "UnreadableEntry");
+
+    clock.advance(Duration.ofHours(1));
+    var eager = ReplacementPolicy.after(Duration.ofMinutes(1), Set.of(DEGRADED, INACCESSIBLE));
+    assertThat(watcher.mayReplace("shop", "data-db-0", eager).reason())
+        .isEqualTo(Reason.NOT_FAILED);
+
+    monitor.report("shop", "data-db-0", DEGRADED, "Slow");
+    awaitCondition("False", "Slow");
+  }
+
+  @Test
   void nothingIsHealthyWithoutEvidence() throws Exception {
     var changed = new CopyOnWriteArrayList<String>();
     watcher.onChange(pod -> changed.add(condition(null).reason()));
