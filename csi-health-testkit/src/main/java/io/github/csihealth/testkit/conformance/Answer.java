@@ -25,11 +25,16 @@ record Answer<R>(
         call, value == null ? null : function.apply(value), hasSecret, status, trailers);
   }
 
-  /** The status code. The rule is inconclusive if the driver was not reached. */
-  Status.Code code() throws RuleEndedException {
+  /** Ends the rule as inconclusive if the driver was not reached. */
+  void requireReached() throws RuleEndedException {
     if (NOT_REACHED.contains(status.getCode())) {
       throw RuleEndedException.inconclusive(toString());
     }
+  }
+
+  /** The status code. The rule is inconclusive if the driver was not reached. */
+  Status.Code code() throws RuleEndedException {
+    requireReached();
     return status.getCode();
   }
 

@@ -52,7 +52,6 @@ class ReportSeriesTest {
 
   @Example
   void eachBugIsFoundWithEachSeedAndShrinksToAShortSeries() {
-    int minimal = 0;
     for (Bug bug : EnumSet.complementOf(EnumSet.of(Bug.NONE))) {
       int shortest = bug == Bug.NEW_MESSAGE_RESETS ? 3 : 4;
       for (int seed = 1; seed <= 10; seed++) {
@@ -62,13 +61,9 @@ class ReportSeriesTest {
                 200,
                 seed,
                 reports -> actions(reports, bug).equals(actions(reports, Bug.NONE)));
-        assertThat(shrunk).as("%s with seed %d", bug, seed).hasSizeBetween(shortest, 2 * shortest);
-        if (shrunk.size() == shortest) {
-          minimal++;
-        }
+        assertThat(shrunk).as("%s with seed %d", bug, seed).hasSize(shortest);
       }
     }
-    assertThat(minimal).isEqualTo(40);
   }
 
   @Example

@@ -11,12 +11,8 @@ import io.github.csihealth.examples.monitor.Ports;
 import io.github.csihealth.examples.monitor.Shell;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -46,28 +42,13 @@ final class AgentChart {
                 Path.of("target/health-monitor.tar.gz").toAbsolutePath(),
                 System.getProperty("java.home")));
     assertThat(node.importImage(folder.resolve("image.tar"))).as("image import").isTrue();
+    Path authority = Files.write(folder.resolve("ca.crt"), server.authority());
     shell.run(
-        "kubectl create configmap kube-root-ca.crt -n %s --from-literal=ca.crt='%s'"
-            .formatted(NAMESPACE, authority(server)));
+        "kubectl create configmap kube-root-ca.crt -n %s --from-file='%s'"
+            .formatted(NAMESPACE, authority));
     var values = Map.of("NODE", KubeApiServer.NODE, "API_PORT", URI.create(server.url()).getPort());
     patch =
         Files.writeString(folder.resolve("patch.yaml"), Resources.text("agent/patch.yaml", values));
-  }
-
-  private static String authority(KubeApiServer server) throws Exception {
-    var request =
-        HttpRequest.newBuilder(URI.create(server.url() + "/readyz"))
-            .version(HttpClient.Version.HTTP_1_1)
-            .build();
-    var chain =
-        server
-            .client()
-            .send(request, HttpResponse.BodyHandlers.discarding())
-            .sslSession()
-            .orElseThrow()
-            .getPeerCertificates();
-    return "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
-        .formatted(Base64.getMimeEncoder().encodeToString(chain[chain.length - 1].getEncoded()));
   }
 
   /** Starts an agent with these Helm flags. */

@@ -50,8 +50,9 @@ public final class ShiftingLists {
   }
 
   /**
-   * Whether no complete, normal list has followed the latest gap, as for a controller that lists
-   * rarely. Another gap could then add a second absence, which would prove a recovery.
+   * Whether the controller must get a complete, normal list before the next gap begins. A
+   * controller that lists rarely may not have read one since the last gap. It would then miss a
+   * volume in two lists in a row, and rightly take that for a recovery.
    */
   public synchronized boolean owesNormalList() {
     return owesNormalList;
