@@ -6,9 +6,9 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.ImmutableList;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
+import io.github.csihealth.reconcile.internal.safety.Usability;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -48,14 +48,13 @@ public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
     }
 
     /**
-     * Whether the PVC is bound and at worst Degraded. csi-addons reports no severity, so any of its
-     * conditions may mean a failure.
+     * Whether the PVC is bound and usable. csi-addons reports no severity, so any of its conditions
+     * may mean a failure.
      */
     private static boolean works(Claim claim) {
       return claim.isBound()
           && claim.nodeHealth().values().stream().allMatch(VolumeHealthStatus::isHealthy)
-          && claim.health().conditions().stream()
-              .allMatch(condition -> condition.status() == VolumeHealthStatusType.DEGRADED);
+          && Usability.isUsable(claim.health().conditions());
     }
   }
 

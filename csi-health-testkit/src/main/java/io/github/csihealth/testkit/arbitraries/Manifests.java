@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.internal.HealthSchema;
 import io.github.csihealth.testkit.internal.VolumeObjects;
 import java.util.List;
 import java.util.UUID;
@@ -56,7 +57,7 @@ final class Manifests {
     spec.addVolumes(pod, volumes.size());
     spec.state().applyTo(pod);
     ObjectNode status = objectAt(pod, "/status");
-    String field = version == KubernetesVersion.V1_37 ? "volumeHealth" : "volumeStatuses";
+    String field = HealthSchema.podField(version);
     for (int i : layout.orderOf(volumes.size())) {
       String name = spec.names().get(i);
       if (!volumes.get(i).equals(VolumeHealthStatus.ABSENT)) {

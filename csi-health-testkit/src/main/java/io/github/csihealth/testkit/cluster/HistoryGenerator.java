@@ -5,6 +5,7 @@ import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 
+import com.google.common.collect.ImmutableList;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.apiserver.Fault;
 import java.time.Duration;
@@ -20,6 +21,13 @@ import net.jqwik.api.state.Transformer;
 
 /** Decides what happens in a {@link ClusterHistory}. */
 final class HistoryGenerator {
+
+  static final ImmutableList<VolumeHealthCondition> CONDITIONS =
+      ImmutableList.of(
+          new VolumeHealthCondition(INACCESSIBLE, "DiskFailure", ""),
+          new VolumeHealthCondition(INACCESSIBLE, "PathsLost", ""),
+          new VolumeHealthCondition(DEGRADED, "ReplicaDown", "1 of 3 replicas is down"),
+          new VolumeHealthCondition(DATA_LOSS, "BadBlocks", ""));
 
   private static final int MAX_STEPS = 20;
 
@@ -66,14 +74,7 @@ final class HistoryGenerator {
   /** The health of a volume comes and goes. */
   private static Arbitrary<Transformer<LiveCluster>> reports() {
     Arbitrary<List<VolumeHealthCondition>> conditions =
-        Arbitraries.of(
-                new VolumeHealthCondition(INACCESSIBLE, "DiskFailure", ""),
-                new VolumeHealthCondition(INACCESSIBLE, "PathsLost", ""),
-                new VolumeHealthCondition(DEGRADED, "ReplicaDown", "1 of 3 replicas is down"),
-                new VolumeHealthCondition(DATA_LOSS, "BadBlocks", ""))
-            .list()
-            .uniqueElements()
-            .ofMaxSize(2);
+        Arbitraries.of(CONDITIONS).list().uniqueElements().ofMaxSize(2);
     return Combinators.combine(Arbitraries.of(LiveCluster.KEYS), conditions)
         .as(
             (claim, reported) ->

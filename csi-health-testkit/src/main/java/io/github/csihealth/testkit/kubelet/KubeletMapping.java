@@ -16,6 +16,7 @@ import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.testkit.internal.HealthSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -153,11 +154,12 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
     return condition.with(reason, valid.message());
   }
 
-  private static VolumeHealthStatusType status(VolumeHealthEntry entry) {
+  private VolumeHealthStatusType status(VolumeHealthEntry entry) {
     var health =
         VolumeHealth.newBuilder().addHealthStatuses(entry.toBuilder().setReason(VALID_REASON));
     return HealthMapping.toReport(health.build()).conditions().stream()
         .map(VolumeHealthCondition::status)
+        .filter(status -> HealthSchema.hasStatus(version, status))
         .findFirst()
         .orElse(VolumeHealthStatusType.UNKNOWN);
   }

@@ -27,6 +27,7 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.HealthReconciler;
+import io.github.csihealth.testkit.internal.HealthSchema;
 import io.github.csihealth.testkit.internal.history.Scenarios;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,8 +44,7 @@ import org.opentest4j.TestAbortedException;
 
 /** A bug that concerns one status, or one change of status, fails its rule's test alone. */
 class StatusBugsTest {
-  private static final List<VolumeHealthStatusType> STATUSES =
-      List.of(DEGRADED, INACCESSIBLE, DATA_LOSS);
+  private static final List<VolumeHealthStatusType> STATUSES = HealthSchema.defaultStatuses();
 
   private final ContractOptions options = new ContractOptions().timeout(Duration.ofMillis(1));
   private ContractSession session;

@@ -1,8 +1,6 @@
 package io.github.csihealth.testkit.internal.reconciler;
 
-import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
-import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 
 import io.github.csihealth.model.Health;
@@ -10,6 +8,7 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.testkit.internal.HealthSchema;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +27,7 @@ public enum VolumeKind implements HealthKind<VolumeHealthCondition> {
     var pool = new ArrayList<VolumeHealthCondition>();
     for (String reason : List.of("Slow", "PathDown", "SLOW", "Slow2", "raid:5,disk_")) {
       String message = reason.equals("Slow2") ? " \"sda\" für 5 s 💾\n" : "m1";
-      for (VolumeHealthStatusType status : List.of(DEGRADED, INACCESSIBLE, DATA_LOSS)) {
+      for (VolumeHealthStatusType status : HealthSchema.defaultStatuses()) {
         pool.add(new VolumeHealthCondition(status, reason, message));
       }
     }

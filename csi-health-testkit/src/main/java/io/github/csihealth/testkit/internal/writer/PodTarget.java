@@ -12,6 +12,7 @@ import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.internal.HealthSchema;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.pods.PodManifests;
 import io.github.csihealth.testkit.internal.pods.PodState;
@@ -40,7 +41,7 @@ public record PodTarget(KubernetesVersion version, String driver)
 
   @Override
   public String listField() {
-    return version == V1_37 ? "volumeHealth" : "volumeStatuses";
+    return HealthSchema.podField(version);
   }
 
   @Override

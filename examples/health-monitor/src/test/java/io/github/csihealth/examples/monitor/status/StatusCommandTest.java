@@ -11,6 +11,7 @@ import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.examples.monitor.status.inventory.Condition;
 import io.github.csihealth.model.Pod;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -340,5 +341,16 @@ class StatusCommandTest {
   void aFileIsNotWatchedAndMustExist() {
     read("-", "--watch").failed(Code.USAGE, "--watch");
     read(folder.resolve("none").toString()).failed(Code.USAGE, "none", "NoSuchFile");
+  }
+
+  @Test
+  void theHelpAndTheErrorOfFailOnNameEachStatus() {
+    List<String> statuses =
+        Stream.of(VolumeHealthStatusType.values()).map(VolumeHealthStatusType::value).toList();
+    var option = new CommandLine(new StatusCommand()).getCommandSpec().findOption("--fail-on");
+
+    assertThat(option.description()[0]).containsSubsequence(statuses);
+    assertThat(Program.run("status", "--fail-on=other", "-f", folder.toString()).err())
+        .containsSubsequence(statuses);
   }
 }

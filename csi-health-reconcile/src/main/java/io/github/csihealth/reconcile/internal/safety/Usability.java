@@ -1,0 +1,25 @@
+package io.github.csihealth.reconcile.internal.safety;
+
+import com.google.common.collect.Iterables;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import java.util.List;
+
+/**
+ * Decides whether a volume still works despite its conditions. A usable volume is no symptom of an
+ * outage, shows that its backend is reachable, and counts as a copy of its workload's data.
+ */
+public final class Usability {
+  private Usability() {}
+
+  public static boolean isUsable(VolumeHealthStatusType status) {
+    return switch (status) { // Without a default, so that each new status needs a decision.
+      case DEGRADED -> true;
+      case DATA_LOSS, INACCESSIBLE, UNKNOWN -> false;
+    };
+  }
+
+  public static boolean isUsable(List<VolumeHealthCondition> conditions) {
+    return Iterables.all(conditions, condition -> isUsable(condition.status()));
+  }
+}

@@ -1,0 +1,23 @@
+package io.github.csihealth.examples.remediator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.csihealth.model.VolumeHealthStatusType;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class ConsentTest {
+  private static Consent consentTo(String status) {
+    return Consent.of(Map.of(Remediator.REPLACE_AFTER, "5m", Remediator.REPLACE_ON, status))
+        .orElseThrow();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "UNKNOWN", mode = EnumSource.Mode.EXCLUDE)
+  void eachKnownStatusIsAcceptedAndNamedInTheError(VolumeHealthStatusType status) {
+    assertThat(consentTo(status.value()).statuses()).contains(status);
+    assertThatThrownBy(() -> consentTo("other")).hasMessageContaining(status.value());
+  }
+}
