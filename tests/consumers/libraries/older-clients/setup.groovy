@@ -11,6 +11,8 @@ standby.text = standby.text.replaceFirst(/(?s)@Test\s+void onlyBuildForTest.*?\n
 // That version has another name for the option that keeps a test's JVM alive.
 sources.replace('controllers/test/java/io/github/csihealth/examples/controller/StandbyReconcilerTest.java',
     'buildForTest(/* exitOnStopLeading= */ false)', 'withExitOnStopLeading(false).build()')
+// The guide's advice on leader election is for the current version.
+assert new File(basedir, 'controllers/test/java/io/github/csihealth/examples/controller/LostLeaseTest.java').delete()
 
 // In another package, the tests of the adapters can use only what is public.
 for (name in ['Clients.java', 'KubernetesApiTest.java']) {

@@ -70,7 +70,8 @@ public class DatabaseReconciler implements Reconciler<Database> {
             options.settingNamespace(namespace);
           }
         });
-    operator.installShutdownHook(); // On SIGTERM, running reconciliations can finish.
+    // On SIGTERM, running reconciliations can finish. Remove this if you add leader election.
+    operator.installShutdownHook();
     operator.start();
   }
 

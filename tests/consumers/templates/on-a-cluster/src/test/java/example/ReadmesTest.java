@@ -182,6 +182,11 @@ class ReadmesTest {
             .withName(LeaderElection.defaultLeaseName("csi.vendor.com"));
     assertThat(lease.get().getSpec().getHolderIdentity()).isNull();
     assertThat(claim(claim).health().isHealthy()).isFalse();
+
+    run(template.commands.next());
+    Program clearing = start(command, "which is this replica");
+    cluster.await(() -> claim(claim).health().isHealthy());
+    clearing.terminate();
   }
 
   @Test

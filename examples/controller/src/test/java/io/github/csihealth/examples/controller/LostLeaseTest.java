@@ -1,0 +1,133 @@
+package io.github.csihealth.examples.controller;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.github.csihealth.runtime.Fabric8;
+import io.github.csihealth.runtime.HealthMonitor;
+import io.github.csihealth.runtime.LeaderElection;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.javaoperatorsdk.operator.Operator;
+import io.javaoperatorsdk.operator.api.config.LeaderElectionConfigurationBuilder;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The guide's advice on the leader election of the Java Operator SDK, with its default times. */
+@Timeout(600)
+@Tag("nightly")
+class LostLeaseTest {
+  private static final String DRIVER = "csi.vendor.com";
+  private static final String RECONCILES = "this replica reconciles";
+  private static final String MONITORS = "which is this replica";
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  @TempDir private Path folder;
+
+  static class Program implements Reconciler<ConfigMap> {
+    public static void main(String[] args) throws Exception {
+      var reconciler = new Program();
+      var election =
+          LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration("my-operator")
+              .withLeaseNamespace("storage")
+              .buildForTest(true);
+      var operator = new Operator(options -> options.withLeaderElectionConfiguration(election));
+      operator.register(reconciler);
+      operator.start();
+
+      try (var monitor =
+          HealthMonitor.builder(Fabric8.api(operator.getKubernetesClient()), DRIVER)
+              .source(() -> Map.of())
+              .leaderElection("storage")
+              .start()) {
+        monitor.awaitTermination();
+      }
+    }
+
+    @Override
+    public UpdateControl<ConfigMap> reconcile(ConfigMap resource, Context<ConfigMap> context) {
+      System.out.println(RECONCILES);
+      return UpdateControl.noUpdate();
+    }
+  }
+
+  private record Replica(Process process, Path log) implements AutoCloseable {
+    void awaitOutput(String text) throws Exception {
+      while (!Files.readString(log).contains(text)) {
+        assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
+        Thread.sleep(100);
+      }
+    }
+
+    void signal(String name) throws Exception {
+      assertThat(
+              new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
+                  .start()
+                  .waitFor())
+          .isZero();
+    }
+
+    int exitCode() throws Exception {
+      assertThat(process.waitFor(4, MINUTES)).as("it exits: %s", Files.readString(log)).isTrue();
+      return process.exitValue();
+    }
+
+    @Override
+    public void close() {
+      process.destroyForcibly().onExit().join();
+    }
+  }
+
+  private Replica start(String name) throws IOException {
+    Path log = folder.resolve(name + ".log");
+    var command =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-Dkubeconfig=" + Files.writeString(folder.resolve(name), server.kubeconfig()),
+            "-cp",
+            System.getProperty("java.class.path"),
+            Program.class.getName());
+    command.environment().put("HOSTNAME", name); // Its identity in the election.
+    return new Replica(command.redirectErrorStream(true).redirectOutput(log.toFile()).start(), log);
+  }
+
+  @Test
+  void aStalledLeaderExitsWhenItFindsItsLeaseTaken() throws Exception {
+    server.create(
+        "{\"kind\": \"ConfigMap\", \"metadata\": {\"namespace\": \"shop\", \"name\": \"a\"}}");
+    try (Replica leader = start("leader")) {
+      leader.awaitOutput(RECONCILES);
+      leader.awaitOutput(MONITORS);
+      try (Replica standby = start("standby")) {
+        standby.awaitOutput("is held by");
+        assertThat(standby.log()).content().doesNotContain(RECONCILES);
+
+        leader.signal("STOP");
+        standby.awaitOutput(RECONCILES);
+        standby.awaitOutput(MONITORS);
+        leader.signal("CONT");
+        assertThat(leader.exitCode()).isEqualTo(1);
+
+        standby.signal("TERM");
+        assertThat(standby.exitCode()).isEqualTo(143);
+        assertThat(
+                server
+                    .get("leases", "storage", LeaderElection.defaultLeaseName(DRIVER))
+                    .orElseThrow())
+            .as("the monitor's Lease is released without the framework's hook")
+            .doesNotContain("holderIdentity");
+      }
+    }
+  }
+}
