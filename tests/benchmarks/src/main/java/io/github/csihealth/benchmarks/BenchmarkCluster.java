@@ -29,7 +29,7 @@ import java.util.function.IntConsumer;
 
 /**
  * A real API server with claims, each bound to a volume of its own name, and a driver that reports
- * all volumes as degraded. The programs of the API server are in the folder KUBEBUILDER_ASSETS.
+ * on those volumes. The programs of the API server are in the folder KUBEBUILDER_ASSETS.
  */
 final class BenchmarkCluster implements AutoCloseable {
 
@@ -61,6 +61,15 @@ final class BenchmarkCluster implements AutoCloseable {
         i -> {
           createClaim(volume(i));
           fail(i);
+        });
+  }
+
+  void addHealthyClaims(int count) throws Exception {
+    forEach(
+        count,
+        i -> {
+          createClaim(volume(i));
+          driver.healthy(volume(i));
         });
   }
 
