@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.arbitraries;
 
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.testkit.internal.HealthSchema;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A field of a condition that a driver sets. The fields and their values are read from the record
- * type, so the generators cover a new field or enum constant without being changed.
+ * type, so the generators cover a new field or enum constant without being changed. Only the
+ * statuses of a volume are limited to the {@linkplain HealthSchema#defaultStatuses default ones}.
  */
 record ConditionField<C>(Class<C> type, RecordComponent component) {
 
@@ -47,6 +50,9 @@ record ConditionField<C>(Class<C> type, RecordComponent component) {
       if (!constant.toString().equals("UNKNOWN")) {
         values.add(constant);
       }
+    }
+    if (component.getType() == VolumeHealthStatusType.class) {
+      values.retainAll(HealthSchema.defaultStatuses());
     }
     // The other enums are optional. Their @Nullable need not be on the class path at runtime.
     if (!component.getName().equals("status")) {
