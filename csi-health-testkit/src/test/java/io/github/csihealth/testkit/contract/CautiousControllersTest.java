@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,11 @@ class CautiousControllersTest {
   }
 
   private void checkDriverOutages(Starter starter) throws Exception {
+    open(starter);
+    session.check(ContractRule.DRIVER_OUTAGES_ARE_SURVIVED);
+  }
+
+  private void open(Starter starter) throws IOException {
     var contract =
         new ControllerContract() {
           @Override
@@ -65,7 +72,6 @@ class CautiousControllersTest {
             .disable(ContractRule.DRIVERS_WITHOUT_LIST_ARE_POLLED, ContractRule.HUNG_RPCS_TIME_OUT);
     options.longPause = longPause;
     session = new ContractSession(contract, options);
-    session.check(ContractRule.DRIVER_OUTAGES_ARE_SURVIVED);
   }
 
   private static ControllerUnderTest exitingAfterTenFailures(ContractEnvironment env) {
@@ -127,6 +133,32 @@ class CautiousControllersTest {
   void aBackoffThatGrowsAsLongAsTheOutageFails() {
     assertThatThrownBy(() -> checkDriverOutages(backingOffUpTo(Duration.ofDays(365))))
         .hasMessageContainingAll("DRIVER_OUTAGES_ARE_SURVIVED is violated", "cap the backoff");
+  }
+
+  @Test
+  void aPauseOfADayFailsEvenIfSomeStepsAreIdle() throws IOException {
+    Starter pausing =
+        env -> {
+          var controller = new PlainController(env, Set.of(), false);
+          var steps = new AtomicInteger();
+          var nextPoll = new AtomicReference<>(Instant.MIN);
+          return ControllerUnderTest.stepped(
+              () -> {
+                if (steps.incrementAndGet() % 2 == 0
+                    || env.clock().instant().isBefore(nextPoll.get())) {
+                  return;
+                }
+                try {
+                  controller.poll();
+                } catch (StatusRuntimeException e) {
+                  nextPoll.set(env.clock().instant().plus(Duration.ofDays(1)));
+                }
+              });
+        };
+
+    open(pausing);
+    assertThatThrownBy(() -> session.check(ContractRule.FAILED_RPCS_CLEAR_NOTHING))
+        .hasMessageStartingWith("FAILED_RPCS_CLEAR_NOTHING is violated");
   }
 
   @Test
