@@ -32,6 +32,31 @@ class HandoversTest {
     assertThat(isExcusedAfterAnOutage(terminating, Duration.ofSeconds(5))).isFalse();
   }
 
+  @Test
+  void aFailedAttachEndsTheExcuseAtOnceAfterTheHolderHasGone() throws Exception {
+    try (var server = InMemoryApiServer.start()) {
+      server.boundClaim("shop", "orders", "plain", "orders");
+      server.runPod("shop", "old", "other", "orders");
+      AwaitedVolume volume = awaitedVolume();
+      Handovers handovers = handoversOn(server);
+      handovers.startRound(List.of(volume));
+      assertThat(handovers.isInProgress(volume, START)).isTrue();
+
+      server.delete("pods", "shop", "old");
+      handovers.startRound(List.of(volume));
+      assertThat(handovers.isInProgress(volume, START)).as("while the volume moves").isTrue();
+
+      server.create(
+          """
+          {"kind": "Event", "metadata": {"namespace": "shop", "name": "db.1"}, "type": "Warning", "reason": "FailedAttachVolume",
+           "message": "Attach failed for volume \\"pv\\" : no such disk",
+           "involvedObject": {"kind": "Pod", "namespace": "shop", "name": "db", "uid": "1"}}
+          """);
+      handovers.startRound(List.of(volume));
+      assertThat(handovers.isInProgress(volume, START)).isFalse();
+    }
+  }
+
   private static boolean isExcusedAfterAnOutage(String holderMetadata, Duration outage)
       throws Exception {
     try (var server = InMemoryApiServer.start()) {
@@ -42,22 +67,8 @@ class HandoversTest {
            "spec": {"nodeName": "other", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]}}
           """
               .formatted(holderMetadata));
-      JsonNode json =
-          new JsonMapper()
-              .readTree(
-                  """
-                  {"metadata": {"namespace": "shop", "name": "db", "uid": "1"}, "status": {"phase": "Pending"},
-                   "spec": {"nodeName": "node", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]}}
-                  """);
-      Pod pod = Pod.fromTree(json);
-      var volume =
-          new AwaitedVolume(
-              pod, pod.volumes().get(0), PodMounts.of(json), "pv", "plain", true, List.of());
-      Duration timeout = Duration.ofMinutes(1);
-      var handovers =
-          new Handovers(
-              OkHttp.api(new OkHttpClient(), server.url(), timeout, timeout),
-              Duration.ofMinutes(3));
+      AwaitedVolume volume = awaitedVolume();
+      Handovers handovers = handoversOn(server);
       handovers.startRound(List.of(volume));
       assertThat(handovers.isInProgress(volume, START)).isTrue();
 
@@ -67,5 +78,24 @@ class HandoversTest {
       assertThat(server.unusedFaults()).isEmpty();
       return isExcused;
     }
+  }
+
+  private static AwaitedVolume awaitedVolume() throws Exception {
+    JsonNode json =
+        new JsonMapper()
+            .readTree(
+                """
+                  {"metadata": {"namespace": "shop", "name": "db", "uid": "1"}, "status": {"phase": "Pending"},
+                   "spec": {"nodeName": "node", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]}}
+                  """);
+    Pod pod = Pod.fromTree(json);
+    return new AwaitedVolume(
+        pod, pod.volumes().get(0), PodMounts.of(json), "pv", "plain", true, List.of());
+  }
+
+  private static Handovers handoversOn(InMemoryApiServer server) {
+    Duration timeout = Duration.ofMinutes(1);
+    return new Handovers(
+        OkHttp.api(new OkHttpClient(), server.url(), timeout, timeout), Duration.ofMinutes(3));
   }
 }
