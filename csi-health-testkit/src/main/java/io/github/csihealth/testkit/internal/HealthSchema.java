@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What each version of Kubernetes has in its health API. The model knows this separately, so that
- * the testkit can check it.
+ * What each version of Kubernetes has in its health API. The testkit does not take these facts from
+ * the model, because it checks the model against them.
  */
 public final class HealthSchema {
   private HealthSchema() {}
