@@ -1,5 +1,8 @@
 package io.github.csihealth.testkit.contract;
 
+import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.testkit.contract.Habits.AfterError.BACKS_OFF;
 import static io.github.csihealth.testkit.contract.Habits.AfterError.RETRIES_AT_ONCE;
 import static io.github.csihealth.testkit.contract.Habits.AfterError.WAITS_FOR_NEXT_POLL;
@@ -16,15 +19,18 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
+import io.github.csihealth.model.VolumeHealthCondition;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.opentest4j.TestAbortedException;
@@ -61,6 +67,35 @@ class CorrectControllersTest {
   @MethodSource("remainingPairs")
   void eachPairOfHabitsPasses(Habits habits) throws Throwable {
     assertThat(skippedTests(contractFor(habits, 1))).containsOnlyKeys(inapplicableRules(habits));
+  }
+
+  static Stream<Arguments> eachHabitWithEachNumberOfStatuses() {
+    return eachHabit().stream()
+        .flatMap(habits -> Stream.of(1, 2, 3).map(statuses -> Arguments.of(habits, statuses)));
+  }
+
+  @Tag("nightly")
+  @ParameterizedTest
+  @MethodSource("eachHabitWithEachNumberOfStatuses")
+  void eachNumberOfStatusesPasses(Habits habits, int statuses) throws Throwable {
+    assertThat(skippedTests(new LimitedContract(habits, statuses)))
+        .containsOnlyKeys(inapplicableRules(habits));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void flaggingAnUnlistedVolumePasses(int statuses) throws Exception {
+    var habits = new Habits(IN_EACH_POLL, VENDOR_API, WAITS_FOR_NEXT_POLL, STORED_STATUS);
+    var contract = new LimitedContract(habits, statuses);
+    var options = new ContractOptions();
+    contract.configure(options);
+    var session = new ContractSession(contract, options);
+    try {
+      assertThatCode(() -> session.check(ContractRule.ONE_ABSENCE_IS_NO_RECOVERY))
+          .doesNotThrowAnyException();
+    } finally {
+      session.close();
+    }
   }
 
   @Test
@@ -114,6 +149,33 @@ class CorrectControllersTest {
         return ControllerUnderTest.stepped(new CorrectController(env, habits, pollsPerList)::poll);
       }
     };
+  }
+
+  /** The contract for a storage system whose three conditions have this many statuses. */
+  private static final class LimitedContract extends ControllerContract {
+    private final Habits habits;
+    private final int statuses;
+
+    LimitedContract(Habits habits, int statuses) {
+      this.habits = habits;
+      this.statuses = statuses;
+    }
+
+    @Override
+    protected ControllerUnderTest start(ContractEnvironment env) {
+      return ControllerUnderTest.stepped(
+          new CorrectController(env, habits, 1).flaggingUnlistedVolumes()::poll);
+    }
+
+    @Override
+    protected void configure(ContractOptions options) {
+      options.conditions(2, condition(0), condition(1), condition(2));
+    }
+
+    private VolumeHealthCondition condition(int index) {
+      var status = List.of(INACCESSIBLE, DEGRADED, DATA_LOSS).get(index % statuses);
+      return new VolumeHealthCondition(status, "Fault" + index, "");
+    }
   }
 
   /** Runs all tests, throws the first failure, and returns the reasons for skips by test name. */
