@@ -10,6 +10,7 @@ import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.apiserver.Rest;
 import io.github.csihealth.testkit.apiserver.real.RandomWrites.Write;
+import io.github.csihealth.testkit.apiserver.writes.AppliedMetadata;
 import io.github.csihealth.testkit.apiserver.writes.StrategicExample;
 import io.github.csihealth.testkit.internal.apiserver.base.BuiltInTypes;
 import io.github.csihealth.testkit.internal.apiserver.base.EventConversion;
@@ -171,6 +172,8 @@ class DifferentialRealTest {
     for (List<String> write : ObjectWrites.ALL) {
       compare(real, write.get(0), write.get(1), write.get(2).replace('\'', '"'));
     }
+    AppliedMetadata.assertIsMerged(real);
+    AppliedMetadata.assertIsMerged(simple);
   }
 
   private static void compare(Rest real, String method, String path, String body) {

@@ -119,6 +119,11 @@ class ServerSideApplyTest extends ServerFixture {
   }
 
   @Test
+  void managersShareFinalizersAndOwnerReferences() {
+    AppliedMetadata.assertIsMerged(rest);
+  }
+
+  @Test
   void fieldManagerIsRequired() {
     Rest.Answer answer = rest.patch(CLAIMS + "/data/status", APPLY, "{}");
 

@@ -1,0 +1,67 @@
+package io.github.csihealth.testkit.apiserver.writes;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.testkit.apiserver.Rest;
+import java.util.List;
+
+/** How managers share finalizers and owner references, on a real server and on the fake. */
+public final class AppliedMetadata {
+  private static final String CONFIG_MAPS = "/api/v1/namespaces/shop/configmaps";
+
+  /** Each letter stands for an item. If {@code applied} is null, the manager omits the list. */
+  private record Step(String manager, String applied, String stored) {}
+
+  /** The object is created with the item p. */
+  private static final List<Step> STEPS =
+      List.of(
+          new Step("one", "a", "pa"),
+          new Step("one", "a", "pa"),
+          new Step("two", "ab", "pab"),
+          new Step("one", "c", "pabc"),
+          new Step("two", "", "pc"),
+          new Step("two", null, "pc"),
+          new Step("one", null, "p"));
+
+  private AppliedMetadata() {}
+
+  public static void assertIsMerged(Rest server) {
+    assertIsMerged(server, "finalized", "finalizers", "'example.com/%c'");
+    assertIsMerged(
+        server,
+        "owned",
+        "ownerReferences",
+        "{'apiVersion': 'v1', 'kind': 'Pod', 'name': 'owner', 'uid': '%c'}");
+  }
+
+  private static void assertIsMerged(Rest server, String name, String field, String item) {
+    assertThat(server.post(CONFIG_MAPS, configMap(name, field, item, "p")).code()).isEqualTo(201);
+    for (Step step : STEPS) {
+      Rest.Answer response =
+          server.patch(
+              CONFIG_MAPS + "/" + name + "?fieldManager=" + step.manager,
+              Rest.APPLY,
+              configMap(name, field, item, step.applied));
+
+      assertThat(response.json().path("metadata").path(field))
+          .as("%s: %s", step, response.text())
+          .containsExactlyElementsOf(Rest.json(list(item, step.stored)));
+    }
+  }
+
+  private static String configMap(String name, String field, String item, String letters) {
+    String member = letters == null ? "" : ", '%s': %s".formatted(field, list(item, letters));
+    return "{'apiVersion': 'v1', 'kind': 'ConfigMap', 'metadata': {'name': '%s'%s}}"
+        .formatted(name, member)
+        .replace('\'', '"');
+  }
+
+  private static String list(String item, String letters) {
+    return letters
+        .chars()
+        .mapToObj(item::formatted)
+        .collect(joining(",", "[", "]"))
+        .replace('\'', '"');
+  }
+}
