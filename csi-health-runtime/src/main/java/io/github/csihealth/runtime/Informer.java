@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The informer honors 429 responses and {@code Retry-After}. It reopens its watch every 5 to 10
  * minutes. Unless the client pings its connection, it also reopens a watch that has received
  * nothing, not even a bookmark, for 70 seconds, because a load balancer may have dropped the
- * connection silently.
+ * connection silently. After three failures in a row, other than throttling, it lists once more
+ * when the API server is back, because etcd may have been restored from a backup.
  */
 public final class Informer implements AutoCloseable {
 
