@@ -465,6 +465,45 @@ class StatusReportTest {
     status("-l", "app:web").failed(ExitException.Code.USAGE, "--selector", "app:web");
   }
 
+  private void label(String claim, String key, String value) {
+    server.patch(
+        CLAIMS,
+        "shop",
+        claim,
+        "{\"metadata\": {\"labels\": {\"%s\": \"%s\"}}}".formatted(key, value));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"volume-health!=off", "!volume-health", "app=web,volume-health notin (off)"})
+  void aPodDoesNotSelectAnExcludedPvc(String selector) throws Exception {
+    server.boundClaim("shop", "excluded", DRIVER, "unpolled");
+    label("excluded", "volume-health", "off");
+    server.setHealth(
+        "shop", "excluded", Instant.now(), new VolumeHealthCondition(DATA_LOSS, "Old", ""));
+    server.runPod("shop", "web", "node-1", "orders", "excluded");
+    server.patch("pods", "shop", "web", "{\"metadata\": {\"labels\": {\"app\": \"web\"}}}");
+    monitor();
+
+    assertThat(status("-l", "app=web", "--fail-on-gaps").code()).isEqualTo(14);
+    assertThat(status("-l", "app=web", "--fail-on=DataLoss").code()).isEqualTo(13);
+    assertThat(table("-l", selector))
+        .contains("1 PersistentVolumeClaim, 1 Pod")
+        .doesNotContain("excluded");
+    assertThat(status("-l", selector, "--fail-on-gaps", "--fail-on=DataLoss").code()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"app=web", "app=storage"})
+  void aPodAndItsPvcSelectEachOtherDespiteDifferentLabels(String selector) throws Exception {
+    pod("web", "Running");
+    label("orders", "app", "storage");
+    monitor(DEGRADED);
+
+    assertThat(table("-l", selector))
+        .contains("1 conditions in 1 PersistentVolumeClaim, 1 Pod", "node-1 data orders Degraded");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "DEGRADED, Inaccessible, 0",

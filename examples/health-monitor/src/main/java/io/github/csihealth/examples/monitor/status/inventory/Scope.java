@@ -1,6 +1,8 @@
 package io.github.csihealth.examples.monitor.status.inventory;
 
 import io.github.csihealth.model.LabelSelector;
+import io.github.csihealth.model.Pod;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,16 @@ public record Scope(
 
   public boolean matches(Map<String, String> labels) {
     return selector == null || selector.matches(labels);
+  }
+
+  /**
+   * Whether the pod matches the selector only because it lacks a label that its PVC has, as with
+   * {@code volume-health!=off}.
+   */
+  public boolean excludes(ClaimEntry claim, Pod pod) {
+    var combined = new HashMap<String, String>(claim.labels());
+    combined.putAll(pod.labels());
+    return matches(pod.labels()) && !matches(combined);
   }
 
   public boolean trusts(String leaseNamespace) {

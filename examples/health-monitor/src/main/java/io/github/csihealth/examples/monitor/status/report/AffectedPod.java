@@ -6,6 +6,7 @@ import io.github.csihealth.examples.monitor.status.inventory.ClaimEntry;
 import io.github.csihealth.examples.monitor.status.inventory.Condition;
 import io.github.csihealth.examples.monitor.status.inventory.Inventory;
 import io.github.csihealth.examples.monitor.status.inventory.PodEntry;
+import io.github.csihealth.examples.monitor.status.inventory.Scope;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.Pod;
@@ -31,11 +32,12 @@ public record AffectedPod(
 
   /** Returns the affected volumes of the selected pods, worst first. */
   static List<AffectedPod> findAll(
-      Selection selection, ConditionIndex conditions, Inventory objects) {
+      Selection selection, ConditionIndex conditions, Inventory objects, Scope scope) {
     var affected = new ArrayList<AffectedPod>();
     for (PodEntry entry : selection.unfinishedPods().toList()) {
       for (Pod.Volume volume : entry.pod().volumes()) {
-        List<Condition> found = conditionsAffecting(entry.pod(), volume, conditions, objects);
+        List<Condition> found =
+            conditionsAffecting(entry.pod(), volume, conditions, objects, scope);
         if (!found.isEmpty()) {
           affected.add(of(entry, volume, Collections.min(found, Condition.WORST_FIRST)));
         }
@@ -52,8 +54,13 @@ public record AffectedPod(
   }
 
   private static List<Condition> conditionsAffecting(
-      Pod pod, Pod.Volume volume, ConditionIndex conditions, Inventory objects) {
-    List<Claim> claims = objects.claimsOf(pod, volume).map(ClaimEntry::claim).toList();
+      Pod pod, Pod.Volume volume, ConditionIndex conditions, Inventory objects, Scope scope) {
+    List<Claim> claims =
+        objects
+            .claimsOf(pod, volume)
+            .filter(claim -> !scope.excludes(claim, pod))
+            .map(ClaimEntry::claim)
+            .toList();
     var found = new ArrayList<Condition>();
     for (Claim claim : claims) {
       for (Condition condition : conditions.ofClaim(claim)) {

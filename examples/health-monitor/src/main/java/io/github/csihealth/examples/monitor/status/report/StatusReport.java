@@ -41,7 +41,7 @@ public record StatusReport(
     var conditions = new ConditionIndex(snapshot, scope, agents);
     var coverage = new Coverage(snapshot, scope, selection, conditions, agents);
     List<Condition> items = conditions.allOf(selection);
-    List<AffectedPod> affected = AffectedPod.findAll(selection, conditions, objects);
+    List<AffectedPod> affected = AffectedPod.findAll(selection, conditions, objects, scope);
     List<Gap> gaps =
         new GapFinder(snapshot, scope, selection, conditions)
             .findAll(coverage, agents, items, affected);
