@@ -1,0 +1,70 @@
+package io.github.csihealth.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Isolated
+class Http2WarningTest {
+  private final Logger logger = Logger.getLogger(Fabric8.class.getName());
+  private final List<String> lines = new ArrayList<>();
+
+  @BeforeEach
+  void captureLog() {
+    logger.setFilter(
+        line -> {
+          lines.add(line.getLevel() + " " + line.getMessage());
+          return false;
+        });
+  }
+
+  @AfterEach
+  void releaseLog() {
+    logger.setFilter(null);
+  }
+
+  private static Config config(String scheme, boolean isHttp2Disabled) {
+    return new ConfigBuilder(Config.empty())
+        .withMasterUrl(scheme + "://127.0.0.1")
+        .withHttp2Disable(isHttp2Disabled)
+        .build();
+  }
+
+  @Test
+  void theJdkClientGetsOneWarningThatNamesTheSetting() {
+    var builder = new KubernetesClientBuilder().withHttpClientFactory(new JdkHttpClientFactory());
+    try (var client = builder.withConfig(config("https", false)).build()) {
+      assertThat(Fabric8.api(client).server()).isEqualTo(Fabric8.api(client).server());
+    }
+
+    assertThat(lines)
+        .singleElement()
+        .asString()
+        .contains("WARNING", "HTTP/2", "HTTP2_DISABLE=true", "withHttp2Disable(true)");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "FABRIC8_JDK, https, true",
+    "FABRIC8_JDK, http, false",
+    "FABRIC8_DEFAULT, https, false",
+    "FABRIC8_OKHTTP, https, false"
+  })
+  void otherClientsGetNoWarning(Clients.Kind kind, String scheme, boolean isHttp2Disabled) {
+    Clients.open(kind, config(scheme, isHttp2Disabled)).close();
+
+    assertThat(lines).isEmpty();
+  }
+}
