@@ -49,7 +49,7 @@ updates:
 
   # The templates are not modules of the build.
   - package-ecosystem: maven
-    directories: [/examples/standalone/*]
+    directories: [/examples/standalone/controller, /examples/standalone/driver, /examples/standalone/reader, /examples/standalone/spring]
     schedule:
       interval: weekly
     ignore:
@@ -61,6 +61,22 @@ updates:
         versions: [">=6"]
       - dependency-name: org.apache.maven.plugins:*
         versions: [">=4"]
+
+  - package-ecosystem: maven
+    directory: /examples/standalone/operator
+    schedule:
+      interval: weekly
+    ignore:
+      # The reasons are above.
+      - dependency-name: io.github.csihealth:*
+      - dependency-name: org.junit*
+        versions: [">=6"]
+      - dependency-name: org.apache.maven.plugins:*
+        versions: [">=4"]
+      # The Java Operator SDK is built for fabric8 7. On 8, it cannot remove a finalizer.
+      # Copy each update to java-operator-sdk.fabric8.version in the root POM.
+      - dependency-name: io.fabric8:*
+        versions: [">=8"]
 
   # The programs that the tests run.
   - package-ecosystem: gomod

@@ -4,6 +4,7 @@ import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Stopwatch;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -16,6 +17,7 @@ import io.github.csihealth.runtime.Fabric8;
 import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.testkit.apiserver.ControlPlane;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.support.Relay;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -182,6 +184,24 @@ class OperatorOnAClusterTest {
       polls.shutdownNow();
     }
     assertWasReplaced(failed);
+  }
+
+  /** Without pings, the framework would reopen its watch only after this test's timeout. */
+  @Test
+  void itRecoversFromDeadConnections() throws Exception {
+    namespace = "relayed";
+    apply("apiVersion: v1\nkind: Namespace\nmetadata: {name: relayed}");
+    try (var relay = new Relay(admin.getMasterUrl().toString())) {
+      startOperator(
+          KubeApiServer.kubeconfig(relay.url(), admin.getConfiguration().getAutoOAuthToken()),
+          Map.of("WATCH_NAMESPACE", namespace, "TRUSTED_DRIVER", DRIVER));
+      createDatabase("before");
+
+      relay.dropConnections();
+      var time = Stopwatch.createStarted();
+      createDatabase("after"); // This needs the informer, the operator's requests and the watcher.
+      System.out.printf("The operator recovered in %d s%n", time.elapsed().toSeconds());
+    }
   }
 
   /** No heartbeat, and a new time with each new message. Once the PVC is gone, it fails. */

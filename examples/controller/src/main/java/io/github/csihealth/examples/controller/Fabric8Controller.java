@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.controller;
 
+import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.runtime.Fabric8;
@@ -14,7 +15,9 @@ final class Fabric8Controller {
 
   public static void main(String[] args) throws Exception {
     var vendor = new VendorApi(URI.create(args[0]).toURL());
-    try (var client = new KubernetesClientBuilder().build();
+    // With HTTP/2, the JDK's client would keep using a dead connection.
+    var config = new ConfigBuilder().withHttp2Disable(true).build();
+    try (var client = new KubernetesClientBuilder().withConfig(config).build();
         var monitor = start(client, vendor, Duration.ofSeconds(30))) {
       monitor.awaitTermination();
     }

@@ -1,6 +1,7 @@
 package io.github.csihealth.examples.controller;
 
-import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.runtime.Fabric8;
 import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.runtime.MonitorException;
@@ -16,12 +17,15 @@ final class OperatorWithMonitor {
 
   @SuppressWarnings("SystemExitOutsideMain") // This is the body of your main method.
   static void run(Reconciler<?> reconciler, VendorApi vendor) throws Exception {
-    var operator = new Operator(options -> options.withCloseClientOnStop(false));
+    // With HTTP/2, the JDK's client would keep using a dead connection.
+    var config = new ConfigBuilder().withHttp2Disable(true).build();
+    var client = new KubernetesClientBuilder().withConfig(config).build();
+    var operator =
+        new Operator(options -> options.withKubernetesClient(client).withCloseClientOnStop(false));
     operator.register(reconciler);
     operator.installShutdownHook();
     operator.start();
 
-    KubernetesClient client = operator.getKubernetesClient();
     try (var monitor =
         HealthMonitor.builder(Fabric8.api(client), "csi.vendor.com")
             .source(vendor::health)

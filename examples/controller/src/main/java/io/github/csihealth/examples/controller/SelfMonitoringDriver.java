@@ -1,6 +1,7 @@
 package io.github.csihealth.examples.controller;
 
 import com.google.common.collect.Maps;
+import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.csi.driver.HealthService;
@@ -38,9 +39,11 @@ final class SelfMonitoringDriver {
       System.exit(2);
     }
     var vendor = new VendorApi(URI.create(args[1]).toURL());
+    // With HTTP/2, the JDK's client would keep using a dead connection.
+    var config = new ConfigBuilder().withHttp2Disable(true).build();
     try (var server = serve(UnixEndpoint.parse(args[0]), vendor);
         var self = UnixChannel.dial(server.endpoint());
-        var client = new KubernetesClientBuilder().build();
+        var client = new KubernetesClientBuilder().withConfig(config).build();
         var monitor = monitor(self.channel(), client, args[2], Duration.ofSeconds(30))) {
       monitor.awaitTermination();
     }

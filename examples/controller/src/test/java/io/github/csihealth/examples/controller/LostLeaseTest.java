@@ -4,6 +4,8 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.runtime.Fabric8;
 import io.github.csihealth.runtime.HealthMonitor;
 import io.github.csihealth.runtime.LeaderElection;
@@ -37,16 +39,22 @@ class LostLeaseTest {
   static class Program implements Reconciler<ConfigMap> {
     public static void main(String[] args) throws Exception {
       var reconciler = new Program();
+      // With HTTP/2, the JDK's client would keep using a dead connection.
+      var config = new ConfigBuilder().withHttp2Disable(true).build();
+      var client = new KubernetesClientBuilder().withConfig(config).build();
       var election =
           LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration("my-operator")
               .withLeaseNamespace("storage")
               .buildForTest(true);
-      var operator = new Operator(options -> options.withLeaderElectionConfiguration(election));
+      var operator =
+          new Operator(
+              options ->
+                  options.withKubernetesClient(client).withLeaderElectionConfiguration(election));
       operator.register(reconciler);
       operator.start();
 
       try (var monitor =
-          HealthMonitor.builder(Fabric8.api(operator.getKubernetesClient()), DRIVER)
+          HealthMonitor.builder(Fabric8.api(client), DRIVER)
               .source(() -> Map.of())
               .leaderElection("storage")
               .start()) {

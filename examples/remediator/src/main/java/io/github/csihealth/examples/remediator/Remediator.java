@@ -4,7 +4,9 @@ import com.google.common.base.Throwables;
 import com.google.common.collect.Comparators;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.Decision;
@@ -93,8 +95,12 @@ final class Remediator implements Reconciler<PersistentVolume> {
         flags.isDryRun()
             ? "dry run: emitting Events only; --act replaces volumes"
             : "replacing failed volumes");
-    var operator = new Operator(options -> options.withConcurrentReconciliationThreads(1));
-    KubernetesClient client = operator.getKubernetesClient();
+    // With HTTP/2, the JDK's client would keep using a dead connection.
+    var config = new ConfigBuilder().withHttp2Disable(true).build();
+    var client = new KubernetesClientBuilder().withConfig(config).build();
+    var operator =
+        new Operator(
+            options -> options.withKubernetesClient(client).withConcurrentReconciliationThreads(1));
     operator.register(
         Remediator.of(client, flags.watcher(client).start(), flags, Duration.ofMinutes(1)));
     operator.start();
