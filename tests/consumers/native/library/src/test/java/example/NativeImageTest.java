@@ -1,0 +1,126 @@
+package example;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@link Uses} prints the same as a native image as on a JVM, without metadata for the SDK. */
+@Timeout(600)
+class NativeImageTest {
+  private static final String JVM = "java example.Uses ";
+  private static final String BINARY = "\"$PROJECT/target/uses\" ";
+
+  @TempDir private Path folder;
+
+  private ProcessBuilder shell(String line) {
+    var shell = new ProcessBuilder("sh", "-c", "exec " + line).directory(folder.toFile());
+    shell.environment().put("PROJECT", Path.of("").toAbsolutePath().toString());
+    shell.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    return shell;
+  }
+
+  private String run(String line) throws Exception {
+    Path out = folder.resolve("out");
+    Path err = folder.resolve("err");
+    Process process = shell(line).redirectOutput(out.toFile()).redirectError(err.toFile()).start();
+    try {
+      boolean hasSucceeded = process.waitFor(4, MINUTES) && process.exitValue() == 0;
+      assertThat(hasSucceeded)
+          .as("%s%n%s%s", line, Files.readString(out), Files.readString(err))
+          .isTrue();
+      return Files.readString(out);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  private String sameOutputOf(String arguments) throws Exception {
+    String expected = run(JVM + arguments);
+    assertThat(run(BINARY + arguments)).isEqualTo(expected).doesNotContain("FAILED");
+    return expected;
+  }
+
+  @Test
+  void jsonAndYaml() throws Exception {
+    assertThat(sameOutputOf("json")).contains("\"status\":\"DataLoss\"");
+  }
+
+  @Test
+  void printedAndRedactedMessages() throws Exception {
+    assertThat(sameOutputOf("messages")).contains("secrets: ***");
+  }
+
+  @Test
+  void aDirectRead() throws Exception {
+    run("truncate --size=16M disk");
+    String device = run("losetup --find --show disk").strip();
+    try {
+      assertThat(sameOutputOf("device " + device)).contains("REPORTED_HEALTHY");
+    } finally {
+      run("losetup --detach " + device);
+    }
+  }
+
+  @Test
+  void aPoll() throws Exception {
+    try (var driver = FakeDriver.start()) {
+      driver.setHealth("vol-1", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "Slow", ""));
+      assertThat(sameOutputOf("poll " + driver.endpoint())).contains("Degraded/Slow");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"fabric8-jdk", "fabric8-okhttp", "official"})
+  void eachClient(String client) throws Exception {
+    assertThat(onANewServer(BINARY + client))
+        .isEqualTo(onANewServer(JVM + client))
+        .contains("Inaccessible/Offline", "version=");
+  }
+
+  private String onANewServer(String line) throws Exception {
+    try (var server = InMemoryApiServer.start()) {
+      server.boundClaim("shop", "data", "csi.vendor.com", "vol-1");
+      return run(line + " " + server.url());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"$PROJECT/driver/target/driver\"", BINARY + "driver"})
+  void aDriverOnEachTransportConforms(String command) throws Exception {
+    for (String file : List.of("disks.properties", "faults.sh")) {
+      Files.copy(Path.of("driver", file), folder.resolve(file));
+    }
+    Path log = folder.resolve("log");
+    Process driver =
+        shell(command + " \"$PWD/csi.sock\" disks.properties disk-1 disk-2 disk-3 >log 2>&1")
+            .start();
+    try {
+      while (driver.isAlive() && !Files.exists(folder.resolve("csi.sock"))) {
+        Thread.sleep(100);
+      }
+      String conformance =
+          """
+          java -jar "$CSI_HEALTH_SDK/examples/driver-conformance/target/driver-conformance.jar" \
+          --endpoint "$PWD/csi.sock" --volume-id disk-1 --volume-id disk-2 --volume-id disk-3 \
+          --inject 'sh faults.sh' --inject-outages --fail-on-warnings""";
+      assertThat(run(conformance)).contains("The driver conforms");
+    } finally {
+      driver.destroy();
+      driver.waitFor();
+      System.out.println(Files.readString(log, UTF_8));
+    }
+    assertThat(folder.resolve("csi.sock")).doesNotExist();
+  }
+}
