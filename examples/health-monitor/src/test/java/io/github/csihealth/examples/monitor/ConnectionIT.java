@@ -33,8 +33,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class ConnectionIT {
 
-  private static final String JAVA = "java @jvm.options ";
-  private static final String STATUS = " -jar target/health-monitor.jar status ";
+  /** The command line of {@code status}, before and after the place for system properties. */
+  private static final String[] COMMAND =
+      String.join(" ", Launcher.TESTED.command(List.of("OPTIONS"), "status ")).split("OPTIONS");
+
+  private static final String JAVA = COMMAND[0];
+  private static final String STATUS = COMMAND[1];
 
   private final InMemoryApiServer server = InMemoryApiServer.start();
   @TempDir private Path folder;

@@ -21,8 +21,6 @@ import java.util.function.Supplier;
 /** The packaged monitor in a process of its own. */
 public final class MonitorProcess {
 
-  private static final Path JAR = Path.of("target/health-monitor.jar");
-
   private static final Supplier<Path> CLASS_DATA =
       Suppliers.memoize(MonitorProcess::archiveClasses);
 
@@ -38,29 +36,30 @@ public final class MonitorProcess {
   public static MonitorProcess start(
       String kubeconfig, UnixEndpoint driver, Duration interval, String... flags)
       throws IOException {
-    return start(JAR, kubeconfig, driver, interval, flags);
+    return start(Launcher.TESTED, kubeconfig, driver, interval, flags);
   }
 
-  /** Starts the monitor in this jar, which may be of another version. */
+  /** Starts this monitor, which may be of another version. */
   public static MonitorProcess start(
-      Path jar, String kubeconfig, UnixEndpoint driver, Duration interval, String... flags)
+      Launcher launcher, String kubeconfig, UnixEndpoint driver, Duration interval, String... flags)
       throws IOException {
-    Path folder = Files.createTempDirectory(Path.of("target"), "monitor");
-    Path config = Files.writeString(folder.resolve("kubeconfig"), kubeconfig);
-    var command = new ArrayList<>(List.of("java", "@jvm.options"));
-    if (jar.equals(JAR)) {
-      command.add(classDataOption());
-    }
-    command.addAll(List.of("-jar", jar.toString(), "run"));
-    command.add("--kubeconfig=" + config);
+    var command = new ArrayList<>(command(launcher, "run"));
     command.add("--csi-address=" + driver);
     command.add("--list-volumes-interval=" + interval.toMillis() + "ms");
     command.add("--monitor-interval=" + interval.toMillis() + "ms");
     command.add("--kube-api-qps=1000");
     command.add("--kube-api-burst=1000");
     command.addAll(Arrays.asList(flags));
+    return start(command, kubeconfig);
+  }
+
+  /** Starts any command of the monitor that takes a kubeconfig. */
+  public static MonitorProcess start(List<String> command, String kubeconfig) throws IOException {
+    Path folder = Files.createTempDirectory(Path.of("target"), "monitor");
+    var words = new ArrayList<>(command);
+    words.add("--kubeconfig=" + Files.writeString(folder.resolve("kubeconfig"), kubeconfig));
     Process process =
-        new ProcessBuilder(command)
+        new ProcessBuilder(words)
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("output").toFile())
             .start();
@@ -68,9 +67,12 @@ public final class MonitorProcess {
     return new MonitorProcess(process, folder);
   }
 
-  /** The JVM option for a class data archive, which saves a third of the CPU time of a start. */
-  public static String classDataOption() {
-    return "-XX:SharedArchiveFile=" + CLASS_DATA.get();
+  /** The current jar gets a class data archive, which saves a third of the CPU time of a start. */
+  public static List<String> command(Launcher launcher, String... arguments) {
+    if (launcher.equals(Launcher.JAR)) {
+      return launcher.command(List.of("-XX:SharedArchiveFile=" + CLASS_DATA.get()), arguments);
+    }
+    return launcher.command(List.of(), arguments);
   }
 
   /** Uses the training run of the image. Without the archive, a JVM only starts more slowly. */
@@ -83,7 +85,7 @@ public final class MonitorProcess {
               "@jvm.options",
               "-XX:ArchiveClassesAtExit=" + archive,
               "-cp",
-              JAR.toString(),
+              Launcher.JAR.file().toString(),
               "io.github.csihealth.examples.monitor.AotTraining")
           .redirectErrorStream(true)
           .redirectOutput(Path.of("target/tests.jsa.log").toFile())

@@ -6,10 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.cli.MainCommand;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 
-/** The end of the program, run in this process. */
+/** The result of a command. It runs in this process, unless the native binary is tested. */
 public record Program(int code, String out, String err) {
 
   private static final List<String> COMMANDS_THAT_CONFIGURE_LOGGING =
@@ -28,10 +33,35 @@ public record Program(int code, String out, String err) {
           .as("this command needs LoggingProgram")
           .isNotIn(COMMANDS_THAT_CONFIGURE_LOGGING);
     }
+    if (Launcher.TESTED.isNative()) {
+      return spawn(Launcher.TESTED.command(List.of(), arguments));
+    }
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
     int code = MainCommand.execute(Map.of(), out, err, arguments);
     return new Program(code, out.toString(UTF_8), err.toString(UTF_8));
+  }
+
+  /** Runs a command line in a process of its own. */
+  public static Program spawn(List<String> command) {
+    try {
+      Process process = new ProcessBuilder(command).start();
+      try {
+        Future<String> out = read(process.getInputStream());
+        Future<String> err = read(process.getErrorStream());
+        return new Program(process.waitFor(), out.get(), err.get());
+      } finally {
+        process.destroyForcibly();
+      }
+    } catch (IOException | InterruptedException | ExecutionException e) {
+      throw new AssertionError("cannot run " + command, e);
+    }
+  }
+
+  private static Future<String> read(InputStream stream) {
+    var text = new FutureTask<>(() -> new String(stream.readAllBytes(), UTF_8));
+    new Thread(text).start();
+    return text;
   }
 
   /** It failed with this code, and its last line says all of this. */

@@ -114,8 +114,10 @@ final class Kubeconfig {
     return current;
   }
 
-  private static void add(ObjectNode kubeconfig, String kind, JsonNode value) {
-    kubeconfig.withArray(kind + "s").addObject().put("name", "current").set(kind, value);
+  private static void add(ObjectNode kubeconfig, String kind, ObjectNode value) {
+    // fabric8 does not use extensions, but would parse them into classes that a native image lacks.
+    JsonNode used = value.deepCopy().without("extensions");
+    kubeconfig.withArray(kind + "s").addObject().put("name", "current").set(kind, used);
   }
 
   /** The {@code proxy-url} of the selected cluster, or empty. */

@@ -22,6 +22,13 @@ public final class Logs {
     json
   }
 
+  /**
+   * In the native binary, {@code System.Logger} goes through this logger. The field keeps it from
+   * being collected with its level.
+   */
+  private static final java.util.logging.Logger JDK_LOGGER =
+      java.util.logging.Logger.getLogger("io.github.csihealth");
+
   private Logs() {}
 
   /**
@@ -35,6 +42,7 @@ public final class Logs {
     context.reset();
     context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.INFO);
     context.getLogger("io.github.csihealth").setLevel(verbosity >= 4 ? Level.DEBUG : Level.INFO);
+    JDK_LOGGER.setLevel(verbosity >= 4 ? java.util.logging.Level.FINE : null);
     // fabric8 logs stack traces for errors that the monitor logs in one line.
     context.getLogger("io.fabric8").setLevel(Level.OFF);
     // So does the exporter when a scrape times out, which Prometheus shows in its "up" metric.

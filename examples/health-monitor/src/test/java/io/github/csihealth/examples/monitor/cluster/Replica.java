@@ -7,12 +7,12 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import io.github.csihealth.examples.monitor.Launcher;
 import io.github.csihealth.examples.monitor.MonitorProcess;
 import io.github.csihealth.examples.monitor.cluster.ApiProxy.Request;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -53,8 +53,13 @@ final class Replica implements AutoCloseable {
 
   /** Starts the monitor, as this service account in the namespace of the deployment. */
   Replica startAs(String account, String... flags) throws IOException {
+    return startAs(Launcher.TESTED, account, flags);
+  }
+
+  Replica startAs(Launcher launcher, String account, String... flags) throws IOException {
     process =
         MonitorProcess.start(
+            launcher,
             KubeApiServer.kubeconfig(api.url(), cluster.token(account)),
             driver.endpoint(),
             Duration.ofMillis(100),
@@ -63,10 +68,11 @@ final class Replica implements AutoCloseable {
   }
 
   /** Starts a released monitor. It skips the proxy, which cannot relay WebSocket watches. */
-  void startReleased(Path jar, String... flags) throws IOException {
+  void startReleased(Launcher launcher, String... flags) throws IOException {
     String config =
         KubeApiServer.kubeconfig(cluster.server.url(), cluster.token(RealCluster.ACCOUNT));
-    process = MonitorProcess.start(jar, config, driver.endpoint(), Duration.ofMillis(100), flags);
+    process =
+        MonitorProcess.start(launcher, config, driver.endpoint(), Duration.ofMillis(100), flags);
   }
 
   MonitorProcess process() {

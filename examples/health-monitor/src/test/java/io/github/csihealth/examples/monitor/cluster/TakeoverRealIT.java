@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.examples.monitor.Baselines;
+import io.github.csihealth.examples.monitor.Launcher;
 import io.github.csihealth.examples.monitor.cluster.ApiProxy.Request;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
@@ -28,9 +29,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A rolling upgrade from a released monitor to the current one, with the released RBAC. */
 @OnRealCluster
@@ -82,14 +86,35 @@ class TakeoverRealIT {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @EnabledIfSystemProperty(named = Launcher.NATIVE_PROPERTY, matches = "true")
+  @Tag("nightly")
+  void theJarAndTheBinaryTakeOverFromEachOther(boolean isJarFirst) throws Exception {
+    try (var cluster = new RealCluster()) {
+      if (isJarFirst) {
+        takeOver(cluster, Launcher.JAR, Launcher.BINARY, HealthPlace.STATUS);
+      } else {
+        takeOver(cluster, Launcher.BINARY, Launcher.JAR, HealthPlace.STATUS);
+      }
+    }
+  }
+
   private static void takeOver(
       RealCluster cluster, Path baseline, HealthPlace place, String... moreFlags) throws Exception {
+    var released = new Launcher(baseline.resolve("health-monitor.jar"));
+    takeOver(cluster, released, Launcher.TESTED, place, moreFlags);
+  }
+
+  private static void takeOver(
+      RealCluster cluster, Launcher from, Launcher to, HealthPlace place, String... moreFlags)
+      throws Exception {
     String[] flags = Stream.concat(ELECTION.stream(), Stream.of(moreFlags)).toArray(String[]::new);
     try (var released = new Replica(cluster);
         var current = new Replica(cluster, released.namespace)) {
       released.bind("orders", UNHEALTHY);
       released.bind("media", UNHEALTHY);
-      released.startReleased(baseline.resolve("health-monitor.jar"), flags);
+      released.startReleased(from, flags);
       for (String name : List.of("orders", "media")) {
         released.until("health is stored", () -> claim(released, name).place() == place);
         released.until("there is an Event", () -> !events(released, name).isEmpty());
@@ -101,13 +126,13 @@ class TakeoverRealIT {
           .hasSameSizeAs(UNHEALTHY)
           .isEqualTo(HealthMapping.toReport(FakeDriver.health("orders", UNHEALTHY)).conditions());
       LeaseSpec held = lease(cluster);
-      if (!WITHOUT_HEARTBEAT.contains(baseline.getFileName().toString())) {
+      if (!WITHOUT_HEARTBEAT.contains(from.file().getParent().getFileName().toString())) {
         released.until("the released heartbeat is read", () -> isFresh(released, "orders"));
       }
 
       // One volume recovers during the upgrade, so only the stored health shows that it failed.
       current.driver.setHealth("orders", UNHEALTHY).healthy("media");
-      current.start(flags);
+      current.startAs(to, RealCluster.ACCOUNT, flags);
       current.until("it waits", () -> current.api.requests(Request::isOfLease).size() > 3);
       assertThat(lease(cluster).getHolderIdentity()).isEqualTo(held.getHolderIdentity());
       assertThat(current.api.requests(request -> request.method().equals("PATCH"))).isEmpty();

@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.conformance;
 
+import io.github.csihealth.examples.monitor.Launcher;
 import io.github.csihealth.examples.monitor.MonitorProcess;
 import io.github.csihealth.testkit.contract.ContractEnvironment;
 import io.github.csihealth.testkit.contract.ContractOptions;
@@ -17,17 +18,15 @@ import org.junit.jupiter.api.Tag;
 class ContractIT extends ControllerContract {
   @Override
   protected ControllerUnderTest start(ContractEnvironment env) throws IOException {
-    return ControllerUnderTest.process(
-        "java",
-        "@jvm.options",
-        MonitorProcess.classDataOption(),
-        "-jar",
-        "target/health-monitor.jar",
-        "run",
-        "--kubeconfig=" + env.kubeconfig(),
-        "--csi-address=" + env.driverAddress(),
-        "--list-volumes-interval=50ms",
-        "--monitor-interval=50ms");
+    var command =
+        MonitorProcess.command(
+            Launcher.TESTED,
+            "run",
+            "--kubeconfig=" + env.kubeconfig(),
+            "--csi-address=" + env.driverAddress(),
+            "--list-volumes-interval=50ms",
+            "--monitor-interval=50ms");
+    return ControllerUnderTest.process(command.toArray(String[]::new));
   }
 
   @Override

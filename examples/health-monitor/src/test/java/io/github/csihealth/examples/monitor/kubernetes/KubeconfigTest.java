@@ -13,6 +13,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -438,6 +439,30 @@ class KubeconfigTest {
     assertThatThrownBy(() -> call(misnamed))
         .hasStackTraceContaining("localhost not verified")
         .matches(error -> !ApiException.of(error).isRetryable(), "is not retried");
+  }
+
+  /** This runs the whole command, so that it also covers the native binary. */
+  @ParameterizedTest
+  @CsvSource({
+    "EC, 'token: abc', Bearer abc",
+    "RSA, 'tokenFile: token', Bearer def",
+    "EC, 'username: u, password: p, extensions: [{name: e, extension: {a: 1}}]', Basic dTpw"
+  })
+  void statusSendsItsCertificateAndCredentials(String algorithm, String login, String header)
+      throws Exception {
+    KeyStore store = newKey(algorithm);
+    Files.writeString(
+        folder.resolve("crt"), pem("CERTIFICATE", store.getCertificate("key").getEncoded()));
+    Files.writeString(
+        folder.resolve("key"), pem("PRIVATE KEY", store.getKey("key", PASSWORD).getEncoded()));
+    Files.writeString(folder.resolve("token"), "def");
+    Path file =
+        kubeconfig(
+            "{server: 'https://%s', certificate-authority: crt}".formatted(serve(tlsServer(store))),
+            "{client-certificate: crt, client-key: key, %s}".formatted(login));
+
+    assertThat(Program.run("status", "--kubeconfig=" + file).err()).contains("not a list");
+    assertThat(seen.get().getFirst("Authorization")).isEqualTo(header);
   }
 
   private KeyStore newKey(String algorithm) throws Exception {

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -110,6 +112,20 @@ class OidcLoginTest {
     assertThat(refreshes).hasValue(1);
     assertThat(file)
         .hasContent(kubeconfig(VALID).replace('\'', '"').replace("refresh-0 ", "\"refresh-1\" "));
+  }
+
+  /** This runs the whole command, so that it also covers the native binary. */
+  @Test
+  void statusRefreshesAnExpiredToken() throws Exception {
+    try (var api = InMemoryApiServer.start()) {
+      String text = kubeconfig(EXPIRED).replace('"' + url + '"', '"' + api.url() + '"');
+      Path file = Files.writeString(folder.resolve("config"), text);
+
+      Program status = Program.run("status", "--kubeconfig=" + file);
+
+      assertThat(status.code()).as(status.err()).isZero();
+      assertThat(file).content().contains(VALID, "refresh-1");
+    }
   }
 
   @Test

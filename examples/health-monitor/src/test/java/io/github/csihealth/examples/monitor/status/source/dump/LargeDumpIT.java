@@ -3,12 +3,14 @@ package io.github.csihealth.examples.monitor.status.source.dump;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.github.csihealth.examples.monitor.Launcher;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -130,21 +132,7 @@ class LargeDumpIT {
   }
 
   private Program status(String heap) throws Exception {
-    Path out = folder.resolve("out");
-    Path err = folder.resolve("err");
-    Process process =
-        new ProcessBuilder(
-                "java",
-                "@jvm.options",
-                "-Xmx" + heap,
-                "-jar",
-                "target/health-monitor.jar",
-                "status",
-                "-f",
-                folder.resolve("dump").toString())
-            .redirectOutput(out.toFile())
-            .redirectError(err.toFile())
-            .start();
-    return new Program(process.waitFor(), Files.readString(out), Files.readString(err));
+    String dump = folder.resolve("dump").toString();
+    return Program.spawn(Launcher.TESTED.command(List.of("-Xmx" + heap), "status", "-f", dump));
   }
 }
