@@ -1,14 +1,18 @@
 package io.github.csihealth.benchmarks;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Maps;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** Measures two sidecars side by side, with their default flags, while no volume fails. */
+/** Measures sidecars side by side, with their default flags, while no volume fails. */
 public final class HealthyClusterBenchmark {
   private static final Duration WARM_UP = Duration.ofMinutes(1);
 
@@ -20,34 +24,43 @@ public final class HealthyClusterBenchmark {
   /** Takes the number of PVCs, and the path of the sidecar to compare the health monitor with. */
   public static void main(String[] args) throws Exception {
     checkArgument(args.length == 2, "pass the number of PVCs, and the path of the Go sidecar");
-    List<String> monitor = MonitorProcess.monitor();
+    Map<String, List<String>> commands = MonitorProcess.builds("run");
+    commands.put("other sidecar", List.of(args[1], "--events"));
     try (var cluster = new BenchmarkCluster()) {
       cluster.addHealthyClaims(Integer.parseInt(args[0]));
       String[] flags = {
         "--csi-address=" + cluster.driver.endpoint(), "--kubeconfig=" + cluster.kubeconfig
       };
-      try (var ours = new MonitorProcess(monitor, flags);
-          var theirs = new MonitorProcess(List.of(args[1], "--events"), flags)) {
-        measure(cluster, ours, theirs);
+      var sidecars = new LinkedHashMap<String, MonitorProcess>();
+      try {
+        for (Map.Entry<String, List<String>> command : commands.entrySet()) {
+          sidecars.put(command.getKey(), new MonitorProcess(command.getValue(), flags));
+        }
+        measure(cluster, sidecars);
+      } finally {
+        sidecars.values().forEach(MonitorProcess::close);
       }
     }
     System.exit(0); // Threads of the clients would go on for a while.
   }
 
-  private static void measure(BenchmarkCluster cluster, MonitorProcess ours, MonitorProcess theirs)
+  private static void measure(BenchmarkCluster cluster, Map<String, MonitorProcess> sidecars)
       throws Exception {
     LongSupplier lists = () -> cluster.driver.calls(CsiMethods.LIST_VOLUME_HEALTH);
-    ours.await("first lists", 2, lists, Duration.ofSeconds(1));
+    for (MonitorProcess sidecar : sidecars.values()) {
+      sidecar.await("first lists", sidecars.size(), lists, Duration.ofSeconds(1));
+    }
     Thread.sleep(WARM_UP.toMillis());
 
     ApiWrites writesBefore = ApiWrites.of(cluster.client);
     long listsBefore = lists.getAsLong();
-    double oursBefore = ours.cpuSeconds();
-    double theirsBefore = theirs.cpuSeconds();
+    Map<String, Double> cpuBefore =
+        Map.copyOf(Maps.transformValues(sidecars, MonitorProcess::cpuSeconds));
     Thread.sleep(MEASURED.toMillis());
 
-    print("health monitor", ours, oursBefore);
-    print("other sidecar", theirs, theirsBefore);
+    for (Map.Entry<String, MonitorProcess> sidecar : sidecars.entrySet()) {
+      print(sidecar.getKey(), sidecar.getValue(), requireNonNull(cpuBefore.get(sidecar.getKey())));
+    }
     System.out.printf(
         "together: %d lists, %s%n",
         lists.getAsLong() - listsBefore, ApiWrites.of(cluster.client).since(writesBefore));

@@ -3,7 +3,9 @@ package io.github.csihealth.benchmarks;
 import io.fabric8.kubernetes.client.Watcher;
 import io.fabric8.kubernetes.client.WatcherException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -24,14 +26,21 @@ public final class MonitorBenchmark {
    */
   public static void main(String[] args) throws Exception {
     int claims = args.length == 0 ? 3000 : Integer.parseInt(args[0]);
-    List<String> monitor = MonitorProcess.monitor();
-    warmUp(monitor, Math.min(claims, 3000));
-    Cost ours = measure(monitor, claims, QUIET);
+    Map<String, List<String>> builds = MonitorProcess.builds("run");
+    warmUp(builds.values().iterator().next(), Math.min(claims, 3000));
+    var costs = new LinkedHashMap<String, Cost>();
+    for (Map.Entry<String, List<String>> build : builds.entrySet()) {
+      System.out.println(build.getKey() + ":");
+      costs.put(build.getKey(), measure(build.getValue(), claims, QUIET));
+    }
     if (args.length > 1) {
       System.out.println(args[1] + ":");
       Cost theirs = measure(List.of(args[1], "--events"), claims, QUIET);
-      print("CPU ratio", "%.2f", ours.cpuSeconds / theirs.cpuSeconds);
-      print("memory ratio", "%.2f", ours.mebibytes / theirs.mebibytes);
+      costs.forEach(
+          (name, ours) -> {
+            print("CPU ratio, " + name, "%.2f", ours.cpuSeconds / theirs.cpuSeconds);
+            print("memory ratio, " + name, "%.2f", ours.mebibytes / theirs.mebibytes);
+          });
     }
     System.exit(0); // Threads of the clients would go on for a while.
   }
@@ -40,7 +49,6 @@ public final class MonitorBenchmark {
   private static void warmUp(List<String> command, int claims) throws Exception {
     System.out.println("warm-up:");
     var unused = measure(command, claims, Duration.ofSeconds(1));
-    System.out.println("health monitor:");
   }
 
   private static Cost measure(List<String> command, int claims, Duration quiet) throws Exception {

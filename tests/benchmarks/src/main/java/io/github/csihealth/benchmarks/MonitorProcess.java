@@ -7,7 +7,9 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 
 /** The health monitor or a similar sidecar, beside a driver, and what it uses. */
@@ -48,7 +50,7 @@ final class MonitorProcess implements AutoCloseable {
     return monitor("run");
   }
 
-  static List<String> monitor(String subcommand) throws IOException, InterruptedException {
+  private static List<String> monitor(String subcommand) throws IOException, InterruptedException {
     Path cache = Files.createTempFile("health-monitor", ".aot");
     cache.toFile().deleteOnExit();
     List<String> training =
@@ -68,6 +70,20 @@ final class MonitorProcess implements AutoCloseable {
       }
     }
     return java("-XX:AOTCache=" + cache, "-jar", JAR, subcommand);
+  }
+
+  /**
+   * Returns the commands of the JVM image and, with {@code -Dcsihealth.native=true}, of the native
+   * binary, by name. The caller may add others.
+   */
+  static Map<String, List<String>> builds(String subcommand)
+      throws IOException, InterruptedException {
+    var builds = new LinkedHashMap<String, List<String>>();
+    builds.put("JVM", monitor(subcommand));
+    if (Boolean.getBoolean("csihealth.native")) {
+      builds.put("native", List.of(MONITOR + "target/health-monitor", subcommand));
+    }
+    return builds;
   }
 
   private static List<String> java(String... arguments) {
@@ -108,6 +124,12 @@ final class MonitorProcess implements AutoCloseable {
         throw new IllegalStateException("only %d of %d %s arrived".formatted(now, wanted, what));
       }
       Thread.sleep(pause.toMillis());
+    }
+  }
+
+  void awaitSuccess() throws InterruptedException {
+    if (process.waitFor() != 0) {
+      throw new IllegalStateException("the command failed with code " + process.exitValue());
     }
   }
 

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
@@ -39,7 +40,8 @@ public final class NodeAgentBenchmark {
   /** Takes an empty folder on a shared mount, which plays the kubelet directory. */
   public static void main(String[] args) throws Exception {
     Path kubelet = Path.of(args[0]);
-    List<String> command = MonitorProcess.monitor("node");
+    Map<String, List<String>> builds = MonitorProcess.builds("node");
+    var agents = new ArrayList<Agent>();
     var containers = new ArrayList<Process>();
     try (var cluster = new BenchmarkCluster()) {
       cluster.addClaims(VOLUMES);
@@ -55,11 +57,13 @@ public final class NodeAgentBenchmark {
         containers.add(startContainer(kubelet.resolve("pods/" + uid), volumes));
       }
       Files.createDirectory(kubelet.resolve("pods/" + addPod(cluster, "empty", List.of())));
-      try (var full = Agent.start(command, cluster, kubelet, "full", VOLUMES);
-          var empty = Agent.start(command, cluster, kubelet, "empty", 0)) {
-        measure(List.of(full, empty));
+      for (Map.Entry<String, List<String>> build : builds.entrySet()) {
+        agents.add(Agent.start(build, cluster, kubelet, "full", VOLUMES));
+        agents.add(Agent.start(build, cluster, kubelet, "empty", 0));
       }
+      measure(agents);
     } finally {
+      agents.forEach(Agent::close);
       containers.forEach(Process::destroy);
     }
     System.exit(0); // Threads of the clients would go on for a while.
@@ -80,7 +84,8 @@ public final class NodeAgentBenchmark {
       Sample last = all.get(WARM_UP_ROUNDS + ROUNDS);
       System.out.printf(
           Locale.ROOT,
-          "%3d volumes, %.0f rounds: %.2f%% of a core, at most %.0f MiB resident%n",
+          "%-6s %3d volumes, %.0f rounds: %.2f%% of a core, at most %.0f MiB resident%n",
+          agent.build,
           agent.volumes,
           last.rounds - first.rounds,
           100 * (last.cpuSeconds - first.cpuSeconds) / (last.seconds - first.seconds),
@@ -177,11 +182,15 @@ public final class NodeAgentBenchmark {
 
   private record Sample(double rounds, double seconds, double cpuSeconds, double mebibytes) {}
 
-  private record Agent(MonitorProcess process, String endpoint, int volumes)
+  private record Agent(String build, MonitorProcess process, String endpoint, int volumes)
       implements AutoCloseable {
 
     static Agent start(
-        List<String> command, BenchmarkCluster cluster, Path kubelet, String node, int volumes)
+        Map.Entry<String, List<String>> build,
+        BenchmarkCluster cluster,
+        Path kubelet,
+        String node,
+        int volumes)
         throws IOException {
       String endpoint;
       try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -189,13 +198,13 @@ public final class NodeAgentBenchmark {
       }
       var process =
           new MonitorProcess(
-              command,
+              build.getValue(),
               "--node-name=" + node,
               "--kubelet-dir=" + kubelet,
               "--kubeconfig=" + cluster.kubeconfig,
               "--http-endpoint=" + endpoint,
               "--annotate-pods");
-      return new Agent(process, endpoint, volumes);
+      return new Agent(build.getKey(), process, endpoint, volumes);
     }
 
     Sample sample() throws IOException {
