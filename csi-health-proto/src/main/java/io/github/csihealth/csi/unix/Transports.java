@@ -11,6 +11,12 @@ import java.util.function.Supplier;
 
 /** Chooses the gRPC transport: the application's own, or else the one that the testkit embeds. */
 final class Transports {
+  // These are constants, so that a native image can leave out the code for a missing transport.
+  // Quarkus fails a build in which reachable code names a missing class.
+  private static final boolean HAS_NETTY = exists(() -> io.grpc.netty.NegotiationType.class);
+  private static final boolean HAS_SHADED_NETTY =
+      exists(() -> io.grpc.netty.shaded.io.grpc.netty.NegotiationType.class);
+
   private Transports() {}
 
   /** Builds a channel or a server. */
@@ -41,10 +47,10 @@ final class Transports {
   }
 
   private static Transport create(String name, int threads) {
-    if (exists(() -> io.grpc.netty.NegotiationType.class)) {
+    if (HAS_NETTY) {
       return new NettyTransport(name, threads);
     }
-    if (exists(() -> io.grpc.netty.shaded.io.grpc.netty.NegotiationType.class)) {
+    if (HAS_SHADED_NETTY) {
       return new ShadedTransport(name, threads);
     }
     return embedded(name, threads);
