@@ -20,8 +20,8 @@ public final class AppliedMetadata {
           new Step("one", "a", "pa"),
           new Step("two", "ab", "pab"),
           new Step("one", "c", "pabc"),
-          new Step("two", "", "pc"),
           new Step("two", null, "pc"),
+          new Step("one", "", "p"),
           new Step("one", null, "p"));
 
   private AppliedMetadata() {}
