@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.net.URI;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -97,6 +99,17 @@ class NativeBinaryIT {
             List.of("sh", "-c", script, Launcher.BINARY.file().toString(), folder.toString()));
 
     assertThat(check.out()).as(check.err()).contains("grün", "Healthy");
+  }
+
+  /** It is repeated, because the exit runs concurrently with the shutdown hooks. */
+  @RepeatedTest(20)
+  void aFailureKeepsItsExitCode() throws Exception {
+    server.failNext(99, request -> true, Fault.status(401, "Unauthorized"));
+
+    var monitor =
+        MonitorProcess.start(server.kubeconfig(), driver.endpoint(), Duration.ofSeconds(1));
+
+    assertThat(monitor.exitCode()).as(monitor.output()).isEqualTo(9);
   }
 
   @Test

@@ -25,7 +25,9 @@ final class HeapTrimmer {
   private HeapTrimmer() {}
 
   static void start() {
-    if (Boolean.getBoolean(PROPERTY)) {
+    // The native binary has a serial collector too, but no jvm.options.
+    boolean isNative = System.getProperty("org.graalvm.nativeimage.imagecode") != null;
+    if (isNative || Boolean.getBoolean(PROPERTY)) {
       var thread = new Thread(HeapTrimmer::run, "heap-trimmer");
       thread.setDaemon(true);
       thread.start();

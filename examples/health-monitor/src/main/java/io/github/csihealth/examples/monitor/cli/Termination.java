@@ -25,7 +25,11 @@ final class Termination {
         .addShutdownHook(
             new Thread(
                 () -> {
-                  worker.interrupt();
+                  // After its work, the worker is the thread that exits, and an interrupt would
+                  // crash the native binary.
+                  if (ended.getCount() > 0) {
+                    worker.interrupt();
+                  }
                   var unused = Uninterruptibles.awaitUninterruptibly(ended, grace);
                 }));
     try {
