@@ -71,6 +71,7 @@ public final class HealthyClusterBenchmark {
     sidecar.requireAlive();
     double millicores = (sidecar.cpuSeconds() - cpuBefore) * 1000 / MEASURED.toSeconds();
     System.out.printf(
-        "%s: %.2f millicores, %.0f MiB resident%n", name, millicores, sidecar.residentMebibytes());
+        "%s: %.2f millicores, %.0f MiB resident, of which %.0f MiB anonymous%n",
+        name, millicores, sidecar.residentMebibytes(), sidecar.anonymousMebibytes());
   }
 }

@@ -102,6 +102,7 @@ public final class MonitorBenchmark {
           (monitor.cpuSeconds() - cpu) * 1000 / quiet.toSeconds());
       var cost = new Cost(busyCpu, monitor.residentMebibytes());
       print("resident memory", "%.0f MiB", cost.mebibytes);
+      print("of which anonymous", "%.0f MiB", monitor.anonymousMebibytes());
       ApiWrites writes = ApiWrites.of(cluster.client).since(before);
       print("patches", "%.0f", (double) writes.claims());
       print("Events", "%.0f", (double) writes.events());

@@ -145,8 +145,17 @@ final class MonitorProcess implements AutoCloseable {
   }
 
   double residentMebibytes() throws IOException {
+    return mebibytes("VmRSS:");
+  }
+
+  /** Resident memory without the pages of files, which the kernel can drop at any time. */
+  double anonymousMebibytes() throws IOException {
+    return mebibytes("RssAnon:");
+  }
+
+  private double mebibytes(String field) throws IOException {
     return Files.readAllLines(Path.of("/proc", Long.toString(process.pid()), "status")).stream()
-            .filter(line -> line.startsWith("VmRSS:"))
+            .filter(line -> line.startsWith(field))
             .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
             .findFirst()
             .orElseThrow()
