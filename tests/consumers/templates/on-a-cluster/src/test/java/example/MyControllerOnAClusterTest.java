@@ -92,9 +92,9 @@ class MyControllerOnAClusterTest {
         assertThat(first.leads() && second.leads()).isFalse();
 
         Files.delete(vendor);
+        await("the outage is logged", () -> leader().output().contains("health poll failed"));
         await("the vendor's outage ends the freshness", () -> !isFresh());
         assertThat(health()).isEqualTo("[Inaccessible/Offline]");
-        assertThat(leader().output()).contains("health poll failed");
 
         Replica before = leader();
         server.kill();
