@@ -73,8 +73,10 @@ public final class ContractOptions {
 
   /**
    * Disables the given rules, to tolerate known violations. A {@link ControllerContract} skips
-   * their tests, and any other test that runs into such a violation. A {@link ReconcilerContract}
-   * omits their tests.
+   * their tests, and any other test that runs into such a violation. It also leaves out the outages
+   * whose fault is the subject of a disabled rule. If an enabled rule is skipped for either reason,
+   * it prints a warning to {@link System#err}. A {@link ReconcilerContract} omits the tests of
+   * disabled rules.
    */
   public ContractOptions disable(ContractRule... known) {
     List.of(known).forEach(rules::remove);
