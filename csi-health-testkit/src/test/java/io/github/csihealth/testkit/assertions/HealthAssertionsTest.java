@@ -92,6 +92,33 @@ class HealthAssertionsTest {
   }
 
   @Test
+  void anotherStateReasonOrMessageFails() {
+    fails(() -> assertThat(HEALTHY).isUnhealthy(), "to be UNHEALTHY");
+    fails(() -> assertThat(STATUS).hasState(HealthState.NOT_REPORTED), "to be NOT_REPORTED");
+    fails(() -> assertThat(STATUS).hasCondition(INACCESSIBLE, "Other"), "INACCESSIBLE/Other");
+    fails(
+        () -> assertThat(STATUS).hasCondition(INACCESSIBLE, "VolumeNotFound").withMessage("gone"),
+        "with message \"gone\"");
+    fails(() -> assertThat(LOST).hasReason("Volume"), "Volume", "VolumeNotFound");
+    fails(() -> assertThat(LOST).hasMessage("gone"), "gone", "100% gone");
+  }
+
+  @Test
+  void aPlanWithAnotherReasonDelayOrProblemFails() {
+    var retry =
+        new Plan(
+            Optional.empty(),
+            Optional.of(Duration.ofSeconds(1)),
+            Optional.of("check RBAC"),
+            Plan.Reason.FORBIDDEN);
+
+    fails(() -> assertThat(retry).hasReason(Plan.Reason.WRITE), "WRITE", "FORBIDDEN");
+    fails(() -> assertThat(retry).looksAgainAfter(Duration.ofSeconds(2)), "PT2S", "PT1S");
+    fails(() -> assertThat(retry).hasNoProblem(), "check RBAC");
+    fails(() -> assertThat(retry).hasProblemContaining("quota"), "quota", "check RBAC");
+  }
+
+  @Test
   void unknownUnreadableAndAbsentHealthIsNotHealthy() {
     String unreadable = "{\"status\": 7}";
     var unrecognized =
