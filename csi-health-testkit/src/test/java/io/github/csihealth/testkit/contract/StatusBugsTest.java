@@ -33,9 +33,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +54,7 @@ class StatusBugsTest {
   private enum Mistake {
     IGNORES_THE_REPORT,
     KEEPS_THE_TIME,
+    KEEPS_THE_TIME_OF_ITS_FIRST_CHANGE,
     MOVES_THE_TIME,
     WRITES_AGAIN,
     ERROR_CLEARS,
@@ -78,6 +81,7 @@ class StatusBugsTest {
   private static final class Controller {
     private final ContractEnvironment env;
     private final Bug bug;
+    private final Set<String> changedUids = new HashSet<>();
     private int polls;
 
     Controller(ContractEnvironment env, Bug bug) {
@@ -113,6 +117,10 @@ class StatusBugsTest {
       VolumeHealthStatus stored = claim.healthIn(HealthPlace.STATUS);
       VolumeHealthStatus next = HealthReconciler.reconcile(stored, report, now);
       Mistake mistake = bug.appliesTo(stored, next) ? bug.mistake() : null;
+      if (bug.mistake() == Mistake.KEEPS_THE_TIME_OF_ITS_FIRST_CHANGE) {
+        boolean isChange = !stored.isHealthy() && !next.isHealthy() && !next.equals(stored);
+        mistake = isChange && !changedUids.add(claim.uid()) ? Mistake.KEEPS_THE_TIME : null;
+      }
       if ((mistake == ifUnknown && report.isUnknown())
           || (mistake == Mistake.RESTART_CLEARS && polls == 1)) {
         write(claim, VolumeHealthStatus.ABSENT);
@@ -185,6 +193,18 @@ class StatusBugsTest {
     assertThatThrownBy(() -> session.check(bug.rule()))
         .hasMessageStartingWith(bug.rule() + " is violated")
         .hasMessageNotContaining("Rerun");
+  }
+
+  @Test
+  void aBugInALaterTransitionFailsTheTestOfItsRule() throws Exception {
+    options.conditions(
+        1,
+        new VolumeHealthCondition(DEGRADED, "Slow", ""),
+        new VolumeHealthCondition(DEGRADED, "PathDown", ""));
+    openWith(new Bug(null, Mistake.KEEPS_THE_TIME_OF_ITS_FIRST_CHANGE, null, null));
+
+    assertThatThrownBy(() -> session.check(TRANSITIONS_MOVE_THE_TIME))
+        .hasMessageStartingWith("TRANSITIONS_MOVE_THE_TIME is violated");
   }
 
   @Test
