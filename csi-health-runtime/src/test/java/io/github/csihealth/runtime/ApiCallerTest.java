@@ -1,11 +1,13 @@
 package io.github.csihealth.runtime;
 
+import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.runtime.internal.client.ApiCaller;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.io.InputStream;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
@@ -31,5 +33,21 @@ class ApiCallerTest {
     try (var body = api.stream(WATCH, Duration.ofMillis(100), Duration.ofHours(1))) {
       assertThatThrownBy(body::read).isInstanceOf(SocketTimeoutException.class);
     }
+  }
+
+  @Test
+  void aStreamThatTurnsSilentTimesOutAfterAPauseBetweenTwoReads() throws Exception {
+    Duration limit = Duration.ofMillis(100);
+    try (var paused = api.stream(WATCH, limit, limit);
+        var other = api.stream(WATCH, limit, limit)) {
+      // One thread checks all streams, so it checks the first while this read waits.
+      eventuallyReturns("the other stream ends", () -> assertTimesOut(other));
+
+      eventuallyReturns("the paused stream ends", () -> assertTimesOut(paused));
+    }
+  }
+
+  private static void assertTimesOut(InputStream body) {
+    assertThatThrownBy(body::read).isInstanceOf(SocketTimeoutException.class);
   }
 }

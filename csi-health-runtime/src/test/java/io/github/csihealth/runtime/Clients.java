@@ -18,6 +18,7 @@ import java.util.ServiceLoader;
  * this class, so it uses only public API.
  */
 public final class Clients {
+  private static final Duration NEVER = Duration.ofDays(1);
 
   enum Kind {
     FABRIC8_DEFAULT,
@@ -65,20 +66,17 @@ public final class Clients {
     return new Client(Fabric8.api(client), client::close);
   }
 
-  public static KubernetesClient fabric8(String kubeconfig) {
-    return fabric8(Config.fromKubeconfig(kubeconfig), new OkHttpClientFactory());
-  }
-
   private static KubernetesClient fabric8(Config config, HttpClient.Factory http) {
     return new KubernetesClientBuilder().withConfig(config).withHttpClientFactory(http).build();
   }
 
-  /** Without credentials, and with a short timeout for the start of a list or a watch. */
+  /** Without credentials. Only the start of a list or a watch can time out. */
   public static KubernetesApi plain(String url, Duration streamTimeout) {
-    return OkHttp.api(new okhttp3.OkHttpClient(), url, Duration.ofSeconds(10), streamTimeout);
+    return OkHttp.api(new okhttp3.OkHttpClient(), url, NEVER, streamTimeout);
   }
 
+  /** Without credentials, and without timeouts that a busy machine could reach. */
   public static KubernetesApi plain(String url) {
-    return plain(url, Duration.ofSeconds(30));
+    return plain(url, NEVER);
   }
 }

@@ -89,8 +89,9 @@ class HealthMonitorTest {
   }
 
   private HealthMonitor.Builder builder() {
-    return HealthMonitor.builder(Clients.plain(server.url(), NEVER), DRIVER)
+    return HealthMonitor.builder(Clients.plain(server.url()), DRIVER)
         .stallTimeout(NEVER)
+        .timeout(NEVER)
         .source(() -> vendor.call())
         .interval(Duration.ofMillis(20))
         .logger(log);

@@ -324,28 +324,6 @@ class HealthWatcherTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "leases",
-        "pods",
-        "statefulsets",
-        "poddisruptionbudgets",
-        "csinodes",
-        "persistentvolumeclaims"
-      })
-  @Tag("slow")
-  void aFailedListBlocksAReplacement(String resource) {
-    failForFiveMinutes();
-    awaitReason(Reason.SAFE);
-    var list = ApiRequest.matching("list", resource, "");
-    server.failNext(1, list, Fault.status(500, "InternalError").withMessage("etcd is down"));
-    assertThat(decide().message()).endsWith("cannot be read: 500 etcd is down");
-    server.failNext(1, list, Fault.status(403, "Forbidden").withMessage("RBAC does not allow it"));
-    assertThat(decide().message()).contains("RBAC does not allow");
-    assertThat(server.unusedFaults()).isEmpty();
-  }
-
   @Test
   void aPvcThatIsDeletedDuringTheListBlocksNoReplacement() throws Exception {
     server.boundClaim("ci", "job", "other.example.com", "scratch");

@@ -1,6 +1,7 @@
 package io.github.csihealth.runtime;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,12 +16,15 @@ import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.support.Relay;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -45,7 +49,7 @@ class InformerTest {
   private final List<String> seen = new CopyOnWriteArrayList<>();
   private final Map<String, Claim> latest = new ConcurrentHashMap<>();
   private Relay relay;
-  private final RecordingLogger logger = new RecordingLogger();
+  private final RecordingLogger volumesLog = new RecordingLogger();
   private Informer claims;
 
   @BeforeEach
@@ -62,7 +66,7 @@ class InformerTest {
 
   private Informer.Builder informer(KubernetesApi api, String path) {
     return Informer.builder(api, path)
-        .supervisor(new Supervisor(logger, Supervisor.DEFAULT_STALL_TIMEOUT))
+        .supervisor(new Supervisor(new RecordingLogger(), NEVER))
         .onChange(this::changed);
   }
 
@@ -96,13 +100,45 @@ class InformerTest {
   }
 
   @Test
-  void aWatchResumesWithoutARelistAfterALostConnection() {
-    eventually("it watches", () -> claims.isWatched(Duration.ZERO));
-    long lists = server.requestCount("list", CLAIMS, "");
-    relay.dropConnections();
-    server.boundClaim("shop", "new", DRIVER, "vol-1");
-    eventually("the claim is seen", () -> latest.containsKey("new"));
-    assertThat(server.requestCount("list", CLAIMS, "")).isEqualTo(lists);
+  void aWatchResumesWithoutARelistAfterALostConnection() throws Exception {
+    KubernetesApi direct = Clients.plain(server.url());
+    var isLost = new AtomicBoolean();
+    StreamInterceptor.Streams firstIsLost =
+        path -> {
+          if (isLost.get()) {
+            return direct.stream(path);
+          }
+          var response = Clients.plain(relay.url()).stream(path);
+          relay.dropConnections();
+          isLost.set(true);
+          return response;
+        };
+    var changed = new AtomicBoolean();
+    try (var volumes = impatientWatcher(firstIsLost).onChange(json -> changed.set(true)).build()) {
+      volumes.start();
+      eventually("the connection is lost", isLost::get);
+      server.boundClaim("shop", "new", DRIVER, "vol-1");
+      eventually("the volume is seen", changed::get);
+    }
+    assertThat(server.requests()).filteredOn(LIST_VOLUMES).hasSize(1);
+  }
+
+  /** An informer of PVs that soon gives up on a silent watch. Nothing else can time out. */
+  private Informer.Builder impatientWatcher(StreamInterceptor.Streams watches) {
+    KubernetesApi api = Clients.plain(server.url());
+    StreamInterceptor.Streams streams =
+        path -> {
+          if (path.contains("watch=true")) {
+            return watches.open(path);
+          }
+          try (InputStream list = api.stream(path).body()) {
+            var whole = new ByteArrayInputStream(list.readAllBytes());
+            return new KubernetesApi.StreamingResponse(200, Map.of(), whole, () -> {}, false);
+          }
+        };
+    return Informer.builder(new StreamInterceptor(api, streams), ApiCaller.VOLUMES)
+        .supervisor(new Supervisor(volumesLog, NEVER))
+        .timing(Duration.ofMillis(10), Duration.ofMillis(500));
   }
 
   @Test
@@ -241,11 +277,14 @@ class InformerTest {
   }
 
   @Test
-  void aSilentWatchIsReopenedWithoutAWarning() {
-    // With the default idle limit, so many would take longer than the test waits.
-    eventually("new watches", () -> server.requestCount("watch", CLAIMS, "") > 4);
-    assertThat(server.requestCount("list", CLAIMS, "")).isEqualTo(1);
-    assertThat(logger.lines).isEmpty();
+  void aSilentWatchIsReopenedWithoutAWarning() throws Exception {
+    try (var volumes = impatientWatcher(Clients.plain(server.url())::stream).build()) {
+      volumes.start();
+      // With the default idle limit, so many would take longer than the test waits.
+      eventually("new watches", () -> server.requestCount("watch", "persistentvolumes", "") > 4);
+    }
+    assertThat(server.requests()).filteredOn(LIST_VOLUMES).hasSize(1);
+    assertThat(volumesLog.lines).isEmpty();
   }
 
   @Test

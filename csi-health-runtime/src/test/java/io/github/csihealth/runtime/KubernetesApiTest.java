@@ -14,14 +14,17 @@ import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.reconcile.ApiAnswer;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -41,18 +44,32 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(600)
 class KubernetesApiTest {
 
+  /** The timeout of each adapter's requests, which a test cannot change. */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private String token = "secret-token";
   private HttpServer server;
   private Clients.Client client;
 
-  private KubernetesApi serve(Clients.Kind kind, HttpHandler handler) throws IOException {
+  private KubernetesApi serve(Clients.Kind kind, HttpHandler handler) throws Exception {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", handler);
     server.setExecutor(threads);
     server.start();
     client = Clients.open(kind, kubeconfig());
+    warmUp();
     return client.api();
+  }
+
+  /** Loads the client's classes, which on a busy machine can take longer than a request may. */
+  private void warmUp() throws InterruptedException {
+    server.createContext("/prefix/warm-up", exchange -> exchange.sendResponseHeaders(204, -1));
+    try {
+      client.api().send("GET", "/warm-up", "", "");
+    } catch (IOException | RuntimeException e) {
+      // The classes are loaded anyway, and the test makes its own requests.
+    }
   }
 
   private String kubeconfig() {
@@ -76,42 +93,65 @@ class KubernetesApiTest {
     threads.shutdownNow();
   }
 
+  /**
+   * A busy machine can make a round time out, so such a round is repeated. A client that limits its
+   * concurrent requests times out in every round.
+   */
   @ParameterizedTest
   @EnumSource
   void concurrentRequestsGetTheirResponsesWithoutRetries(Clients.Kind kind) throws Exception {
+    KubernetesApi api = serve(kind, HttpExchange::close);
+    for (int round = 1; ; round++) {
+      long start = System.nanoTime();
+      try {
+        assertConcurrentRequestsSucceed(api, "/round-" + round);
+        return;
+      } catch (ExecutionException e) {
+        boolean hasTimedOut = System.nanoTime() - start >= REQUEST_TIMEOUT.toNanos();
+        if (!hasTimedOut || round == 6) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private void assertConcurrentRequestsSucceed(KubernetesApi api, String path) throws Exception {
     var arrived = new CountDownLatch(25);
     var requests = new AtomicInteger();
-    KubernetesApi api =
-        serve(
-            kind,
-            exchange -> {
-              requests.incrementAndGet();
-              arrived.countDown();
-              Uninterruptibles.awaitUninterruptibly(arrived);
-              String echo =
-                  String.join(
-                      " ",
-                      exchange.getRequestMethod(),
-                      exchange.getRequestURI().toString(),
-                      exchange.getRequestHeaders().get("Authorization").toString(),
-                      exchange.getRequestHeaders().getFirst("Content-Type").split(";")[0],
-                      new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-              exchange.getResponseHeaders().set("Retry-After", "7");
-              exchange.sendResponseHeaders(429, 0);
-              exchange.getResponseBody().write(echo.getBytes(UTF_8));
-              exchange.close();
-            });
+    server.createContext(
+        "/prefix" + path,
+        exchange -> {
+          requests.incrementAndGet();
+          arrived.countDown();
+          try {
+            arrived.await();
+          } catch (InterruptedException e) {
+            throw new InterruptedIOException();
+          }
+          String echo =
+              String.join(
+                  " ",
+                  exchange.getRequestMethod(),
+                  exchange.getRequestURI().toString(),
+                  exchange.getRequestHeaders().get("Authorization").toString(),
+                  exchange.getRequestHeaders().getFirst("Content-Type").split(";")[0],
+                  new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+          exchange.getResponseHeaders().set("Retry-After", "7");
+          exchange.sendResponseHeaders(429, 0);
+          exchange.getResponseBody().write(echo.getBytes(UTF_8));
+          exchange.close();
+        });
     var responses =
         IntStream.range(0, 25)
             .mapToObj(
-                i -> threads.submit(() -> api.send("PATCH", "/x?i=%2F" + i, "a/b", "Größe 大")))
+                i -> threads.submit(() -> api.send("PATCH", path + "?i=%2F" + i, "a/b", "Größe 大")))
             .toList();
     for (int i = 0; i < responses.size(); i++) {
       ApiAnswer response = responses.get(i).get();
       assertThat(response.status()).isEqualTo(429);
       assertThat(response.retryDelay()).hasSeconds(7);
       assertThat(response.body())
-          .isEqualTo("PATCH /prefix/x?i=%2F" + i + " [Bearer secret-token] a/b Größe 大");
+          .isEqualTo("PATCH /prefix" + path + "?i=%2F" + i + " [Bearer secret-token] a/b Größe 大");
     }
     assertThat(requests).hasValue(25);
   }

@@ -217,6 +217,22 @@ class WatcherScopeTest {
   }
 
   @Test
+  void onlyThePodsOfThePodSelectorAreWatched() throws Exception {
+    claim("shop", "of-web");
+    pod("web-0", "web", List.of("of-web"));
+    replica("db-0");
+    startWithMonitor(builder -> builder.podSelector("app=db"));
+
+    pod("web-1", "web", List.of("of-web"));
+    replica("db-1");
+
+    eventually("db-1 is seen", () -> watcher.ofPods("shop", "").pods().containsKey("db-1"));
+    assertThat(watcher.ofPods("shop", "").pods().keySet())
+        .contains("db-0")
+        .doesNotContain("web-0", "web-1");
+  }
+
+  @Test
   void pvcsCanBeSelectedByLabel() throws Exception {
     claim("shop", "scratch");
     claim("shop", "spare");

@@ -7,15 +7,15 @@ import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.runtime.Clients;
 import io.github.csihealth.runtime.CsiSource;
-import io.github.csihealth.runtime.Fabric8;
 import io.github.csihealth.runtime.HealthMonitor;
+import io.github.csihealth.runtime.LeaderElection;
 import io.github.csihealth.runtime.Metric;
 import io.github.csihealth.runtime.MonitorException;
 import io.github.csihealth.runtime.TestCallers;
@@ -25,8 +25,10 @@ import io.github.csihealth.testkit.driver.FakeDriver;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** A monitor in this process, between a fake driver and an API server in memory. */
 public final class MonitorRig {
@@ -39,13 +41,13 @@ public final class MonitorRig {
   public final FakeDriver fake = FakeDriver.start();
   public final RecordingLogger log = new RecordingLogger();
   public final InMemoryApiServer server;
-  private final KubernetesClient client;
   private final CompletableFuture<MonitorException> end = new CompletableFuture<>();
   private HealthMonitor monitor;
 
   /** Whether the monitor may store health in annotations. */
   public boolean annotates;
 
+  public Optional<LeaderElection> election = Optional.empty();
   public boolean reportsHealthy;
   public int qps = 1000;
 
@@ -56,6 +58,7 @@ public final class MonitorRig {
   public Duration timeout = NEVER;
 
   public CsiSource source = CsiSource.of(fake.channel()).withVolumeSecrets();
+  public UnaryOperator<HealthPoller> pollerOptions = UnaryOperator.identity();
 
   public MonitorRig() {
     this(KubernetesVersion.V1_37);
@@ -63,7 +66,6 @@ public final class MonitorRig {
 
   public MonitorRig(KubernetesVersion version) {
     server = InMemoryApiServer.start(version);
-    client = Clients.fabric8(server.kubeconfig());
   }
 
   /** A claim that is bound to a volume with the same name. */
@@ -77,9 +79,11 @@ public final class MonitorRig {
   }
 
   public HealthMonitor start(String claimSelector) {
+    var builder = HealthMonitor.builder(Clients.plain(server.url()), fake.name());
+    election.ifPresent(builder::leaderElection);
     monitor =
-        TestCallers.neverStalling(HealthMonitor.builder(Fabric8.api(client), fake.name()))
-            .source(source.withPoller(poller -> poller.withMaxCalls(WORKERS)))
+        TestCallers.neverStalling(builder)
+            .source(source.withPoller(poller -> pollerOptions.apply(poller).withMaxCalls(WORKERS)))
             .interval(interval)
             .timeout(timeout)
             .claimSelector(claimSelector)
@@ -99,6 +103,7 @@ public final class MonitorRig {
 
   /** What ended the monitor; waits for it. */
   public MonitorException end() {
+    eventually("the monitor ends", end::isDone);
     return end.join();
   }
 
@@ -149,11 +154,10 @@ public final class MonitorRig {
   }
 
   public void close() throws Exception {
+    server.close(); // First, because the monitor waits for any request that hangs.
     if (monitor != null) {
       eventuallyReturns("the monitor closes", monitor::close);
     }
-    client.close();
-    server.close();
     fake.close();
   }
 }
