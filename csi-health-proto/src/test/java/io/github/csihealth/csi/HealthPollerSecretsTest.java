@@ -149,4 +149,24 @@ class HealthPollerSecretsTest {
         .poll(List.of("good", "error", "wrong", "v"), NONE);
     assertThat(failed).containsExactlyInAnyOrder("error", "wrong", "v");
   }
+
+  @Test
+  void theSecretOfAFailedListIsRedacted() {
+    driver.lists(Status.INTERNAL.withDescription("secret-of-all is wrong"));
+
+    assertThat(poller.poll(NONE, NONE)).isEmpty();
+
+    assertThat(poller.problem().orElseThrow()).contains("*** is wrong").doesNotContain("secret");
+  }
+
+  @Test
+  void theSecretOfAListIsRedactedFromTheErrorsOfLaterCalls() {
+    driver.lists(page(""));
+    driver.answers.put("v1", Status.INTERNAL.withDescription("secret-of-all is wrong"));
+    var poller = this.poller.withSecrets(volume -> Map.of());
+
+    poller.poll(NONE, List.of("v1"));
+
+    assertThat(poller.problem().orElseThrow()).endsWith("INTERNAL: *** is wrong");
+  }
 }

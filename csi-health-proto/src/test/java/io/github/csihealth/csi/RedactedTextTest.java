@@ -206,6 +206,46 @@ class RedactedTextTest {
     }
   }
 
+  /** The shortest part that each rule of the Javadoc finds, in each kind of word. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "root | in a chroot | in a ch***",
+        "root | as ROOT | as ***",
+        "sunshine | xsunshinex | x***x",
+        "Sunflower2024 | xflower20x | x***x",
+        "pool7-sunshine | x7sunshinx | x***x",
+        "correct-horse-battery-staple | xcorrecthorsebattx | x***x",
+        "correct-horse-battery-staple | got correct-h… twice | got ***… twice",
+        "sesame | BadCHAPSesame | BadCHAP***",
+        "sesame | badSesameX | bad***X",
+        "grüne wiese | got GRÜNE WIESE | got ***",
+      })
+  void theShortestMatchesAreRedacted(String secret, String text, String redacted) {
+    assertThat(RedactedText.of(text, List.of(secret))).isEqualTo(redacted);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a, one replica failed", "a1, slot A-1", "sesame, OPENSESAME", "pin, pinned"})
+  void aSecretWithinOtherWordsIsKeptIfItCouldBeThereByChance(String secret, String text) {
+    assertThat(RedactedText.of(text, List.of(secret))).isEqualTo(text);
+  }
+
+  /** A limit of 128 bytes leaves 125 if it falls into a character of four. */
+  @Test
+  void theShortestTruncatedTextLosesTheStartOfASecret() {
+    String start = "x".repeat(120) + " ";
+    assertThat(RedactedText.of(start + "s3cr", SECRETS)).isEqualTo(start + "***");
+  }
+
+  @Test
+  void anEntryIsACredentialUnlessItsKeyAndValueLookLikeAName() {
+    assertThat(RedactedText.isCredential("pool", "replicated")).isFalse();
+    assertThat(RedactedText.isCredential("password", "replicated")).isTrue();
+    assertThat(RedactedText.isCredential("pool", "Zq81xW0pLk27")).isTrue();
+  }
+
   @Test
   void noPartOfAGeneratedKeyLeaks() {
     var random = new Random(1);

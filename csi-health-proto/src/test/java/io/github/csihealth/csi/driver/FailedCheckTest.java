@@ -103,4 +103,21 @@ class FailedCheckTest {
     assertThat(received.conditions()).hasToString("[Degraded/Full: key ***]");
     assertThat(received.isUnknown()).isTrue();
   }
+
+  @Test
+  void aRedactedStorageReportStaysMarkedAsIncomplete() {
+    var request = NodeGetStorageHealthRequest.newBuilder().putSecrets("key", "hunter2-xyzzy");
+    var slow =
+        new StorageHealthCondition(
+            StorageHealthStatusType.STORAGE_DEGRADED, "Slow", "key hunter2-xyzzy");
+    var partial =
+        StorageHealthReport.combine(
+            List.of(StorageHealthReport.of(slow), StorageHealthReport.UNKNOWN));
+
+    StorageHealthReport received =
+        HealthMapping.toReport(HealthResponses.storage(request.build(), partial));
+
+    assertThat(received.conditions()).containsExactly(slow.with("Slow", "key ***"));
+    assertThat(received.isUnknown()).isTrue();
+  }
 }

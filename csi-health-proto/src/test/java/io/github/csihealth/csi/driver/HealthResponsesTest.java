@@ -163,7 +163,19 @@ class HealthResponsesTest {
   void aRewrittenReasonRevealsNoCredential() {
     reports.put("a", degraded("wrong sunshine", ""));
     assertThat(get("a")).isEqualTo(degraded("Redacted", ""));
+
+    // The log of HealthResponses is static, and has no second line for a problem that it knows.
+    var request =
+        ControllerGetVolumeHealthRequest.newBuilder().setVolumeId("a").putAllSecrets(SECRETS);
+    var safe = new SafeReports(HealthRequest.of(request.build()), new ProblemLog("volume"));
+    assertThat(safe.volume("a", reports.get("a"))).isEqualTo(degraded("Redacted", ""));
     assertThat(log.lines.toString()).contains("wrong ***").doesNotContainIgnoringCase("sunshine");
+  }
+
+  @Test
+  void aValidReasonIsKeptBesideOneThatWasRedacted() {
+    reports.put("a", degraded("wrong sunshine", "").plus(SLOW));
+    assertThat(get("a")).isEqualTo(degraded("Redacted", "").plus(SLOW));
   }
 
   private Optional<VolumeHealthReport> find(String volumeId) {

@@ -100,6 +100,18 @@ class DeviceStackTest {
     assertThat(text(mounts.check(volume))).matches(expected.replaceAll("[()]", "\\\\$0"));
   }
 
+  /** Only multipathd gives a device the UUID "mpath-...". With dmsetup, it may have none. */
+  @ParameterizedTest
+  @CsvSource({"'', StoragePathDown", "LVM-abc, MemberDeviceFailed"})
+  void aMultipathDeviceWithoutItsUuidIsKnownByItsRequestQueues(String uuid, String reason)
+      throws IOException {
+    Path volume = node.stage("driver", "multipath-under-lvm");
+    node.change("dm-0/dm/uuid=" + uuid);
+    node.write("sys/devices/virtual/block/dm-0/mq/0/nr_tags", "2048");
+
+    assertThat(text(mounts.check(volume))).startsWith("Degraded/" + reason);
+  }
+
   @Test
   void queuedIoIsInaccessibleOnlyAfterAMinuteWithoutABreak() throws IOException {
     Path volume = node.stage("driver", "nvme-reconnecting");

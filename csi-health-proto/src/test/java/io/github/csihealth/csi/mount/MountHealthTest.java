@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -104,6 +105,23 @@ class MountHealthTest {
     table(lines);
     assertThat(reason(mounts.check(volume))).isEqualTo(reason);
     assertThat(mounts.check(volume).toString()).doesNotContain("hunter2");
+  }
+
+  /** ext4's error counter is read after the directory was opened, and before statfs. */
+  @Test
+  void aFailedStatfsOnADiskIsReported() throws Exception {
+    table("2 1 253:3 / @ rw - ext4 /dev/dm-3 rw");
+    Path counter = root.resolve("sys/fs/ext4/dm-3/errors_count");
+    Files.delete(counter);
+    assertThat(new ProcessBuilder("mkfifo", counter.toString()).start().waitFor()).isZero();
+
+    var report = CompletableFuture.supplyAsync(() -> mounts.check(volume));
+    try (var toTheCheck = Files.newOutputStream(counter)) {
+      Files.delete(volume);
+      toTheCheck.write('0');
+    }
+
+    assertThat(RecordedNode.text(report.get())).contains("MountCheckFailed: statfs failed");
   }
 
   @Test
