@@ -3,7 +3,6 @@ import io.github.csihealth.consumers.Sources
 def sources = new Sources(root, basedir)
 sources.copyTemplate('driver', 'src/driver')
 sources.copyTemplate('reader', 'src/reader')
-sources.copy('examples/standalone/controller/src/test/java/example', 'src/controller')
 
 new File(basedir, 'src').traverse(nameFilter: ~/.*\.java/) {
   sources.write("with-jqwik/$it.name", it.text)

@@ -1,4 +1,5 @@
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -12,6 +13,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -30,7 +32,10 @@ class MonitorTest {
     try (var client = clientOf(server);
         var monitor = MyController.startMonitor(client, DRIVER, volumes.toUri().toString());
         var endpoints = Endpoints.serve(monitor, "127.0.0.1", 0)) {
+      Instant deadline = Instant.now().plusSeconds(100);
       while (server.claim("shop", "data").health().isHealthy() || statusOf(endpoints, "/readyz") != 200) {
+        assertTrue(Instant.now().isBefore(deadline), () -> "Expected an unhealthy PVC and a ready monitor. The PVC has "
+            + server.claim("shop", "data").health().conditions() + ", and the monitor says: " + monitor.readiness().message());
         Thread.sleep(10);
       }
       assertEquals("[Inaccessible/Offline]", server.claim("shop", "data").health().conditions().toString());
