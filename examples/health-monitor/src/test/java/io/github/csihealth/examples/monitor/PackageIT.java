@@ -223,7 +223,7 @@ class PackageIT {
     Process monitor = start(Map.of(), "run", "--kubeconfig=kubeconfig", "--csi-address=/none");
     try {
       BufferedReader log = monitor.errorReader(UTF_8);
-      assertThat(log.readLine()).contains(" health-monitor ");
+      assertThat(log.readLine()).contains(" health-monitor ").containsPattern(", release \\d+$");
       monitor.destroy();
       assertThat(monitor.waitFor()).isEqualTo(143);
     } finally {

@@ -11,6 +11,12 @@ public final class Version implements IVersionProvider {
     return version == null ? "(not packaged)" : version;
   }
 
+  /** The version with the release number, which tells the unpublished releases apart. */
+  public static String withRelease() {
+    String release = Version.class.getPackage().getSpecificationVersion();
+    return release == null ? current() : current() + ", release " + release;
+  }
+
   @Override
   public String[] getVersion() {
     return new String[] {"health-monitor " + current()};

@@ -123,7 +123,7 @@ final class NodeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     logFlags.configureLogging();
-    LOG.info("health-monitor {}", Version.current());
+    LOG.info("health-monitor {}", Version.withRelease());
     if (!node.matches("[a-z0-9.-]+")) {
       throw new ExitException(
           Code.USAGE, "\"" + node + "\" is not a node name: set --node-name or NODE_NAME");
