@@ -95,6 +95,7 @@ class DriverNameCheckTest {
     rig.start();
 
     rig.awaitHealth("data", "Degraded/DiskSlow");
+    assertThat(rig.log.has("without a check of its name")).isEqualTo(code == Status.Code.INTERNAL);
   }
 
   @Test
