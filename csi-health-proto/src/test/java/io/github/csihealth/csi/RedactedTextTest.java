@@ -213,6 +213,7 @@ class RedactedTextTest {
       value = {
         "root | in a chroot | in a ch***",
         "root | as ROOT | as ***",
+        "!X9y | !X9yabc | ***abc",
         "sunshine | xsunshinex | x***x",
         "Sunflower2024 | xflower20x | x***x",
         "pool7-sunshine | x7sunshinx | x***x",

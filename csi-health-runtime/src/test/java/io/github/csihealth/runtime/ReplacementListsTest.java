@@ -50,17 +50,18 @@ class ReplacementListsTest {
          "spec": {"replicas": 3, "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": {}}]}}
         """);
     cluster.monitor();
-    watcher =
-        HealthWatcher.builder(Clients.plain(server.url()))
-            .trustHeartbeatsIn("storage", "spare")
-            .withoutPods()
-            .clock(clock)
-            .logger(new RecordingLogger())
-            .start();
+    watcher = builder().trustHeartbeatsIn("storage", "spare").start();
     cluster.monitor().report("shop", "data-db-0", INACCESSIBLE, "DiskFailure");
     eventually("it is seen", () -> decide(POLICY).reason() == Reason.TOO_EARLY);
     clock.advance(Duration.ofMinutes(5));
     eventually("it is safe", () -> decide(POLICY).isSafe());
+  }
+
+  private HealthWatcher.Builder builder() {
+    return HealthWatcher.builder(Clients.plain(server.url()))
+        .withoutPods()
+        .clock(clock)
+        .logger(new RecordingLogger());
   }
 
   @AfterEach
@@ -107,6 +108,30 @@ class ReplacementListsTest {
     assertThat(decide(POLICY).isSafe()).isFalse();
     assertThat(decide(POLICY).message()).contains("RBAC does not allow");
     assertThat(decide(LENIENT).isSafe()).isEqualTo(resource.matches("leases|csinodes"));
+  }
+
+  @Test
+  void pvcsAreListedInEachWatchedNamespaceAndOtherObjectsOnlyWhereTheyMatter() {
+    server.clearRequests();
+
+    assertThat(decide(POLICY).isSafe()).isTrue();
+
+    assertThat(server.requests())
+        .filteredOn(request -> request.verb().equals("list"))
+        .extracting(request -> request.resource() + " in " + request.namespace())
+        .contains("persistentvolumeclaims in ", "pods in shop", "leases in storage")
+        .doesNotContain("pods in ", "leases in ");
+  }
+
+  @Test
+  void withoutATrustedNamespaceAStaleHeartbeatInAnyBlocksAReplacement() throws Exception {
+    watcher.close();
+    watcher = builder().start();
+    cluster.monitor().kill();
+
+    clock.advance(Duration.ofHours(1));
+
+    assertThat(decide(LENIENT).reason()).isEqualTo(Reason.STALE);
   }
 
   @Test

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class VolumeReplacerTest {
   private static final ReplacementPolicy POLICY =
       ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE));
+  private static final Decision SAFE = new Decision(Reason.SAFE, "", Optional.empty());
 
   private final ManualClock clock = new ManualClock(Instant.parse("2026-03-01T10:00:00Z"));
   private final InMemoryApiServer server = InMemoryApiServer.start(clock);
@@ -95,7 +96,6 @@ class VolumeReplacerTest {
   @Test
   void concurrentCallsDeleteOnlyOneClaim() throws Exception {
     try (var health = watch(Clients.plain(server.url()))) {
-      var safe = new Decision(Reason.SAFE, "", Optional.empty());
       // The first replacement never ends, because its pod is not evicted.
       VolumeReplacer replacer =
           VolumeReplacer.on(health).beforeEachStep(step -> step.kind() != Kind.EVICTING_POD);
@@ -106,7 +106,7 @@ class VolumeReplacerTest {
             new FutureTask<>(
                 () ->
                     IntStream.range(0, 10)
-                        .forEach(round -> replacer.reconcile("shop", claim, () -> safe)),
+                        .forEach(round -> replacer.reconcile("shop", claim, () -> SAFE)),
                 true));
       }
       calls.forEach(call -> new Thread(call).start());
@@ -116,6 +116,43 @@ class VolumeReplacerTest {
       assertThat(server.list("persistentvolumeclaims"))
           .filteredOn(json -> json.contains("deletionTimestamp"))
           .hasSize(1);
+    }
+  }
+
+  @Test
+  void oneAtATimeWaitsForTheReplacementOfAnotherWorkload() throws Exception {
+    server.create(
+        """
+        {"kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "cache"},
+         "spec": {"replicas": 3, "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": {}}]}}
+        """);
+    cluster.sync();
+    try (var health = watch(Clients.plain(server.url()))) {
+      VolumeReplacer replacer = VolumeReplacer.on(health);
+      assertThat(replacer.reconcile("shop", "data-db-0", () -> SAFE).kind())
+          .isEqualTo(Kind.RETAINING_VOLUME);
+
+      assertThat(replacer.oneAtATime().reconcile("shop", "data-cache-0", () -> SAFE).reason())
+          .isEqualTo(Reason.OTHER_REPLACEMENT);
+      assertThat(replacer.reconcile("shop", "data-cache-0", () -> SAFE).kind())
+          .isEqualTo(Kind.RETAINING_VOLUME);
+    }
+  }
+
+  @Test
+  void recreatingClaimsCreatesAPvcThatHasNoOwner() throws Exception {
+    server.create(
+        """
+        {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "own"},
+         "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}
+        """);
+    cluster.sync();
+    try (var health = watch(Clients.plain(server.url()))) {
+      VolumeReplacer replacer = VolumeReplacer.on(health).recreatingClaims();
+
+      eventually(
+          "it is created",
+          () -> replacer.reconcile("shop", "own", () -> SAFE).kind() == Kind.CREATING_CLAIM);
     }
   }
 }

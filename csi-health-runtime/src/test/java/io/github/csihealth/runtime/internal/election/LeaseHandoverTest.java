@@ -5,6 +5,7 @@ import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.runtime.TestCallers;
 import io.github.csihealth.runtime.internal.supervision.Log;
@@ -18,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,6 +29,9 @@ class LeaseHandoverTest {
   private static final ElectionSettings ELECTION =
       new ElectionSettings(
           "shop", "lease", Duration.ofSeconds(15), Duration.ofSeconds(10), Duration.ofMillis(1));
+  private static final ElectionSettings PAUSING =
+      new ElectionSettings(
+          "shop", "lease", Duration.ofSeconds(15), Duration.ofSeconds(10), Duration.ofMillis(200));
   private static final Predicate<ApiRequest> UPDATE = ApiRequest.matching("update", "leases", "");
   private static final Predicate<ApiRequest> CREATE = ApiRequest.matching("create", "leases", "");
 
@@ -34,9 +39,25 @@ class LeaseHandoverTest {
   private final ManualTicker ticker = new ManualTicker();
   private final RecordingLogger log = new RecordingLogger();
   private final Candidate candidate = new Candidate();
-  private final LeaderElector elector =
-      new LeaderElector(
-          TestCallers.of(server.url()), ELECTION, candidate, ticker, new Log(log), () -> {});
+  private final AtomicInteger lostTerms = new AtomicInteger();
+  private LeaderElector elector;
+
+  @BeforeEach
+  void start() {
+    ticker.advance(Duration.ofDays(-1)); // System.nanoTime can be negative.
+    compete(ELECTION);
+  }
+
+  private void compete(ElectionSettings election) {
+    elector =
+        new LeaderElector(
+            TestCallers.of(server.url()),
+            election,
+            candidate,
+            ticker,
+            new Log(log),
+            lostTerms::incrementAndGet);
+  }
 
   @AfterEach
   void close() {
@@ -160,6 +181,51 @@ class LeaseHandoverTest {
     assertThat(candidate.readiness().message()).contains("cannot be used (503");
   }
 
+  @Test
+  void aFormerLeaderTakesItsOwnLeaseBackAfterEachOutage() throws Exception {
+    elector.await(() -> true);
+
+    for (int outage = 0; outage < 2; outage++) {
+      ticker.advance(ELECTION.renewDeadline());
+      int losses = outage + 1;
+      eventually("the loss is noticed", () -> lostTerms.get() == losses);
+      elector.close();
+      compete(ELECTION);
+      server.failNext(3, UPDATE, Fault.status(503, "Unavailable"));
+      elector.await(() -> true);
+    }
+
+    assertThat(log.has("the responses are lost")).isFalse();
+  }
+
+  // ---- Pauses, which a busy machine can only make longer
+
+  @Test
+  void aStandbyPausesBetweenItsAttempts() {
+    compete(PAUSING);
+    createLeaseOfAnotherReplica();
+    var time = Stopwatch.createStarted();
+
+    assertCannotAcquire(3, () -> true);
+
+    assertThat(time.elapsed()).isGreaterThanOrEqualTo(PAUSING.retryPeriod().multipliedBy(3));
+  }
+
+  @Test
+  void aLeaderPausesBetweenFailingRenewals() throws Exception {
+    compete(PAUSING);
+    elector.await(() -> true);
+    server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(503, "Unavailable"));
+    server.clearRequests();
+    var time = Stopwatch.createStarted();
+
+    ticker.advance(PAUSING.retryPeriod());
+    eventually("four attempts", () -> server.requests().size() >= 4);
+
+    assertThat(time.elapsed()).isGreaterThanOrEqualTo(PAUSING.retryPeriod().multipliedBy(3));
+    eventually("it is logged", () -> log.has("cannot be used (503"));
+  }
+
   // ---- Releasing
 
   @Test
@@ -193,6 +259,16 @@ class LeaseHandoverTest {
 
     assertThat(lease()).doesNotContain("holderIdentity");
     assertThat(elector.isHeld()).isFalse();
+  }
+
+  @Test
+  void aReleaseGivesUpOnEndlessConflicts() throws Exception {
+    elector.await(() -> true);
+    server.failNext(10, UPDATE, Fault.status(409, "Conflict"));
+
+    elector.close();
+
+    assertThat(server.requests()).filteredOn(UPDATE).hasSize(3);
   }
 
   @Test
