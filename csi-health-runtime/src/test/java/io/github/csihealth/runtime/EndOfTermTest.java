@@ -6,10 +6,20 @@ import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.KubernetesApi.StreamingResponse;
 import io.github.csihealth.runtime.testing.MonitorRig;
 import io.grpc.Status;
+import java.io.FilterInputStream;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,13 +32,17 @@ class EndOfTermTest {
 
   @AutoClose private final MonitorRig rig = new MonitorRig();
 
-  private void lead(Duration leaseDuration) {
+  private void compete(Duration leaseDuration) {
     rig.election =
         Optional.of(
             ELECTION.withTiming(
                 leaseDuration, leaseDuration.minusMillis(1), Duration.ofMillis(20)));
     rig.claim("data", SLOW);
-    rig.start();
+    rig.launch("");
+  }
+
+  private void lead(Duration leaseDuration) {
+    compete(leaseDuration);
     rig.awaitHealth("data", "Degraded/DiskSlow");
     eventually("the heartbeat covers the PVC", this::isHeartbeatCovering);
   }
@@ -52,7 +66,7 @@ class EndOfTermTest {
   }
 
   @Test
-  void closingWithdrawsTheHeartbeatBeforeItFreesTheLease() {
+  void closingWithdrawsTheHeartbeatAndFreesTheLease() {
     lead(Duration.ofHours(1));
 
     eventuallyReturns("the monitor closes", rig.monitor()::close);
@@ -66,7 +80,7 @@ class EndOfTermTest {
   void aLostLeaseEndsTheTermUntilItIsFreeAgain() {
     lead(Duration.ofHours(1));
 
-    rig.server.patch("leases", "storage", "lease", "{\"spec\": {\"holderIdentity\": \"x\"}}");
+    takeLease();
     eventually("the term has ended", () -> rig.log.has("leaving 1 unhealthy PVCs"));
     eventually("it stands by", () -> rig.monitor().readiness().message().endsWith("standing by"));
     assertThat(rig.monitor().isLeader()).isFalse();
@@ -93,5 +107,91 @@ class EndOfTermTest {
     rig.fake.healthy("data").recover(GET_PLUGIN_INFO);
     rig.awaitHealth("data");
     eventually("it is ready", () -> rig.monitor().readiness().isOk());
+  }
+
+  @Test
+  void aReplicaWhoseDriverHasNeverRespondedSaysSo() {
+    rig.fake.fail(GET_PLUGIN_INFO, Status.UNAVAILABLE);
+
+    compete(Duration.ofSeconds(1));
+
+    eventually("it is logged", () -> rig.log.has("WARNING waiting for the driver"));
+    assertThat(rig.monitor().readiness().message()).startsWith("waiting for the driver");
+    assertThat(rig.server.list("leases")).isEmpty();
+  }
+
+  @Test
+  void anExceptionAtTheStartOfATermStopsTheMonitor() {
+    var bug = new IllegalStateException("in the user's options");
+    rig.pollerOptions =
+        poller -> {
+          throw bug;
+        };
+
+    compete(Duration.ofHours(1));
+
+    assertThat(rig.end()).hasRootCause(bug);
+  }
+
+  @Test
+  void aLostTermClosesItsWatches() {
+    Set<String> open = ConcurrentHashMap.newKeySet();
+    KubernetesApi api = rig.api;
+    rig.api =
+        new StreamInterceptor(
+            api,
+            path -> {
+              var response = api.stream(path);
+              if (!path.contains("allowWatchBookmarks")) {
+                return response;
+              }
+              open.add(path);
+              var body =
+                  new FilterInputStream(response.body()) {
+                    @Override
+                    public void close() throws IOException {
+                      open.remove(path);
+                      super.close();
+                    }
+                  };
+              return new StreamingResponse(200, Map.of(), body, response.abort(), true);
+            });
+    lead(Duration.ofHours(1));
+    eventually("it watches PVCs and PVs", () -> open.size() == 2);
+
+    takeLease();
+
+    eventually("both watches are closed", open::isEmpty);
+  }
+
+  /** The write lasts longer than the three seconds that the Lease waits for a stalled term. */
+  @Test
+  void theLeaseIsHeldUntilAWriteInFlightHasEnded() {
+    var isWriting = new AtomicBoolean();
+    var leaseAfterTheWrite = new CompletableFuture<String>();
+    KubernetesApi api = rig.api;
+    rig.api =
+        new StreamInterceptor(api, api::stream) {
+          @Override
+          public ApiAnswer send(String method, String path, String type, String body)
+              throws IOException, InterruptedException {
+            if (method.equals("PATCH") && body.contains("DiskSlow")) {
+              isWriting.set(true);
+              Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(4));
+              leaseAfterTheWrite.complete(lease());
+            }
+            return super.send(method, path, type, body);
+          }
+        };
+    compete(Duration.ofHours(1));
+    eventually("a write begins", isWriting::get);
+
+    eventuallyReturns("the monitor closes", rig.monitor()::close);
+
+    assertThat(leaseAfterTheWrite.join()).contains("holderIdentity");
+  }
+
+  private void takeLease() {
+    rig.server.patch("leases", "storage", "lease", "{\"spec\": {\"holderIdentity\": \"x\"}}");
   }
 }

@@ -265,6 +265,20 @@ class MonitorLivenessTest {
   }
 
   @Test
+  void aLeaderThatCanWatchPvsButNotPvcsSaysSo() {
+    server.failNext(
+        Integer.MAX_VALUE,
+        request ->
+            request.resource().equals("persistentvolumeclaims")
+                && request.query().contains("allowWatchBookmarks"),
+        Fault.status(500, "InternalError"));
+    HealthMonitor leader = start(faulty().stallTimeout(Duration.ofSeconds(2)));
+    eventually(
+        "it says so",
+        () -> leader.liveness().message().contains("persistentvolumeclaims cannot be watched"));
+  }
+
+  @Test
   void withoutAnElectionBrokenWatchesFailTheLivenessUntilTheyWork() {
     faults.watchContent = WATCH_ERROR;
     HealthMonitor monitor =

@@ -15,6 +15,7 @@ import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.runtime.Clients;
 import io.github.csihealth.runtime.CsiSource;
 import io.github.csihealth.runtime.HealthMonitor;
+import io.github.csihealth.runtime.KubernetesApi;
 import io.github.csihealth.runtime.LeaderElection;
 import io.github.csihealth.runtime.Metric;
 import io.github.csihealth.runtime.MonitorException;
@@ -47,6 +48,7 @@ public final class MonitorRig {
   /** Whether the monitor may store health in annotations. */
   public boolean annotates;
 
+  public KubernetesApi api;
   public Optional<LeaderElection> election = Optional.empty();
   public boolean reportsHealthy;
   public int qps = 1000;
@@ -66,6 +68,7 @@ public final class MonitorRig {
 
   public MonitorRig(KubernetesVersion version) {
     server = InMemoryApiServer.start(version);
+    api = Clients.plain(server.url());
   }
 
   /** A claim that is bound to a volume with the same name. */
@@ -79,7 +82,14 @@ public final class MonitorRig {
   }
 
   public HealthMonitor start(String claimSelector) {
-    var builder = HealthMonitor.builder(Clients.plain(server.url()), fake.name());
+    launch(claimSelector);
+    eventually("it leads", () -> monitor.isLeader() || end.isDone());
+    return monitor;
+  }
+
+  /** Starts the monitor, and does not wait until it leads. */
+  public void launch(String claimSelector) {
+    var builder = HealthMonitor.builder(api, fake.name());
     election.ifPresent(builder::leaderElection);
     monitor =
         TestCallers.neverStalling(builder)
@@ -93,8 +103,6 @@ public final class MonitorRig {
             .onFailure(end::complete)
             .logger(log)
             .start();
-    eventually("it leads", () -> monitor.isLeader() || end.isDone());
-    return monitor;
   }
 
   public HealthMonitor monitor() {
