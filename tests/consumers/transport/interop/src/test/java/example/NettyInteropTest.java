@@ -1,0 +1,10 @@
+package example;
+
+import io.github.csihealth.csi.unix.internal.netty.NettyTransport;
+
+/** The transport for {@code grpc-netty}. */
+public class NettyInteropTest extends UnixInterop {
+  public NettyInteropTest() {
+    super(new NettyTransport("interop", 2));
+  }
+}
