@@ -114,8 +114,8 @@ class ArchitectureTest {
     "io.kubernetes.., OfficialClient",
     "okhttp3.., OkHttp|Fabric8OkHttp|OfficialClient",
     "io.micrometer.., HealthMetrics",
-    "io.grpc.., CsiSource|DriverSource|CallMetrics",
-    "io.github.csihealth.csi.., CsiSource|DriverSource|DriverSecrets"
+    "io.grpc.., CsiSource|DriverSource|DriverNameCheck|CallMetrics",
+    "io.github.csihealth.csi.., CsiSource|DriverSource|DriverNameCheck|DriverSecrets"
   })
   void onlyAdaptersUseTheOptionalDependenciesOfTheRuntime(String dependency, String adapters) {
     noClasses()
