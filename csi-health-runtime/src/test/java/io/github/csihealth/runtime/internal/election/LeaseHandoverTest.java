@@ -239,6 +239,22 @@ class LeaseHandoverTest {
     assertThat(lease()).isEqualTo(ofTheSuccessor);
   }
 
+  /** After a pause of the process, the term can end before the renewing thread wakes up. */
+  @Test
+  void aLossIsReportedEvenIfTheElectorIsClosedBeforeItNotices() throws Exception {
+    Duration hour = Duration.ofHours(1);
+    compete(
+        new ElectionSettings("shop", "lease", hour.multipliedBy(4), hour.multipliedBy(3), hour));
+    elector.await(() -> true);
+    Thread.sleep(100); // Lets that thread fall asleep. If it is late, it reports the loss itself.
+    ticker.advance(hour.multipliedBy(3));
+
+    elector.close();
+
+    eventually("the loss is reported", () -> lostTerms.get() == 1);
+    assertThat(lease()).as("it is left to expire").contains(candidate.identity);
+  }
+
   @Test
   void aStandbyReleasesNothing() {
     createLeaseOfAnotherReplica();
