@@ -2,6 +2,7 @@ package io.github.csihealth.reconcile.internal.claims;
 
 import static java.util.stream.Collectors.toSet;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Strings;
 import com.google.common.collect.Comparators;
 import io.github.csihealth.reconcile.Heartbeat;
@@ -224,12 +225,14 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
 
   private void completed(Response response) {
     boolean wasRead = resourceVersion == null;
-    String version = response.isSuccess() ? ObjectFields.resourceVersion(response.json()) : "";
+    JsonNode lease = response.object();
+    String version = ObjectFields.resourceVersion(lease);
+    // Any 404 will do: if the Lease exists after all, its creation fails, and it is read again.
     if (!version.isEmpty() || (wasRead && response.status() == 404)) {
       resourceVersion = version;
       if (wasRead) {
-        contact = BackendContact.read(response.json(), time.wall());
-        unchecked = LastPoll.read(response.json()).map(LastPoll::unchecked).orElse(unchecked);
+        contact = BackendContact.read(lease, time.wall());
+        unchecked = LastPoll.read(lease).map(LastPoll::unchecked).orElse(unchecked);
       } else {
         retry.reset();
       }

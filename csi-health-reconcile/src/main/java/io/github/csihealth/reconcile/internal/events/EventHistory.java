@@ -138,8 +138,8 @@ public final class EventHistory implements RequestQueue.Task {
   }
 
   private void completed(Response response) {
-    JsonNode page = response.json();
-    if (!response.isSuccess() || !page.has("items")) {
+    JsonNode page = response.object();
+    if (!page.has("items")) {
       failed(response);
       return;
     }

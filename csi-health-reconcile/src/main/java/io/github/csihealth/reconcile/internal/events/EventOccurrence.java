@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.hash.Hashing;
+import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.queue.Request;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
@@ -95,13 +96,10 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time, 
     return new Request("POST", path, json.toString(), onResponse);
   }
 
-  /**
-   * Whether the response shows that this occurrence is stored. A gateway can respond with 200 too,
-   * but does not name the Event.
-   */
+  /** Whether the response shows that this occurrence is stored. */
   boolean isAcceptedBy(Response response) {
     return response.isSuccess()
-        ? response.body().contains(name)
+        ? ObjectFields.name(response.object()).equals(name)
         : isFirst() && response.json().path("reason").asText().equals("AlreadyExists");
   }
 }

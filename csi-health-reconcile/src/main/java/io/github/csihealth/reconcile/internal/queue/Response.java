@@ -17,11 +17,17 @@ import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What a response of the API server means, and what users can do about a failure. */
+/**
+ * What a response of the API server means, and what users can do about a failure.
+ *
+ * <p>A gateway or proxy can respond in the API server's place, with any status code. So the status
+ * code alone never shows that an object exists, was written or is gone: the body must show it too.
+ */
 public record Response(int status, Map<String, List<String>> headers, String body) {
   private static final int NO_RESPONSE = 0;
   private static final int MAX_MESSAGE_LENGTH = 500;
   private static final Set<Integer> REJECTIONS = Set.of(400, 403, 404, 405, 413, 415, 422);
+  private static final Set<Integer> OUTAGES = Set.of(NO_RESPONSE, 401, 408, 502, 503, 504);
   private static final Pattern ADMISSION =
       Pattern.compile("admission webhook|failed calling webhook|AdmissionPolicy");
   private static final Pattern RBAC = Pattern.compile("cannot \\w+ resource");
@@ -49,13 +55,55 @@ public record Response(int status, Map<String, List<String>> headers, String bod
     return new Response(NO_RESPONSE, Map.of(), String.valueOf(cause));
   }
 
+  /** Whether the status code is 2xx, whoever has sent it. */
   public boolean isSuccess() {
     return status / 100 == 2;
   }
 
+  /** Returns the object or list that the API server sent; a missing node for any other response. */
+  public JsonNode object() {
+    JsonNode json = json();
+    boolean isObjectOrList = json.has("metadata") || json.has("items");
+    boolean isStatus = json.path("kind").asText().equals("Status");
+    return isSuccess() && isObjectOrList && !isStatus ? json : MissingNode.getInstance();
+  }
+
+  /**
+   * Whether the API server has accepted a write. For a deletion or an eviction, it may send a
+   * {@code Status} instead of the object.
+   */
+  public boolean isAccepted() {
+    JsonNode json = json();
+    return isSuccess() && json.has("metadata") && !json.path("status").asText().equals("Failure");
+  }
+
+  /** Whether the API server says that this object does not exist. A gateway cannot name it. */
+  public boolean isNotFound(String resource, String name) {
+    JsonNode details = json().path("details");
+    return status == 404
+        && details.path("kind").asText().equals(resource)
+        && details.path("name").asText().equals(name);
+  }
+
+  /** Whether the body is HTML, which only a gateway or proxy sends. */
+  public boolean isWebPage() {
+    return body.stripLeading().startsWith("<");
+  }
+
   /** Whether the request was not applied, and a retry will fail too until something changes. */
   public boolean isRejection() {
-    return REJECTIONS.contains(status);
+    return REJECTIONS.contains(status) && !isWebPage();
+  }
+
+  /**
+   * Whether the failure says nothing about the request: the API server is unreachable or
+   * overloaded, or the credentials have expired. A 500 is not of this kind, because the API server
+   * sends it for a failing webhook, and for the eviction of a pod with two budgets.
+   */
+  public boolean isOutage() {
+    // API Priority and Fairness responds in plain text, unlike a PodDisruptionBudget.
+    boolean isThrottled = status == 429 && !retryAfter().isZero() && !json().isObject();
+    return OUTAGES.contains(status) || isThrottled || isWebPage();
   }
 
   /** Whether one of the causes of a rejection has this {@code field} or {@code reason}. */
@@ -94,7 +142,9 @@ public record Response(int status, Map<String, List<String>> headers, String bod
    * RBAC share status codes.
    */
   private String advice(String message, String permission) {
-    if (ADMISSION.matcher(message).find()) {
+    if (isWebPage()) {
+      return "; that page is from a gateway or proxy";
+    } else if (ADMISSION.matcher(message).find()) {
       return "; ask the owner of that admission webhook or policy to let the request pass";
     } else if (status == 401 || message.contains("\"system:anonymous\"")) {
       return "; check the credentials";

@@ -29,19 +29,21 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
   private static final String APPS = "/apis/apps/v1";
   private static final String EVICTION_PERMISSION = "create on pods/eviction";
 
-  /** A request that was rejected, or got no response. */
+  /** A request that was rejected, or got no response from the API server. */
   static final class Failure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     final int status;
     final String permission;
     final boolean isNamespaceDeleted;
+    final boolean isOutage;
 
     Failure(Response response, String permission) {
       super(response.problem(permission));
       status = response.status();
       this.permission = permission;
       isNamespaceDeleted = response.isNamespaceDeleted();
+      isOutage = response.isOutage();
     }
 
     /** Whether the object was changed or deleted since it was read. */
@@ -57,34 +59,33 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
 
   /** Reads a PVC, and returns a missing node if it does not exist. */
   JsonNode claim(String name) {
-    return get(
-        inNamespace("persistentvolumeclaims/" + escape(name)), "get on persistentvolumeclaims");
+    return get(inNamespace("persistentvolumeclaims"), name);
   }
 
   /** Reads a PV. If it does not exist, the result wraps a missing node. */
   OldVolume volume(String name) {
-    return new OldVolume(get(VOLUMES + "/" + escape(name), "get on persistentvolumes"));
+    return new OldVolume(get(VOLUMES, name));
   }
 
   List<WorkloadPod> pods() {
-    return WorkloadPod.allOf(list(inNamespace("pods"), "list on pods", pod -> true));
+    return WorkloadPod.allOf(list(inNamespace("pods"), pod -> true));
   }
 
   /** The PVs of all unfinished replacements in the cluster. */
   List<OldVolume> unfinished() {
     Predicate<JsonNode> isUnfinished = json -> new OldVolume(json).stage() != OldVolume.Stage.NONE;
-    return list(VOLUMES, "list on persistentvolumes", isUnfinished).stream()
+    return list(VOLUMES, isUnfinished).stream()
         .map(OldVolume::new)
         .toList();
   }
 
   boolean hasVolume(Predicate<OldVolume> isWanted) {
-    return !list(VOLUMES, "list on persistentvolumes", json -> isWanted.test(new OldVolume(json)))
+    return !list(VOLUMES, json -> isWanted.test(new OldVolume(json)))
         .isEmpty();
   }
 
   List<JsonNode> statefulSets() {
-    return list(inNamespace(APPS, "statefulsets"), "list on statefulsets", set -> true);
+    return list(inNamespace(APPS, "statefulsets"), set -> true);
   }
 
   /**
@@ -92,27 +93,25 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
    * node.
    */
   JsonNode replicaSet(Owner owner) {
-    String name = escape(owner.name());
     return switch (owner.isCustom() ? "" : owner.kind()) {
-      case "ReplicaSet" -> get(inNamespace(APPS, "replicasets/" + name), "get on replicasets");
-      case "ReplicationController" ->
-          get(inNamespace("replicationcontrollers/" + name), "get on replicationcontrollers");
+      case "ReplicaSet" -> get(inNamespace(APPS, "replicasets"), owner.name());
+      case "ReplicationController" -> get(inNamespace("replicationcontrollers"), owner.name());
       default -> MissingNode.getInstance();
     };
   }
 
   /** Reads a StorageClass, and returns a missing node if it does not exist. */
   JsonNode storageClass(String name) {
-    return get(STORAGE_CLASSES + "/" + escape(name), "get on storageclasses");
+    return get(STORAGE_CLASSES, name);
   }
 
   boolean hasStorageClasses() {
-    return !list(STORAGE_CLASSES, "list on storageclasses", any -> true).isEmpty();
+    return !list(STORAGE_CLASSES, any -> true).isEmpty();
   }
 
   /** The name of the default StorageClass, or of the newest of several; empty if there is none. */
   String defaultStorageClass() {
-    return list(STORAGE_CLASSES, "list on storageclasses", StorageClassFields::isDefault).stream()
+    return list(STORAGE_CLASSES, StorageClassFields::isDefault).stream()
         .max(Comparator.comparing(ObjectFields::creationTime))
         .map(ObjectFields::name)
         .orElse("");
@@ -120,20 +119,18 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
 
   /** Reads a VolumeSnapshot, and returns a missing node if it does not exist. */
   JsonNode snapshot(String name) {
-    return get(
-        inNamespace("/apis/snapshot.storage.k8s.io/v1", "volumesnapshots/" + escape(name)),
-        "get on volumesnapshots");
+    return get(inNamespace("/apis/snapshot.storage.k8s.io/v1", "volumesnapshots"), name);
   }
 
   /** Updates a PV, and returns it as the API server stored it. */
   OldVolume update(OldVolume volume) {
     String path = VOLUMES + "/" + escape(volume.name());
-    return new OldVolume(
-        send("PUT", path, volume.json().toString(), "update on persistentvolumes"));
+    Response response = send("PUT", path, volume.json().toString());
+    return new OldVolume(objectIn(response, "update on persistentvolumes"));
   }
 
   void createClaim(String json) {
-    send("POST", inNamespace("persistentvolumeclaims"), json, "create on persistentvolumeclaims");
+    write("POST", inNamespace("persistentvolumeclaims"), json, "create on persistentvolumeclaims");
   }
 
   /** Deletes exactly this version of a PVC. */
@@ -157,12 +154,12 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
         .put("resourceVersion", ObjectFields.resourceVersion(claim))
         .put("uid", ObjectFields.uid(claim));
     String path = inNamespace("persistentvolumeclaims/" + escape(ObjectFields.name(claim)));
-    send("DELETE", path + query, options.toString(), "delete on persistentvolumeclaims");
+    write("DELETE", path + query, options.toString(), "delete on persistentvolumeclaims");
   }
 
   /** Evicts exactly this pod, with its own grace period. */
   void evict(WorkloadPod pod) {
-    send("POST", evictionPath(pod), eviction(pod).toString(), EVICTION_PERMISSION);
+    write("POST", evictionPath(pod), eviction(pod).toString(), EVICTION_PERMISSION);
   }
 
   /**
@@ -173,7 +170,7 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
   void dryRunEviction(WorkloadPod pod) {
     ObjectNode eviction = eviction(pod);
     objectAt(eviction, "/deleteOptions").putArray("dryRun").add("All");
-    send("POST", evictionPath(pod) + "?dryRun=All", eviction.toString(), EVICTION_PERMISSION);
+    write("POST", evictionPath(pod) + "?dryRun=All", eviction.toString(), EVICTION_PERMISSION);
   }
 
   private ObjectNode eviction(WorkloadPod pod) {
@@ -187,22 +184,43 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
     return inNamespace("pods/" + escape(pod.name()) + "/eviction");
   }
 
-  private JsonNode get(String path, String permission) {
+  /** Reads an object, and returns a missing node if it does not exist. */
+  private JsonNode get(String collection, String name) {
+    String resource = resourceOf(collection);
+    Response response = read(collection, name);
+    if (response.isNotFound(resource, name)
+        || (mayBeNotFound(response) && confirmGone(collection, name))) {
+      return MissingNode.getInstance();
+    }
+    return objectIn(response, "get on " + resource);
+  }
+
+  private Response read(String collection, String name) {
+    return send("GET", collection + "/" + escape(name), "");
+  }
+
+  /** A 404 without the object's name comes from a gateway, a mock, or a cluster without the CRD. */
+  private static boolean mayBeNotFound(Response response) {
+    return response.status() == 404 && !response.isWebPage();
+  }
+
+  /** Finds out with further requests whether an object is really gone. */
+  private boolean confirmGone(String collection, String name) {
     try {
-      return send("GET", path, "", permission);
-    } catch (Failure e) {
-      if (e.status == 404) {
-        return MissingNode.getInstance();
-      }
-      throw e;
+      return list(collection, object -> ObjectFields.name(object).equals(name)).isEmpty();
+    } catch (Failure cannotBeListed) {
+      // The list of pods throws if a gateway still responds in the API server's place.
+      var unused = pods();
+      return mayBeNotFound(read(collection, name));
     }
   }
 
-  private List<JsonNode> list(String path, String permission, Predicate<JsonNode> isWanted) {
+  private List<JsonNode> list(String collection, Predicate<JsonNode> isWanted) {
+    String permission = "list on " + resourceOf(collection);
     var objects = new ArrayList<JsonNode>();
     String query = "";
     while (true) {
-      JsonNode page = send("GET", path + "?limit=500" + query, "", permission);
+      JsonNode page = objectIn(send("GET", collection + "?limit=500" + query, ""), permission);
       for (JsonNode item : page.path("items")) {
         if (isWanted.test(item)) {
           objects.add(item);
@@ -216,16 +234,34 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
     }
   }
 
-  private JsonNode send(String method, String path, String body, String permission) {
-    Response response = sender.apply(new Request(method, path, body, unused -> {}));
-    if (!response.isSuccess()) {
-      throw new Failure(response, permission);
+  private void write(String method, String path, String body, String permission) {
+    Response response = send(method, path, body);
+    if (!response.isAccepted()) {
+      throw failure(response, permission);
     }
-    JsonNode json = response.json();
-    if (!json.has("metadata")) { // A proxy's page must not read as an empty list.
-      throw new Failure(Response.none("the response is not a Kubernetes object"), permission);
+  }
+
+  private Response send(String method, String path, String body) {
+    return sender.apply(new Request(method, path, body, unused -> {}));
+  }
+
+  private static JsonNode objectIn(Response response, String permission) {
+    JsonNode object = response.object();
+    if (object.isMissingNode()) {
+      throw failure(response, permission);
     }
-    return json;
+    return object;
+  }
+
+  private static Failure failure(Response response, String permission) {
+    if (response.isSuccess()) {
+      return new Failure(Response.none("the response is not a Kubernetes object"), permission);
+    }
+    return new Failure(response, permission);
+  }
+
+  private static String resourceOf(String collection) {
+    return collection.substring(collection.lastIndexOf('/') + 1);
   }
 
   private String inNamespace(String path) {

@@ -18,7 +18,7 @@ final class OptionalReads {
     try {
       return Optional.of(read.get());
     } catch (Failure e) {
-      if (e.status != 403) {
+      if (e.status != 403 || e.isOutage) {
         throw e;
       }
       missingPermissions.add(e.permission);

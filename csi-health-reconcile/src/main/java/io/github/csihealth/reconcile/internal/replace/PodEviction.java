@@ -142,7 +142,7 @@ record PodEviction(StepContext context, JsonNode claim, OldVolume volume) {
   }
 
   private static Decision rejection(String what, Failure failure) {
-    if (failure.status == 0 || failure.isConflict()) {
+    if (failure.isOutage || failure.isConflict()) {
       throw failure;
     }
     return Decisions.of(Reason.DISRUPTION_BUDGET, "%s (%s)".formatted(what, failure.getMessage()));

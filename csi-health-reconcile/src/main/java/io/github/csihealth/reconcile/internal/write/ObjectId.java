@@ -1,6 +1,5 @@
 package io.github.csihealth.reconcile.internal.write;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.reconcile.Plan.Reason;
 import io.github.csihealth.reconcile.internal.queue.Response;
@@ -10,23 +9,17 @@ public record ObjectId(String kind, String resource, String namespace, String na
 
   /** Why a write was not applied. */
   Reason reasonOf(Response response) {
+    if (response.isWebPage()) {
+      return Reason.UNAVAILABLE;
+    }
     return switch (response.status()) {
-      case 404 -> isNamedIn(response) ? Reason.GONE : Reason.UNAVAILABLE;
+      case 404 -> response.isNotFound(resource, name) ? Reason.GONE : Reason.UNAVAILABLE;
       case 409 -> Reason.BUSY; // A conflict with another writer is normal.
       case 422 -> response.hasCause("field", "metadata.uid") ? Reason.GONE : Reason.REFUSED;
       case 400, 413, 415 -> Reason.REFUSED;
       case 401, 403 -> Reason.FORBIDDEN;
       default -> Reason.UNAVAILABLE;
     };
-  }
-
-  /**
-   * Whether an error names this object. A gateway can respond with 404 too, but without the name.
-   */
-  private boolean isNamedIn(Response response) {
-    JsonNode details = response.json().path("details");
-    return details.path("kind").asText().equals(resource)
-        && details.path("name").asText().equals(name);
   }
 
   /** Describes a failed write, with advice. */

@@ -208,8 +208,8 @@ public abstract class ObjectWriter<T, W extends Write> {
     boolean isLatest = write == inFlight;
     release(write);
     hasConflict = response.status() == 409;
-    JsonNode json = response.json();
-    if (!response.isSuccess() || !ObjectFields.uid(json).equals(uid)) {
+    JsonNode json = response.object();
+    if (json.isMissingNode() || !ObjectFields.uid(json).equals(uid)) {
       Reason reason = id().reasonOf(response);
       isGone = reason == Reason.GONE;
       return failed(write, reason, response);

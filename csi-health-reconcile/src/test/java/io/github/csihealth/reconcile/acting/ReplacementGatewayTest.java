@@ -1,0 +1,192 @@
+package io.github.csihealth.reconcile.acting;
+
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementStep;
+import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.RequestSender;
+import io.github.csihealth.reconcile.fixtures.Gateways;
+import io.github.csihealth.reconcile.fixtures.Shop;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A replacement acts only on responses that are the API server's own. */
+class ReplacementGatewayTest extends ReplacementEngineFixture {
+  private static final String OTHER = "log-db-0";
+
+  static Stream<ApiAnswer> responses() {
+    return Stream.concat(Gateways.successes(), Gateways.notFounds());
+  }
+
+  /** Each response, for one to four requests in a row. */
+  static Stream<Arguments> outages() {
+    return responses()
+        .flatMap(
+            response -> IntStream.rangeClosed(1, 4).mapToObj(count -> Arguments.of(response, count)));
+  }
+
+  /** A gateway responds to so many requests, beginning with the first whose path matches. */
+  private RequestSender outageFrom(String path, ApiAnswer response, int count) {
+    var sent = new AtomicInteger();
+    return request -> {
+      boolean hasBegun = sent.get() > 0 || request.path().matches(path);
+      return hasBegun && sent.getAndIncrement() < count ? response : api.send(request);
+    };
+  }
+
+  private RequestSender always(String path, ApiAnswer response) {
+    return request -> request.path().matches(path) ? response : api.send(request);
+  }
+
+  private void beginWithASnapshot() {
+    api.others.put("volumesnapshots/nightly", Shop.json("{'metadata': {'name': 'nightly'}}"));
+    shop.set(CLAIMS, DATA, "/spec", "{'dataSource': {'kind': 'VolumeSnapshot', 'name': 'nightly'}}");
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+  }
+
+  @ParameterizedTest
+  @MethodSource("outages")
+  void aPodThatKeepsAnotherDeletedPvcIsNotEvicted(ApiAnswer response, int count) {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.terminate(CLAIMS, OTHER);
+
+    assertThat(reconcile(DATA, outageFrom(".*/" + OTHER, response, count)).kind())
+        .isEqualTo(Kind.FAILED);
+    assertThat(api.writes).doesNotContain("EVICT db-0");
+  }
+
+  @ParameterizedTest
+  @MethodSource("responses")
+  void aListShowsAPvcThatEachReadMisses(ApiAnswer response) {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.terminate(CLAIMS, OTHER);
+
+    assertThat(reconcile(DATA, always(".*/" + OTHER, response)).kind()).isEqualTo(Kind.FAILED);
+  }
+
+  @ParameterizedTest
+  @MethodSource("outages")
+  void theOldVolumeIsNotReportedAsLost(ApiAnswer response, int count) {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+
+    assertThat(reconcile(DATA, outageFrom(".*/persistentvolumes/.*", response, count)).kind())
+        .isEqualTo(Kind.FAILED);
+  }
+
+  @ParameterizedTest
+  @MethodSource("outages")
+  void theNewPvcKeepsItsSnapshot(ApiAnswer response, int count) {
+    beginWithASnapshot();
+
+    assertThat(reconcile(DATA, outageFrom(".*/nightly", response, count)).kind())
+        .isEqualTo(Kind.FAILED);
+    expect(Kind.CREATING_CLAIM);
+    assertThat(shop.get(CLAIMS, DATA).path("spec").has("dataSource")).isTrue();
+  }
+
+  @Test
+  void aWebPageNeverShowsThatASnapshotIsGone() {
+    beginWithASnapshot();
+
+    ReplacementStep step = reconcile(DATA, always(".*/volumesnapshots.*", Gateways.page(404)));
+
+    assertThat(step.kind()).isEqualTo(Kind.FAILED);
+    assertThat(step.message()).contains("from a gateway or proxy");
+  }
+
+  @Test
+  void aClusterWithoutTheCrdHasNoSnapshot() {
+    beginWithASnapshot();
+
+    reconcile(DATA, always(".*/volumesnapshots.*", Gateways.of(404, "404 page not found")));
+
+    assertThat(shop.get(CLAIMS, DATA).path("spec").has("dataSource")).isFalse();
+  }
+
+  @Test
+  void theApiServersOwn404NeedsNoConfirmation() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+    var gone =
+        Gateways.of(404, "{'details': {'kind': 'persistentvolumeclaims', 'name': 'data-db-0'}}");
+    RequestSender withoutLists =
+        request -> {
+          if (request.path().matches(".*/(pods|persistentvolumeclaims)\\?.*")) {
+            return ShopApi.status(500);
+          }
+          return request.path().endsWith(DATA) ? gone : api.send(request);
+        };
+
+    assertThat(reconcile(DATA, withoutLists).kind()).isEqualTo(Kind.CREATING_CLAIM);
+  }
+
+  @Test
+  void aMockMaySendABare404AndNoListOfPvcs() {
+    RequestSender mock =
+        request -> {
+          ApiAnswer response = api.send(request);
+          boolean isList = request.path().contains("/persistentvolumeclaims?");
+          return isList || response.status() == 404 ? Gateways.of(404, "") : response;
+        };
+
+    run(DATA, mock, 5);
+
+    assertReplacedOnce();
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.github.csihealth.reconcile.fixtures.Gateways#successes")
+  void noListOrUpdateIsTakenFromAGateway(ApiAnswer response) {
+    for (String path : List.of(".*/pods\\?.*", ".*/persistentvolumes\\?.*")) {
+      assertThat(reconcile(DATA, always(path, response)).kind()).isEqualTo(Kind.FAILED);
+    }
+    RequestSender sender = request -> request.method().equals("PUT") ? response : api.send(request);
+    assertThat(reconcile(DATA, sender).kind()).isEqualTo(Kind.FAILED);
+  }
+
+  @Test
+  void aWebPageDoesNotSkipACheckThatRbacMayForbid() {
+    assertThat(reconcile(DATA, always(".*/statefulsets.*", Gateways.page(403))).kind())
+        .isEqualTo(Kind.FAILED);
+  }
+
+  static Stream<ApiAnswer> notAboutThePod() {
+    var throttled = new ApiAnswer(429, Map.of("Retry-After", List.of("1")), "Too many requests");
+    return Stream.concat(
+        IntStream.of(401, 408, 502, 503, 504).mapToObj(ShopApi::status),
+        Stream.of(
+            throttled,
+            Gateways.page(403),
+            Gateways.page(500),
+            Gateways.of(200, "{'kind': 'Status', 'metadata': {}, 'status': 'Failure'}")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("notAboutThePod")
+  void anEvictionThatMeetsAnOutageIsRetried(ApiAnswer response) {
+    for (Kind next : List.of(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD)) {
+      assertThat(reconcile(DATA, always(".*/eviction.*", response)).kind()).isEqualTo(Kind.FAILED);
+      expect(next);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {403, 429, 500})
+  void theApiServersOwnRejectionOfAnEvictionCounts(int status) {
+    var rejection =
+        new ApiAnswer(status, Map.of("Retry-After", List.of("10")), ShopApi.status(status).body());
+
+    assertThat(reconcile(DATA, always(".*/eviction.*", rejection)).reason())
+        .isEqualTo(Reason.DISRUPTION_BUDGET);
+  }
+}

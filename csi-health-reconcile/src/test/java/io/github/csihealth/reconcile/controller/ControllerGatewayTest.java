@@ -1,0 +1,99 @@
+package io.github.csihealth.reconcile.controller;
+
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.fixtures.ControllerRig;
+import io.github.csihealth.reconcile.fixtures.Gateways;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A gateway's response costs a controller only a retry. */
+class ControllerGatewayTest {
+  private final ControllerRig rig = new ControllerRig("data");
+
+  static Stream<ApiAnswer> responses() {
+    return Stream.concat(Gateways.successes(), Gateways.notFounds());
+  }
+
+  @ParameterizedTest
+  @MethodSource("responses")
+  void theHealthTheEventAndTheHeartbeatAreWrittenAfterwards(ApiAnswer response) {
+    rig.options.heartbeat("storage", Duration.ofMinutes(5));
+    rig.restart();
+    rig.fail("/", response);
+    rig.report("data", SLOW);
+    rig.controller.confirm(volume -> true, rig.now);
+    rig.run(5);
+
+    rig.heal();
+    rig.run(60);
+
+    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(rig.events("data")).containsExactly("Abnormal 1");
+    assertThat(rig.api.lease).isNotNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {400, 403, 413})
+  void aWebPageIsNoRejectionOfAPatch(int status) {
+    rig.fail(PATCHES, Gateways.page(status));
+    rig.report("data", SLOW);
+    rig.run(0);
+
+    rig.heal();
+    rig.run(2);
+
+    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(rig.warnings).singleElement().asString().contains("from a gateway or proxy");
+  }
+
+  @Test
+  void aPageThatQuotesTheEventDoesNotCountAsItsCreation() {
+    rig.network =
+        request ->
+            request.path().contains(EVENTS)
+                ? Gateways.of(200, "<pre>" + request.body() + "</pre>")
+                : rig.api.handle(request);
+    rig.report("data", SLOW);
+    rig.run(0);
+
+    rig.heal();
+    rig.run(60);
+
+    assertThat(rig.events("data")).containsExactly("Abnormal 1");
+  }
+
+  @Test
+  void theEventOfAShortFaultSurvivesAWebPage() {
+    rig.fail(EVENTS, Gateways.page(404));
+    rig.report("data", SLOW);
+    rig.run(2);
+    rig.report("data", VolumeHealthReport.HEALTHY);
+    rig.run(10);
+
+    rig.heal();
+    rig.run(120);
+
+    assertThat(rig.events("data")).hasSize(2).startsWith("Abnormal 1");
+  }
+
+  @Test
+  void theEarlierEventsAreListedAgainAfterAWebPage() {
+    rig.fail("/events?", Gateways.page(404));
+    rig.restart();
+
+    rig.heal();
+    rig.run(10);
+
+    assertThat(rig.sent("/events?")).hasSize(2);
+  }
+}
