@@ -447,6 +447,14 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
   }
 
   @Test
+  void aTemplateMayCloneAPvcOfTheSameNameInAnotherNamespace() {
+    setTemplate(
+        "{'dataSourceRef': {'kind': 'PersistentVolumeClaim', 'namespace': 'bank', 'name': '%s'}}"
+            .formatted(DATA));
+    expect(Kind.RETAINING_VOLUME);
+  }
+
+  @Test
   void aDataSourceThatMayNotBeReadIsNotChecked() {
     setTemplate("{'dataSource': {'kind': 'VolumeSnapshot', 'name': 'expired'}}");
     api.forbidden.add("volumesnapshots");

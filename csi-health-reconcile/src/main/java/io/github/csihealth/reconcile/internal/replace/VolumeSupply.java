@@ -81,7 +81,9 @@ record VolumeSupply(
   private Optional<String> namesADeletedDataSource() {
     JsonNode source = ClaimFields.dataSource(next.json());
     String description = ClaimFields.describeSource(source);
-    boolean isTheOldClaim = description.equals("PersistentVolumeClaim " + ObjectFields.name(old));
+    boolean isTheOldClaim =
+        description.equals("PersistentVolumeClaim " + ObjectFields.name(old))
+            && ClaimFields.sourceNamespace(source, api.namespace()).equals(api.namespace());
     if (!isTheOldClaim && !reads.ifAllowed(() -> ClaimCopy.isGone(source, api)).orElse(false)) {
       return Optional.empty();
     }
