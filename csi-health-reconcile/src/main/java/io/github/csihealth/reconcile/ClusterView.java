@@ -23,6 +23,7 @@ import io.github.csihealth.reconcile.internal.replace.ViewOfClaim;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.Owner;
+import io.github.csihealth.reconcile.internal.safety.WaitPhrases;
 import io.github.csihealth.reconcile.internal.view.ClaimFreshness;
 import io.github.csihealth.reconcile.internal.view.ObservedClaims;
 import io.github.csihealth.reconcile.internal.view.ObservedPods;
@@ -523,24 +524,23 @@ public final class ClusterView {
    * a PVC can still show that it has not failed.
    */
   private Decision withoutSync(String key, ReplacementPolicy policy, Instant now) {
-    Optional<Decision> notFailed =
-        claims
-            .get(key)
-            .filter(claim -> !claims.isTerminating(claim))
-            .map(
-                claim ->
-                    failures.checkAge(claim, policy.statuses(), policy.minAge(), now).about(claim))
-            .filter(age -> age.reason() == Reason.NOT_FAILED);
-    if (notFailed.isPresent()) {
-      return notFailed.get();
+    Claim claim = claims.get(key).orElse(null);
+    boolean mayBeDue = false;
+    if (claim != null && !claims.isTerminating(claim)) {
+      Decision age = failures.checkAge(claim, policy.statuses(), policy.minAge(), now);
+      if (age.reason() == Reason.NOT_FAILED) {
+        return age.about(claim);
+      }
+      mayBeDue = age.reason() != Reason.TOO_EARLY;
     }
     if (options.areVolumesForbidden) {
       return Decisions.of(
           Reason.INCOMPLETE_VIEW,
           "RBAC does not allow watching the PersistentVolumes. Allow it, and restart");
     }
+    String message = "The PVCs and PersistentVolumes are being listed";
     return Decisions.soon(
-        Reason.INCOMPLETE_VIEW, "The PVCs and PersistentVolumes are being listed");
+        Reason.INCOMPLETE_VIEW, mayBeDue ? message : message + ". " + WaitPhrases.NOTHING_IS_DUE);
   }
 
   /** Returns what this view knows about the unfinished replacements of a PVC. */

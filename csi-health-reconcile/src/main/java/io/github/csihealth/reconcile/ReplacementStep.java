@@ -89,7 +89,10 @@ public record ReplacementStep(
       case STALE ->
           !message.contains(WaitPhrases.AWAITS_POLL)
               && !message.contains(WaitPhrases.AWAITS_HEARTBEAT);
-      case INCOMPLETE_VIEW -> !message.contains(WaitPhrases.AWAITS_WATCH) && !isRetriedAtOnce();
+      case INCOMPLETE_VIEW ->
+          !message.contains(WaitPhrases.AWAITS_WATCH)
+              && !message.contains(WaitPhrases.NOTHING_IS_DUE)
+              && !isRetriedAtOnce();
       case OTHER_REPLACEMENT -> message.contains(WaitPhrases.OTHER_IS_STALLED);
       default -> true;
     };

@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.acting;
 
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -69,6 +70,18 @@ class ReplacementAttentionTest extends ReplacementEngineFixture {
     decision = evidence.shop.decide(DATA, evidence.policy);
     assertThat(decision.reason()).isEqualTo(Reason.INCOMPLETE_VIEW);
     assertThat(expect(DATA, Kind.WAITING).needsAttention()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"data-db-0, 1, false", "data-db-0, 10, true", "not-listed-yet, 10, false"})
+  void aListInProgressDoesOnlyIfAReplacementIsDue(
+      String claim, int minutesFailed, boolean needsAttention) {
+    shop.health(DATA, INACCESSIBLE);
+    shop.pass(minutesFailed);
+    shop.view.listStarted(Resource.CLAIMS);
+    decision = shop.check(claim, ReplacementFixture.POLICY);
+    assertThat(decision.reason()).isEqualTo(Reason.INCOMPLETE_VIEW);
+    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isEqualTo(needsAttention);
   }
 
   @Test

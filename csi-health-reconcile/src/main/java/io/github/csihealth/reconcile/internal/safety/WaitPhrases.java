@@ -20,6 +20,9 @@ public final class WaitPhrases {
   public static final String AWAITS_WATCH =
       "Waiting for the watch of PVCs to catch up with the API server";
 
+  /** A list is in progress, and the PVC is not known to have failed for the minimum age. */
+  public static final String NOTHING_IS_DUE = "No replacement is known to be due for this PVC";
+
   /** The replacement that this one waits for has passed its deadline. */
   public static final String OTHER_IS_STALLED = "That replacement shows no recent progress";
 
