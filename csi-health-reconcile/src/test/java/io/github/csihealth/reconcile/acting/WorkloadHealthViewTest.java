@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -374,5 +375,29 @@ class WorkloadHealthViewTest {
     assertThat(partial.isSynced()).isTrue();
     partial.listStarted(CLAIMS, "bank");
     assertThat(partial.isSynced()).isFalse();
+  }
+
+  @Test
+  void thePodsOfAPvcOrANodeChangeInTheOrderInWhichTheyWereObserved() {
+    shop.claim("shop", "shared");
+    List<String> readers = IntStream.range(0, 20).mapToObj(i -> "reader-" + i).toList();
+    for (String reader : readers) {
+      shop.pod(reader, DATABASE, "shared");
+      shop.set(PODS, reader, "/spec", "{'nodeName': 'node'}");
+    }
+    assertThat(changed()).isEqualTo(readers);
+
+    shop.health("shared", DEGRADED);
+    assertThat(changed()).isEqualTo(readers);
+
+    shop.put(
+        CSI_NODES,
+        Shop.json(
+            """
+            {'metadata': {'name': 'node'}, 'status': {'storageHealth': [{'name': '%s',
+              'healthConditions': [{'status': 'StorageUnreachable', 'reason': 'Down'}]}]}}
+            """,
+            Shop.DRIVER));
+    assertThat(changed()).isEqualTo(readers);
   }
 }

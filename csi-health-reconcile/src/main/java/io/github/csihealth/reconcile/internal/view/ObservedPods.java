@@ -4,7 +4,7 @@ import static io.github.csihealth.reconcile.internal.view.ObservedClaims.key;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.HashBasedTable;
-import com.google.common.collect.HashMultimap;
+import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Table;
 import io.github.csihealth.model.Claim;
@@ -46,8 +46,8 @@ public final class ObservedPods {
   private final FormerPods formerPods;
   private final PodStorageAges ages = new PodStorageAges();
   private final Table<String, String, Entry> byNamespaceAndName = HashBasedTable.create();
-  private final SetMultimap<String, Entry> byClaim = HashMultimap.create();
-  private final SetMultimap<String, Entry> byNode = HashMultimap.create();
+  private final SetMultimap<String, Entry> byClaim = LinkedHashMultimap.create();
+  private final SetMultimap<String, Entry> byNode = LinkedHashMultimap.create();
   private final Map<String, CsiNode> nodes = new HashMap<>();
   private final Map<String, OwnedPod> changedByUid = new LinkedHashMap<>();
 
