@@ -2,7 +2,7 @@ package io.github.csihealth.reconcile;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -36,11 +36,11 @@ public record ApiAnswer(int status, Map<String, List<String>> headers, String bo
     return headers.entrySet().stream()
         .filter(header -> "Retry-After".equalsIgnoreCase(header.getKey()))
         .flatMap(header -> header.getValue().stream())
-        .map(Ints::tryParse)
+        .map(Longs::tryParse)
         .filter(Objects::nonNull)
         .map(
             seconds ->
-                Duration.ofSeconds(Ints.constrainToRange(seconds, 0, MAX_RETRY_AFTER_SECONDS)))
+                Duration.ofSeconds(Longs.constrainToRange(seconds, 0, MAX_RETRY_AFTER_SECONDS)))
         .findFirst()
         .orElse(Duration.ZERO);
   }
