@@ -7,6 +7,7 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.internal.queue.Timeline;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.OutageRule;
 import java.time.Duration;
@@ -146,7 +147,7 @@ public final class ActionGuard {
     requireNonNull(minAge, "minAge");
     requireNonNull(now, "now");
     checkCriteria(statuses, minAge);
-    return failures.checkAge(claim, statuses, minAge, now);
+    return failures.checkAge(claim, statuses, Timeline.capped(minAge), now);
   }
 
   static void checkCriteria(Set<VolumeHealthStatusType> statuses, Duration minAge) {

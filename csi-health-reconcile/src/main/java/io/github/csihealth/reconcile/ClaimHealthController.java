@@ -15,6 +15,7 @@ import io.github.csihealth.reconcile.internal.events.EventRecorder;
 import io.github.csihealth.reconcile.internal.events.EventSubject;
 import io.github.csihealth.reconcile.internal.events.HealthEvent;
 import io.github.csihealth.reconcile.internal.queue.RateLimit;
+import io.github.csihealth.reconcile.internal.queue.Timeline;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -480,7 +481,7 @@ public final class ClaimHealthController extends HealthController {
       checkArgument(
           !pollInterval.isNegative(), "pollInterval must not be negative: %s", pollInterval);
       heartbeatNamespace = namespace;
-      this.pollInterval = pollInterval;
+      this.pollInterval = Timeline.capped(pollInterval);
       return this;
     }
 

@@ -18,6 +18,7 @@ import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementRule.Objection;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.VolumeFields;
+import io.github.csihealth.reconcile.internal.queue.Timeline;
 import io.github.csihealth.reconcile.internal.replace.ObservedRecords;
 import io.github.csihealth.reconcile.internal.replace.ViewOfClaim;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
@@ -95,7 +96,7 @@ public final class ClusterView {
   public ClusterView(Set<String> trustedNamespaces, Duration settleTime) {
     requireNonNull(trustedNamespaces, "trustedNamespaces");
     requireNonNull(settleTime, "settleTime");
-    this.settleTime = settleTime;
+    this.settleTime = Timeline.capped(settleTime);
     options = new ViewOptions(trustedNamespaces);
     claims = new ObservedClaims(options);
     failures = new ObservedFailures(settleTime);

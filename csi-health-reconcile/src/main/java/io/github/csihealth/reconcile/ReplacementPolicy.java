@@ -7,6 +7,7 @@ import com.google.common.collect.Sets;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.internal.queue.Timeline;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -47,7 +48,7 @@ public class ReplacementPolicy {
       Optional<Predicate<String>> replicaOwners,
       Optional<Predicate<Pod>> copies,
       Set<Waiver> waivers) {
-    this.minAge = minAge;
+    this.minAge = Timeline.capped(minAge);
     this.statuses = Set.copyOf(statuses);
     this.replicaOwners = replicaOwners;
     this.copies = copies;

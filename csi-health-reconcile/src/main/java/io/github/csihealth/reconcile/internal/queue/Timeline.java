@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.hash.Hashing;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 
 /**
  * Derives a monotonic time from the caller's clock, so that setting that clock back delays nothing.
@@ -15,12 +16,20 @@ public final class Timeline {
    */
   private static final Duration DISORDER = Duration.ofSeconds(2);
 
+  /** Longer than any age, because the year of a Kubernetes timestamp has four digits. */
+  private static final Duration LONGEST = ChronoUnit.MILLENNIA.getDuration().multipliedBy(10);
+
   private final boolean hasJitter;
   private Instant now = Instant.EPOCH;
   private Duration setBack = Duration.ZERO;
 
   public Timeline(boolean hasJitter) {
     this.hasJitter = hasJitter;
+  }
+
+  /** Shortens a user's duration so that it can be added to a time without an overflow. */
+  public static Duration capped(Duration duration) {
+    return Comparators.min(duration, LONGEST);
   }
 
   /**
