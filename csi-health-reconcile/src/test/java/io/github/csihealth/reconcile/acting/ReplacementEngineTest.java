@@ -54,7 +54,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
         "{'labels': {'a': 'b'}, 'finalizers': ['x'], 'annotations': {'c': 'd', 'volume.kubernetes.io/selected-node': 'n'}}");
     shop.set(CLAIMS, DATA, "/spec", "{'storageClassName': 'local'}");
     replace();
-    JsonNode successor = shop.get(CLAIMS, DATA);
+    JsonNode successor = api.created;
     assertThat(successor.at("/metadata/labels")).isEqualTo(Shop.json("{'a': 'b'}"));
     assertThat(successor.at("/metadata/annotations")).isEqualTo(Shop.json("{'c': 'd'}"));
     assertThat(successor.path("metadata").has("finalizers")).isFalse();
@@ -66,7 +66,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
     assertReplacedOnce();
     assertThat(metadata().path("annotations").fieldNames())
         .toIterable()
-        .containsExactly("csihealth.github.io/replaced-since");
+        .containsExactly("pv.kubernetes.io/provisioned-by", "csihealth.github.io/replaced-since");
     assertThat(reconcile(DATA, request -> null).reason())
         .as("without a request")
         .isEqualTo(Reason.NOT_FAILED);

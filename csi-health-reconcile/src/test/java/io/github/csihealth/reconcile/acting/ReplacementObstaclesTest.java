@@ -14,6 +14,7 @@ import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReplacementObstaclesTest extends ReplacementEngineFixture {
   private static final String BOUND = "'pv.kubernetes.io/bind-completed': 'yes'";
   private static final String BY_CONTROLLER = "'pv.kubernetes.io/bound-by-controller': 'yes'";
+
+  /** These tests say themselves who has created the volume, and who has chosen it. */
+  @BeforeEach
+  void forgetTheOriginOfTheVolume() {
+    shop.set(CLAIMS, DATA, "/metadata", "{'annotations': {'c': 'd'}}");
+    shop.set(VOLUMES, volume, "/metadata", "{'annotations': {'c': 'd'}}");
+  }
 
   private void expectRefusal(String message) {
     expect(DATA, Kind.WAITING, Reason.CANNOT_FINISH, message);

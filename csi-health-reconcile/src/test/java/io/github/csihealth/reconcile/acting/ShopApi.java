@@ -37,6 +37,9 @@ final class ShopApi implements RequestSender {
   /** Those of the other resources, and of StatefulSets, that RBAC forbids. */
   final Set<String> forbidden = new HashSet<>();
 
+  /** The last PVC that was created, before it was bound. */
+  JsonNode created;
+
   int evictionStatus = 201;
   boolean podsEnd = true;
   boolean claimsEnd = true;
@@ -140,6 +143,7 @@ final class ShopApi implements RequestSender {
     if (shop.get(CLAIMS, name) != null) {
       return status(409);
     }
+    created = claim.deepCopy();
     shop.put(CLAIMS, claim);
     shop.bind(name, Shop.DRIVER);
     writes.add("POST " + name);

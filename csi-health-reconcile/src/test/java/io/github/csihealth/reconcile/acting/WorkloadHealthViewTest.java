@@ -174,6 +174,7 @@ class WorkloadHealthViewTest {
   })
   void withoutAccessToPvsTheProvisionerNamesTheDriver(String provisioner, String reason) {
     label(DATA, "db");
+    shop.set(CLAIMS, DATA, "/metadata", "{'annotations': {}}");
     if (provisioner != null) {
       shop.set(CLAIMS, DATA, "/metadata/annotations", "{'%s': '%s'}", PROVISIONER, provisioner);
     }

@@ -35,7 +35,7 @@ class CleanupTest {
     leaveAnnotation();
     rig.api.gateEnabled = true;
     store(OFFLINE);
-    assertThat(rig.api.claim("data").annotations()).isEmpty();
+    assertThat(rig.api.addedAnnotations("data")).isEmpty();
     assertThat(rig.stored("data")).isEqualTo(new VolumeHealthStatus(OFFLINE.conditions(), T0));
   }
 
@@ -45,7 +45,7 @@ class CleanupTest {
     store(OFFLINE);
     assertThat(rig.stored("data").conditions()).isEqualTo(OFFLINE.conditions());
     store(HEALTHY);
-    assertThat(rig.api.claim("data").annotations()).isEmpty();
+    assertThat(rig.api.addedAnnotations("data")).isEmpty();
   }
 
   @Test
@@ -101,7 +101,7 @@ class CleanupTest {
   void anAnnotationStaysUntilThereIsAReportAndTheStatusStoresIt() {
     leaveAnnotation();
     rig.run(10);
-    assertThat(rig.api.claim("data").annotations()).isNotEmpty();
+    assertThat(rig.api.addedAnnotations("data")).isNotEmpty();
     rig.network =
         request ->
             request.path().endsWith("/status") ? SimulatedApi.status(422) : rig.api.handle(request);
@@ -113,7 +113,7 @@ class CleanupTest {
   void anOutdatedAnnotationIsRemovedIfTheStatusCannotReplaceIt() {
     leaveAnnotation();
     store(LOST);
-    assertThat(rig.api.claim("data").annotations()).isEmpty();
+    assertThat(rig.api.addedAnnotations("data")).isEmpty();
   }
 
   @Test

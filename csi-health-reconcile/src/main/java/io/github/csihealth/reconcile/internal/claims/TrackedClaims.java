@@ -139,7 +139,9 @@ public final class TrackedClaims {
             List.of(),
             claim.healthByPlace(),
             Map.of(),
-            Map.of());
+            Map.of(),
+            claim.healthNotBefore(),
+            claim.ownerPodUid());
   }
 
   public void forgetClaim(String uid) {
