@@ -263,8 +263,8 @@ public final class ClusterView {
   }
 
   /**
-   * Forgets the failure of a deleted PVC. The deletion may hide an outage, unless a replacement
-   * made it after finding that there is none.
+   * Forgets the failure of a PVC that is Terminating or gone. The deletion may hide an outage,
+   * unless the PVC's volume is being replaced: the replacement has found that there is none.
    */
   private void forgetFailure(Claim claim, Instant now) {
     if (records.isBeingReplaced(claim.volumeName())) {

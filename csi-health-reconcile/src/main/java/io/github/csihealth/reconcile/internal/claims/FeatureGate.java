@@ -109,8 +109,8 @@ final class FeatureGate {
   }
 
   /**
-   * Whether the cluster is paused, or has only ever dropped health. The result is for reporting,
-   * and delays no write.
+   * Whether the feature gate seems to be disabled. That begins when a write is dropped before any
+   * was stored, or while the cluster is paused. It ends only when a write is stored.
    */
   boolean isDisabled() {
     return isDisabled;

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventRecorder {
   /**
-   * Events may be sent this many times as fast as patches. While they fail, they slow down to the
-   * rate of patches.
+   * The rate limit and the burst of Events, as multiples of those of patches. A failed Event counts
+   * this many times, so failing Events slow down to the rate of patches. The exception is a rejected
+   * update of an Event, after which a new Event is created.
    */
   public static final int RATE_FACTOR = 10;
 

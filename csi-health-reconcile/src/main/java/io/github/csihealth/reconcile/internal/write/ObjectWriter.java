@@ -39,7 +39,10 @@ import org.jspecify.annotations.Nullable;
 public abstract class ObjectWriter<T, W extends Write> {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  /** How often one part may be written per transition, before further writes back off. */
+  /**
+   * How many writes of one part per transition start no backoff. The write after them is not
+   * delayed either, but it starts the backoff.
+   */
   private static final int FREE_WRITES = 2;
 
   private static final int BACKOFFS_UNTIL_WARNING = 5;
