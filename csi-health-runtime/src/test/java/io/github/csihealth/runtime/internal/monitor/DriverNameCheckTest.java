@@ -4,14 +4,25 @@ import static io.github.csihealth.runtime.testing.MonitorRig.SLOW;
 import static io.github.csihealth.testkit.driver.CsiMethods.CONTROLLER_GET_CAPABILITIES;
 import static io.github.csihealth.testkit.driver.CsiMethods.GET_PLUGIN_INFO;
 import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
+import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.runtime.CsiSource;
+import io.github.csihealth.runtime.LeaderElection;
 import io.github.csihealth.runtime.MonitorException;
 import io.github.csihealth.runtime.testing.MonitorRig;
 import io.github.csihealth.testkit.driver.FakeDriver;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -96,6 +107,53 @@ class DriverNameCheckTest {
 
     rig.awaitHealth("data", "Degraded/DiskSlow");
     assertThat(rig.log.has("without a check of its name")).isEqualTo(code == Status.Code.INTERNAL);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"})
+  void aDriverThatHasGivenItsNameIsPolledWhileThatCallFails(Status.Code code) {
+    rig.start();
+    rig.awaitHealth("data", "Degraded/DiskSlow");
+
+    rig.fake.fail(GET_PLUGIN_INFO, code.toStatus());
+    rig.awaitPolls(1);
+    rig.fake.healthy("data");
+
+    rig.awaitHealth("data");
+    assertThat(rig.log.has("without a check of its name")).isTrue();
+  }
+
+  @Test
+  void theNameIsStillKnownInTheNextTerm() {
+    var election = LeaderElection.in("storage").withLeaseName("lease");
+    rig.election =
+        Optional.of(election.withTiming(NEVER.multipliedBy(2), NEVER, Duration.ofMillis(20)));
+    // The election checks the driver on the monitor's thread, and keeps succeeding.
+    var isFailing = new AtomicBoolean();
+    ClientInterceptor failInPolls =
+        new ClientInterceptor() {
+          @Override
+          public <Q, R> ClientCall<Q, R> interceptCall(
+              MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            boolean isPoll = Thread.currentThread().getName().equals("csi-health-leader");
+            if (isFailing.get() && isPoll && method.equals(GET_PLUGIN_INFO)) {
+              throw Status.DEADLINE_EXCEEDED.asRuntimeException();
+            }
+            return next.newCall(method, options);
+          }
+        };
+    rig.source = CsiSource.of(ClientInterceptors.intercept(rig.fake.channel(), failInPolls));
+    rig.start();
+    rig.awaitHealth("data", "Degraded/DiskSlow");
+    rig.server.patch("leases", "storage", "lease", "{\"spec\": {\"holderIdentity\": \"x\", \"leaseDurationSeconds\": 86400}}");
+    eventually("the term has ended", () -> rig.log.has("leaving 1 unhealthy PVCs"));
+
+    isFailing.set(true);
+    rig.fake.healthy("data");
+    rig.server.delete("leases", "storage", "lease");
+
+    rig.awaitHealth("data");
+    assertThat(rig.log.has("without a check of its name")).isTrue();
   }
 
   @Test
