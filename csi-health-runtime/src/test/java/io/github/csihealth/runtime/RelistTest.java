@@ -11,13 +11,17 @@ import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.ConnectException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +66,67 @@ class RelistTest {
     }
 
     assertThat(lists).hasValue(1 + relists);
+  }
+
+  /** Apache HttpClient closes a response by reading it to its end, unless it was aborted. */
+  @ParameterizedTest
+  @CsvSource({"3, ''", "0, garbage in the stream", "0, '{\"type\": \"OTHER\"}'"})
+  void aWatchThatIsLeftEarlyIsAborted(int refusals, String content) throws Exception {
+    outcomes.add("200");
+    outcomes.addAll(Collections.nCopies(refusals, "down"));
+    var calls = new CopyOnWriteArrayList<String>();
+    var liveWatch =
+        new ByteArrayInputStream(content.getBytes(UTF_8)) {
+          @Override
+          public void close() throws IOException {
+            calls.add("close");
+            throw new IOException("the request was aborted");
+          }
+        };
+    StreamInterceptor.Streams streams =
+        path ->
+            outcomes.isEmpty() && calls.isEmpty()
+                ? new StreamingResponse(200, Map.of(), liveWatch, () -> calls.add("abort"), false)
+                : respond(path);
+    var log = new RecordingLogger();
+
+    try (var informer =
+        Informer.builder(
+                new StreamInterceptor(Clients.plain("http://127.0.0.1"), streams), ApiCaller.CLAIMS)
+            .supervisor(new Supervisor(log, NEVER))
+            .timing(Duration.ofMillis(1), NEVER)
+            .build()) {
+      informer.start();
+      eventually("it lists again", () -> lists.get() > 1);
+    }
+
+    assertThat(calls).containsExactly("abort", "close");
+    assertThat(log.has("was aborted")).isFalse();
+  }
+
+  @Test
+  void aWatchThatHasEndedKeepsItsConnection() throws Exception {
+    var watches = new AtomicInteger();
+    var aborts = new AtomicInteger();
+    StreamInterceptor.Streams streams =
+        path -> {
+          if (!path.contains("watch=true")) {
+            return respond(path);
+          }
+          watches.incrementAndGet();
+          var ended = InputStream.nullInputStream();
+          return new StreamingResponse(200, Map.of(), ended, aborts::incrementAndGet, false);
+        };
+
+    try (var informer =
+        Informer.builder(
+                new StreamInterceptor(Clients.plain("http://127.0.0.1"), streams), ApiCaller.CLAIMS)
+            .timing(Duration.ofMillis(1), NEVER)
+            .build()) {
+      informer.start();
+      eventually("it watches again", () -> watches.get() > 1);
+      assertThat(aborts).hasValue(0);
+    }
   }
 
   private StreamingResponse respond(String path) throws IOException {

@@ -29,6 +29,10 @@ public final class IdleLimitedStream extends InputStream {
 
   private volatile boolean hasTimedOut;
 
+  // Only the reading thread uses these.
+  private boolean mustAbort;
+  private boolean isClosed;
+
   IdleLimitedStream(KubernetesApi.StreamingResponse response, Duration limit) {
     this.response = response;
     this.limit = limit;
@@ -52,6 +56,14 @@ public final class IdleLimitedStream extends InputStream {
     }
   }
 
+  /**
+   * Makes {@link #close} abort the response, unless it has ended by then. Call this for a watch,
+   * because a client such as Apache's reads a response to its end when it is closed.
+   */
+  void abortOnClose() {
+    mustAbort = true;
+  }
+
   Duration limit() {
     return limit;
   }
@@ -70,7 +82,11 @@ public final class IdleLimitedStream extends InputStream {
   public int read(byte[] buffer, int offset, int length) throws IOException {
     waitingSince = System.nanoTime();
     try {
-      return response.body().read(buffer, offset, length);
+      int count = response.body().read(buffer, offset, length);
+      if (count < 0) {
+        mustAbort = false;
+      }
+      return count;
     } catch (IOException e) {
       throw hasTimedOut ? new SocketTimeoutException("no data for " + limit.toMillis() + " ms") : e;
     } finally {
@@ -80,7 +96,24 @@ public final class IdleLimitedStream extends InputStream {
 
   @Override
   public void close() throws IOException {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
     checks.cancel(false);
-    response.body().close();
+    if (mustAbort) {
+      abortAndClose();
+    } else {
+      response.body().close();
+    }
+  }
+
+  @SuppressWarnings("try") // The body is only closed.
+  private void abortAndClose() {
+    try (InputStream unused = response.body()) {
+      response.abort().run();
+    } catch (IOException | RuntimeException e) {
+      // Closing an aborted response may fail, and nothing more is wanted from it.
+    }
   }
 }
