@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
+import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.logging.Logger;
@@ -66,5 +69,25 @@ class Http2WarningTest {
     Clients.open(kind, config(scheme, isHttp2Disabled)).close();
 
     assertThat(lines).isEmpty();
+  }
+
+  /** The URL of a mock with deep stubs has no protocol, and supports only {@code toString}. */
+  @Test
+  void theUrlOfAnotherClientIsNotInspected() {
+    var builder = new KubernetesClientBuilder().withHttpClientFactory(new OkHttpClientFactory());
+    try (var client = builder.withConfig(config("https", false)).build()) {
+      var calls = new ArrayList<String>();
+      Object spy =
+          Proxy.newProxyInstance(
+              getClass().getClassLoader(),
+              new Class<?>[] {KubernetesClient.class},
+              (proxy, method, arguments) -> {
+                calls.add(method.getName());
+                return method.invoke(client, arguments);
+              });
+
+      assertThat(Fabric8.api((KubernetesClient) spy).server()).isEqualTo("https://127.0.0.1/");
+      assertThat(calls).containsOnlyOnce("getMasterUrl");
+    }
   }
 }
