@@ -24,6 +24,7 @@ import io.github.csihealth.reconcile.PodOwner;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
 import io.github.csihealth.runtime.internal.client.ListWatcher;
+import io.github.csihealth.runtime.internal.client.Responses;
 import io.github.csihealth.runtime.internal.supervision.Log;
 import io.github.csihealth.runtime.internal.supervision.ProbeResults;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
@@ -158,7 +159,7 @@ public class HealthWatcher implements AutoCloseable {
       watch(resource, "", "");
       return true;
     } catch (ApiException e) {
-      if (!isLimited || e.status() != 403 || e.isUnauthenticated()) {
+      if (!isLimited || !Responses.isForbidden(e) || e.isUnauthenticated()) {
         throw e;
       }
       log.warn("no permission to list and watch %s, so %s".formatted(resource, loss));
@@ -456,7 +457,7 @@ public class HealthWatcher implements AutoCloseable {
       return snapshot.with(resource, reader.list(resource, namespace));
     } catch (ApiException e) {
       boolean mayBeOptional = resource == Resource.HEARTBEATS || resource == Resource.CSI_NODES;
-      if (e.status() != 403 || !mayBeOptional) {
+      if (!Responses.isForbidden(e) || !mayBeOptional) {
         throw e;
       }
       String problem = "no permission to list " + resource;
@@ -470,7 +471,7 @@ public class HealthWatcher implements AutoCloseable {
     String problem = "cannot list " + resource;
     log.warnThrottled(problem + error.status(), problem + ": " + error.getMessage());
     String cause = error.status() == 0 ? "the API server does not respond" : error.getMessage();
-    String remedy = error.status() == 403 ? ". Grant the permission to list them" : "";
+    String remedy = Responses.isForbidden(error) ? ". Grant the permission to list them" : "";
     return new Decision(
         incomplete.reason(),
         incomplete.message() + ", because it cannot be read: " + cause + remedy,

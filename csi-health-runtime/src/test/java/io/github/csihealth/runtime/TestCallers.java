@@ -9,7 +9,11 @@ public final class TestCallers {
   private TestCallers() {}
 
   public static ApiCaller of(String url) {
-    return ApiCallers.of(Clients.plain(url));
+    return of(Clients.plain(url));
+  }
+
+  public static ApiCaller of(KubernetesApi api) {
+    return ApiCallers.of(api);
   }
 
   public static HealthMonitor.Builder neverStalling(HealthMonitor.Builder builder) {

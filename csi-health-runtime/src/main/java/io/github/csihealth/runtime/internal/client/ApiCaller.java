@@ -54,6 +54,9 @@ public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retr
     if (error.isRetryable()) {
       return "check that it is running, and the client's server URL";
     }
+    if (Responses.isWebPage(error)) {
+      return "that page is from a gateway or proxy, so check the client's server URL and credentials";
+    }
     if (error.isUnauthenticated()) {
       return "check the client's credentials";
     }
@@ -67,12 +70,19 @@ public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retr
     };
   }
 
-  /** Sends JSON, or nothing. Fails if the status is neither 2xx nor an expected error. */
+  /**
+   * Sends JSON, or nothing. Fails if the status is neither 2xx nor an expected error. A web page is
+   * never an expected error.
+   */
   public ApiAnswer send(String method, String path, String json, int... expectedErrors)
       throws ApiException, InterruptedException {
     ApiAnswer response = exchange(method, path, json);
-    if (response.status() / 100 != 2 && !Ints.contains(expectedErrors, response.status())) {
-      throw ApiException.of(response).forRequest(method, path);
+    if (response.status() / 100 == 2) {
+      return response;
+    }
+    ApiException error = ApiException.of(response);
+    if (!Ints.contains(expectedErrors, response.status()) || Responses.isWebPage(error)) {
+      throw error.forRequest(method, path);
     }
     return response;
   }

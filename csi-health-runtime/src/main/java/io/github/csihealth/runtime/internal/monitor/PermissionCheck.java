@@ -1,12 +1,13 @@
 package io.github.csihealth.runtime.internal.monitor;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.MonitorException.Reason;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
 import io.github.csihealth.runtime.internal.client.ListWatcher;
+import io.github.csihealth.runtime.internal.client.Responses;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -120,21 +121,23 @@ record PermissionCheck(ApiCaller api) {
     return api.send("GET", path, "", 404).status() != 404;
   }
 
-  /** True also if the API server rejects the review: then the requests themselves will show. */
+  /**
+   * True also if the API server or a gateway rejects the review: then the requests themselves will
+   * show.
+   */
   private boolean isAllowed(Access access) throws ApiException, InterruptedException {
-    ApiAnswer response = api.send("POST", REVIEWS, access.review(), 403, 404);
     try {
-      return response.status() / 100 != 2
-          || ApiCaller.JSON
-              .readTree(response.body())
-              .required("status")
-              .path("allowed")
-              .asBoolean();
-    } catch (JsonProcessingException e) {
-      throw ApiException.of(e).forRequest("POST", REVIEWS);
-    } catch (IllegalArgumentException e) {
-      throw ApiException.of(new IllegalStateException("the response is not an access review"))
-          .forRequest("POST", REVIEWS);
+      ApiAnswer response = api.send("POST", REVIEWS, access.review());
+      JsonNode review = Responses.objectIn(response, "SelfSubjectAccessReview", "status");
+      if (!review.has("status")) {
+        throw ApiException.of(new IllegalStateException("the response is not an access review"));
+      }
+      return review.at("/status/allowed").asBoolean();
+    } catch (ApiException e) {
+      if (e.status() == 403 || e.status() == 404) {
+        return true;
+      }
+      throw e.forRequest("POST", REVIEWS);
     }
   }
 

@@ -4,7 +4,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Ticker;
 import com.google.common.base.Utf8;
@@ -17,6 +16,7 @@ import com.google.common.net.UrlEscapers;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.Responses;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -105,15 +105,16 @@ final class Secrets {
               "",
               404);
       if (response.status() != 404) {
-        Map<String, String> content = decode(ApiCaller.JSON.readTree(response.body()));
+        Map<String, String> content = decode(Responses.objectIn(response, "Secret", "data"));
         lastContent.put(name, content);
         return Optional.of(content);
+      }
+      if (last.isPresent() && !Responses.isNotFound(response, name.name())) {
+        return outdated(name, last.get(), ApiException.of(response));
       }
       problem = "it does not exist: create it";
     } catch (ApiException e) {
       return readFailed(name, user, e);
-    } catch (JsonProcessingException e) {
-      problem = "the response is not JSON"; // The message may quote what was read.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Optional.empty();
@@ -131,15 +132,20 @@ final class Secrets {
       pausedUntil = clock.read() + CACHE_TIME.toNanos();
     }
     Map<String, String> last = lastContent.getIfPresent(name);
-    if (last != null && error.isRetryable()) {
-      problems.accept(
-          "outdated Secrets",
-          "Secret %s cannot be read; using its last content for up to an hour: %s"
-              .formatted(name, error.getMessage()));
-      return Optional.of(last);
+    if (last != null && (error.isRetryable() || Responses.isWebPage(error))) {
+      return outdated(name, last, error);
     }
-    String remedy = error.status() == 403 ? ": allow get on this Secret" : "";
+    String remedy = Responses.isForbidden(error) ? ": allow get on this Secret" : "";
     return unusable(name, user, String.valueOf(error.status()), error.getMessage() + remedy);
+  }
+
+  private Optional<Map<String, String>> outdated(
+      SecretName name, Map<String, String> last, ApiException error) {
+    problems.accept(
+        "outdated Secrets",
+        "Secret %s cannot be read; using its last content for up to an hour: %s"
+            .formatted(name, error.getMessage()));
+    return Optional.of(last);
   }
 
   private Optional<Map<String, String>> unusable(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.runtime.TestCallers;
+import io.github.csihealth.runtime.testing.Gateway;
 import io.github.csihealth.runtime.testing.ManualTicker;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
@@ -16,6 +17,8 @@ import java.util.Map;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class SecretsTest {
 
@@ -27,8 +30,10 @@ class SecretsTest {
 
   private final ManualTicker ticker = new ManualTicker();
 
+  private final Gateway gateway = new Gateway(server.url());
+
   private final Secrets secrets =
-      new Secrets(TestCallers.of(server.url()), ticker, (topic, problem) -> problems.add(problem));
+      new Secrets(TestCallers.of(gateway), ticker, (topic, problem) -> problems.add(problem));
 
   private void later() {
     ticker.advance(Duration.ofSeconds(61));
@@ -130,5 +135,39 @@ class SecretsTest {
     later();
     secrets.get(known, "lists");
     assertThat(server.requests()).filteredOn(request -> request.name().equals("known")).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.github.csihealth.runtime.testing.Gateway#bodies")
+  void theLastContentIsUsedWhileAGatewayResponds(String body) {
+    TestSecrets.secret(server, NAME.name(), "key", "old");
+    secrets.get(NAME, "volume vol-1");
+    for (int status : List.of(200, 404)) {
+      later();
+      gateway.respondTo(".*", status, body);
+      assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "old"));
+    }
+    assertThat(problems).hasSize(2).allMatch(line -> line.contains("using its last content"));
+
+    gateway.forwardAll();
+    server.delete("secrets", "storage", "backend");
+    later();
+    isRefused("it does not exist");
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.github.csihealth.runtime.testing.Gateway#bodies")
+  void aGatewaysSuccessIsNoEmptySecret(String body) {
+    gateway.respondTo(".*", 200, body);
+    isRefused("not a Secret");
+  }
+
+  @Test
+  void aMockMaySendABare404OrASecretWithoutMetadata() {
+    gateway.respondTo(".*", 404, "");
+    isRefused("it does not exist");
+    later();
+    gateway.respondTo(".*", 200, "{\"data\": {\"key\": \"bmV3\"}}");
+    assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "new"));
   }
 }

@@ -1,0 +1,148 @@
+package io.github.csihealth.runtime;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.runtime.testing.MonitorRig.SLOW;
+import static io.github.csihealth.testkit.support.Eventually.NEVER;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.runtime.testing.Gateway;
+import io.github.csihealth.runtime.testing.MonitorRig;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A monitor or a watcher takes no response of a gateway for the API server's. */
+@Timeout(600)
+class GatewayTest {
+  private static final String REVIEWS = "POST .*/selfsubjectaccessreviews";
+
+  @AutoClose private final MonitorRig rig = new MonitorRig();
+  private final Gateway gateway = new Gateway(rig.server.url());
+
+  @BeforeEach
+  void bind() {
+    rig.api = gateway;
+    rig.claim("data", SLOW);
+  }
+
+  static Stream<String> responsesToAWriteOfTheLease() {
+    String cached = "{\"metadata\": {\"name\": \"lease\"}, \"spec\": {}}";
+    return Stream.concat(Gateway.bodies(), Stream.of(cached));
+  }
+
+  private void compete() {
+    var election = LeaderElection.in("storage").withLeaseName("lease");
+    rig.election =
+        Optional.of(election.withTiming(NEVER.multipliedBy(2), NEVER, Duration.ofMillis(20)));
+    rig.launch("");
+  }
+
+  @ParameterizedTest
+  @MethodSource("responsesToAWriteOfTheLease")
+  void noReplicaLeadsUntilTheApiServerHasStoredTheLease(String body) {
+    gateway.respondTo("(POST|PUT) .*/leases.*", 200, body);
+    compete();
+    eventually("it tries again", () -> gateway.responses.get() > 3);
+    assertThat(rig.log.has("which is this replica")).isFalse();
+    assertThat(rig.monitor().readiness().message()).contains("storage/lease cannot be used");
+
+    gateway.forwardAll();
+    rig.awaitHealth("data", "Degraded/DiskSlow");
+  }
+
+  @Test
+  void aWebPageIsNotTakenForAMissingLease() {
+    gateway.respondTo("GET .*/leases/lease", 404, Gateway.PAGE);
+    compete();
+
+    eventually("it is logged", () -> rig.log.has("that page is from a gateway or proxy"));
+    assertThat(rig.server.get("leases", "storage", "lease")).isEmpty();
+  }
+
+  @Test
+  void aMockMaySendABare404ForAMissingLease() {
+    gateway.respondTo("GET .*/leases/lease", 404, "");
+    compete();
+
+    rig.awaitHealth("data", "Degraded/DiskSlow");
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.github.csihealth.runtime.testing.Gateway#bodies")
+  void anAccessReviewIsRetried(String body) {
+    gateway.respondTo(REVIEWS, 200, body);
+    rig.launch("");
+    eventually("it responds", () -> gateway.responses.get() > 0);
+
+    gateway.forwardAll();
+
+    rig.awaitHealth("data", "Degraded/DiskSlow");
+  }
+
+  @Test
+  void aGatewayMayBlockAccessReviews() {
+    gateway.respondTo(REVIEWS, 403, Gateway.PAGE);
+    rig.launch("");
+
+    rig.awaitHealth("data", "Degraded/DiskSlow");
+  }
+
+  @Test
+  void aMockMaySendAReviewWithoutMetadata() {
+    gateway.respondTo(REVIEWS, 200, "{\"status\": {\"allowed\": true}}");
+    rig.launch("");
+
+    rig.awaitHealth("data", "Degraded/DiskSlow");
+  }
+
+  @Test
+  void aWebPageDoesNotMakeAWatcherDoWithoutPvs() {
+    gateway.respondTo("GET /api/v1/persistentvolumes.*", 403, Gateway.PAGE);
+
+    assertThatThrownBy(() -> HealthWatcher.builder(gateway).inNamespaces("shop").start().close())
+        .isInstanceOf(ApiException.class)
+        .hasMessageContainingAll("403", "<html>");
+  }
+
+  @Test
+  void aWebPageDoesNotCountAsNoHeartbeat() throws Exception {
+    var failure = new VolumeHealthCondition(INACCESSIBLE, "Offline", "");
+    rig.server.setHealth("shop", "data", Instant.now().minusSeconds(60), failure);
+    rig.server.runPod("shop", "db", "node", "data");
+    rig.server.patch(
+        "pods",
+        "shop",
+        "db",
+        """
+        {"metadata": {"ownerReferences": [{"apiVersion": "apps/v1", "kind": "ReplicaSet",
+          "name": "db", "uid": "db", "controller": true}]}}
+        """);
+    gateway.respondTo("GET .*/storage/leases.*", 403, Gateway.PAGE);
+    var policy = ReplacementPolicy.after(Duration.ZERO, Set.of(INACCESSIBLE)).allowingOnlyCopy();
+
+    try (var watcher =
+        HealthWatcher.builder(gateway)
+            .withoutPods()
+            .trustHeartbeatsIn("storage", "other")
+            .trustWithoutHeartbeat(rig.fake.name())
+            .logger(rig.log)
+            .start()) {
+      Decision decision = watcher.mayReplace("shop", "data", policy);
+
+      assertThat(decision.message()).contains("cannot be read: 403").doesNotContain("Grant");
+    }
+  }
+}
