@@ -6,12 +6,12 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Ascii;
-import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
 import com.google.common.primitives.Ints;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.KubernetesJson;
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.internal.supervision.Causes;
 import io.github.csihealth.runtime.internal.supervision.Log;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -76,7 +76,7 @@ public final class ApiException extends IOException {
    * {@code ApiException}, that one is returned. Otherwise the result has the {@link #status} 0.
    */
   public static ApiException of(Throwable error) {
-    List<Throwable> causes = Throwables.getCausalChain(error);
+    List<Throwable> causes = Causes.chainOf(error);
     for (Throwable cause : causes) {
       if (cause instanceof ApiException known) {
         return known;
@@ -161,13 +161,17 @@ public final class ApiException extends IOException {
 
   /**
    * Returns whether a retry may succeed, because the API server is unreachable or overloaded. That
-   * is so for a 429, a 5xx, a timeout, and an I/O error other than a TLS or certificate error.
+   * is so for a 429, a 5xx, a response without a status code, a timeout, and an I/O error other than a TLS or certificate error.
    */
   public boolean isRetryable() {
     if (status != NO_RESPONSE) {
       return status == 429 || status >= 500;
     }
-    List<Throwable> causes = Throwables.getCausalChain(requireNonNull(getCause()));
+    Throwable cause = getCause();
+    if (cause == null) {
+      return true; // A response without a status code, such as a proxy's error in a watch.
+    }
+    List<Throwable> causes = Causes.chainOf(cause);
     return isIoFailure(causes)
         && causes.stream().noneMatch(GeneralSecurityException.class::isInstance)
         && !(Iterables.getLast(causes) instanceof SSLException);

@@ -2,7 +2,6 @@ package io.github.csihealth.runtime;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import com.google.common.base.Throwables;
 import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
@@ -11,6 +10,7 @@ import io.fabric8.kubernetes.client.http.Interceptor.RequestTags;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientImpl;
 import io.fabric8.kubernetes.client.utils.URLUtils;
 import io.github.csihealth.runtime.internal.client.Timeouts;
+import io.github.csihealth.runtime.internal.supervision.Causes;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -76,7 +76,7 @@ final class Fabric8OkHttp {
           .sendAsync(dryRun.newHttpRequestBuilder().uri(request.url().uri()).build(), String.class)
           .join();
     } catch (RuntimeException e) {
-      if (!(Throwables.getRootCause(e) instanceof Stopped stopped)) {
+      if (!(Causes.rootOf(e) instanceof Stopped stopped)) {
         throw e;
       }
       stopped

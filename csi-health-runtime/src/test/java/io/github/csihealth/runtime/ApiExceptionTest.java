@@ -31,4 +31,16 @@ class ApiExceptionTest {
     var status = new ApiAnswer(429, Map.of(), "{\"details\": {\"retryAfterSeconds\": 3}}");
     assertThat(ApiException.of(status).retryAfter()).hasSeconds(3);
   }
+
+  @Test
+  void causesMayFormALoop() {
+    var outer = new IOException("outer");
+    outer.initCause(new IOException("inner", outer));
+    assertThat(ApiException.of(outer).isRetryable()).isTrue();
+  }
+
+  @Test
+  void aResponseWithoutAStatusCodeIsRetried() {
+    assertThat(ApiException.of(new ApiAnswer(0, Map.of(), "")).isRetryable()).isTrue();
+  }
 }

@@ -109,6 +109,21 @@ class GatewayTest {
   }
 
   @Test
+  void aWatchErrorWithoutACodeIsRetried() {
+    gateway.respondTo(
+        "GET .*/persistentvolumeclaims.*allowWatchBookmarks.*",
+        200,
+        "{\"type\": \"ERROR\", \"object\": {\"message\": \"upstream closed\"}}");
+    rig.launch("");
+    eventually("it is logged", () -> rig.log.has("cannot be watched: 0 upstream closed"));
+
+    gateway.forwardAll();
+    rig.claim("later", SLOW);
+
+    rig.awaitHealth("later", "Degraded/DiskSlow");
+  }
+
+  @Test
   void aWebPageDoesNotMakeAWatcherDoWithoutPvs() {
     gateway.respondTo("GET /api/v1/persistentvolumes.*", 403, Gateway.PAGE);
 

@@ -40,12 +40,14 @@ public final class Causes {
     return Ascii.truncate(error.toString(), MAX_LENGTH, "...");
   }
 
-  private static Throwable rootOf(Throwable error) {
+  /** Returns the innermost cause. Unlike Guava's method, it does not throw for a loop. */
+  public static Throwable rootOf(Throwable error) {
     List<Throwable> chain = chainOf(error);
     return chain.get(chain.size() - 1);
   }
 
-  private static List<Throwable> chainOf(Throwable error) {
+  /** Returns the exception and its causes. Unlike Guava's method, it does not throw for a loop. */
+  public static List<Throwable> chainOf(Throwable error) {
     var chain = new ArrayList<Throwable>();
     Throwable cause = error;
     while (cause != null && chain.size() < MAX_DEPTH) {
