@@ -1,0 +1,68 @@
+package io.github.csihealth.runtime;
+
+import static io.github.csihealth.testkit.support.Eventually.NEVER;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.csihealth.runtime.testing.Gateway;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What has happened, and what no longer happens, once something has stopped. */
+@Timeout(600)
+class StoppingTest {
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Gateway gateway = new Gateway(server.url());
+  private final FaultInjector faults = new FaultInjector();
+
+  @AfterEach
+  void repair() {
+    faults.repair();
+  }
+
+  private HealthMonitor failWithAHungLogger(Duration stallTimeout) {
+    gateway.respondTo(".*", 401, "");
+    faults.inject("logger", "monitor", FaultInjector.Kind.HANG);
+    return HealthMonitor.builder(gateway, "csi.vendor.com")
+        .source(() -> Map.of())
+        .stallTimeout(stallTimeout)
+        .logger(faults.logger())
+        .start();
+  }
+
+  @Test
+  void theFailureIsLoggedBeforeAwaitTerminationThrows() throws Exception {
+    try (HealthMonitor monitor = failWithAHungLogger(NEVER)) {
+      var isLoggedByThen =
+          new FutureTask<>(
+              () -> {
+                assertThatThrownBy(monitor::awaitTermination).isInstanceOf(MonitorException.class);
+                return faults.lines.has("the health monitor has stopped");
+              });
+      eventually("it logs", () -> faults.hits.get() > 0);
+      var waiter = new Thread(isLoggedByThen);
+      waiter.start();
+      eventually(
+          "it waits or has thrown",
+          () -> waiter.getState() == Thread.State.WAITING || isLoggedByThen.isDone());
+
+      faults.repair();
+
+      assertThat(isLoggedByThen.get()).isTrue();
+    }
+  }
+
+  @Test
+  void aHungLoggerDelaysTheEndOnlyUntilItIsStalled() {
+    try (HealthMonitor monitor = failWithAHungLogger(Duration.ofMillis(10))) {
+      assertThatThrownBy(monitor::awaitTermination).isInstanceOf(MonitorException.class);
+    }
+  }
+}
