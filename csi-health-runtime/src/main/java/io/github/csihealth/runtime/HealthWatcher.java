@@ -252,7 +252,9 @@ public class HealthWatcher implements AutoCloseable {
   }
 
   private void checkWatches() {
-    view.setWatched(isWatched());
+    synchronized (view) { // Otherwise an older result could replace a newer one.
+      view.setWatched(isWatched());
+    }
   }
 
   private boolean isWatched() {
@@ -263,7 +265,9 @@ public class HealthWatcher implements AutoCloseable {
 
   private <T> void callListeners(List<Consumer<T>> listeners, T value) {
     for (Consumer<T> listener : listeners) {
-      supervisor.call("a listener of the health watcher", () -> listener.accept(value));
+      if (!isClosed) {
+        supervisor.call("a listener of the health watcher", () -> listener.accept(value));
+      }
     }
   }
 
@@ -421,13 +425,26 @@ public class HealthWatcher implements AutoCloseable {
    *
    * <p>The method blocks while it reads from the API server. It reads only for a failure that has
    * reached the minimum age, and only if its cache does not already show an outage. If a request
-   * fails or the thread is interrupted, the decision is not safe.
+   * fails, the thread is interrupted, or the watcher is closed, the decision is not safe.
    *
    * @throws IllegalArgumentException if the namespace is not watched
    */
   public Decision mayReplace(
       @Nullable String namespace, @Nullable String claimName, ReplacementPolicy policy) {
-    return decide(nullToEmpty(namespace), nullToEmpty(claimName), policy);
+    return unsafeIfClosed(decide(nullToEmpty(namespace), nullToEmpty(claimName), policy));
+  }
+
+  /** Withdraws a safe decision if the watcher is closed, because its cache no longer changes. */
+  Decision unsafeIfClosed(Decision decision) {
+    if (!isClosed || !decision.isSafe()) {
+      return decision;
+    }
+    return new Decision(
+        Decision.Reason.INCOMPLETE_VIEW,
+        "The health watcher is closed",
+        Optional.empty(),
+        decision.claimUid(),
+        decision.claimVersion());
   }
 
   private Decision decide(String namespace, String claimName, ReplacementPolicy policy) {
@@ -480,7 +497,11 @@ public class HealthWatcher implements AutoCloseable {
         incomplete.claimVersion());
   }
 
-  /** Stops the watches. Afterwards, no pod's storage is reported healthy. */
+  /**
+   * Stops the watches. Afterwards, no listener is called, no pod's storage is reported healthy, and
+   * no replacement is safe. A {@link VolumeReplacer} then neither begins a replacement nor deletes a
+   * PVC. This method does not wait for a listener or a step of a replacement that is running.
+   */
   @Override
   public void close() {
     isClosed = true;

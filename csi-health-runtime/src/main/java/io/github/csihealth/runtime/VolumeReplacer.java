@@ -148,7 +148,9 @@ public class VolumeReplacer {
    */
   @CanIgnoreReturnValue
   public ReplacementStep reconcile(String namespace, String claimName, Supplier<Decision> decider) {
-    return engine.reconcile(namespace, claimName, decider, this::send, health.clock().instant());
+    requireNonNull(decider, "decider");
+    Supplier<Decision> whileOpen = () -> health.unsafeIfClosed(decider.get());
+    return engine.reconcile(namespace, claimName, whileOpen, this::send, health.clock().instant());
   }
 
   private ApiAnswer send(ControllerRequest request) throws ApiException, InterruptedException {

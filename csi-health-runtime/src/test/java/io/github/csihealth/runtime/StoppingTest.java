@@ -9,7 +9,9 @@ import io.github.csihealth.runtime.testing.Gateway;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -64,5 +66,25 @@ class StoppingTest {
     try (HealthMonitor monitor = failWithAHungLogger(Duration.ofMillis(10))) {
       assertThatThrownBy(monitor::awaitTermination).isInstanceOf(MonitorException.class);
     }
+  }
+
+  @Test
+  void aClosedWatcherCallsNoFurtherListener() throws Exception {
+    var caller = new CompletableFuture<Thread>();
+    var lateCalls = new AtomicInteger();
+    HealthWatcher watcher = HealthWatcher.builder(gateway).start();
+    try (watcher) {
+      watcher.onChange(pod -> closeAndNote(watcher, caller));
+      watcher.onChange(pod -> lateCalls.incrementAndGet());
+      server.runPod("shop", "db", "node", "data");
+      caller.get().join();
+    }
+
+    assertThat(lateCalls).hasValue(0);
+  }
+
+  private static void closeAndNote(HealthWatcher watcher, CompletableFuture<Thread> caller) {
+    watcher.close();
+    caller.complete(Thread.currentThread());
   }
 }

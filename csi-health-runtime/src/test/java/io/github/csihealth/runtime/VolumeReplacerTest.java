@@ -16,6 +16,7 @@ import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
@@ -154,5 +155,28 @@ class VolumeReplacerTest {
           "it is created",
           () -> replacer.reconcile("shop", "own", () -> SAFE).kind() == Kind.CREATING_CLAIM);
     }
+  }
+
+  @Test
+  void aClosedWatcherBeginsNoReplacementAndDeletesNoPvc() throws Exception {
+    cluster.sync();
+    HealthWatcher health = watch(Clients.plain(server.url()));
+    VolumeReplacer replacer = VolumeReplacer.on(health);
+    try (health) {
+      cluster.monitor().report("shop", "data-db-0", INACCESSIBLE, "DiskFailure");
+      Supplier<Decision> decide = () -> health.mayReplace("shop", "data-db-0", POLICY);
+      eventually("it is seen", () -> decide.get().reason() == Reason.TOO_EARLY);
+      clock.advance(Duration.ofMinutes(5));
+      eventually("it is safe", () -> decide.get().isSafe());
+      assertThat(replacer.reconcile("shop", "data-db-0", POLICY).kind())
+          .isEqualTo(Kind.RETAINING_VOLUME);
+    }
+    server.clearRequests();
+
+    assertThat(health.mayReplace("shop", "data-db-0", POLICY).message()).contains("is closed");
+    for (String claim : List.of("data-db-0", "data-db-1")) {
+      assertThat(replacer.reconcile("shop", claim, () -> SAFE).message()).contains("is closed");
+    }
+    assertThat(server.requests()).allMatch(request -> request.verb().matches("get|list|watch"));
   }
 }
