@@ -8,6 +8,7 @@ import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.runtime.internal.monitor.DriverSource;
 import io.github.csihealth.runtime.internal.monitor.SecretName;
 import io.github.csihealth.runtime.internal.monitor.Source;
+import io.github.csihealth.runtime.internal.supervision.Durations;
 import io.grpc.Channel;
 import java.time.Duration;
 import java.util.Optional;
@@ -92,7 +93,7 @@ public final class CsiSource {
   public CsiSource withPerVolumeInterval(Duration interval) {
     checkArgument(interval.compareTo(Duration.ZERO) > 0, "the interval must be positive");
     return new CsiSource(
-        channel, pollerOptions, Optional.of(interval), usesVolumeSecrets, listSecret);
+        channel, pollerOptions, Optional.of(Durations.capped(interval)), usesVolumeSecrets, listSecret);
   }
 
   /**

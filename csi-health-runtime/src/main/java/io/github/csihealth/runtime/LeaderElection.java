@@ -2,10 +2,12 @@ package io.github.csihealth.runtime;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.google.common.hash.Hashing;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.runtime.internal.election.ElectionSettings;
+import io.github.csihealth.runtime.internal.supervision.Durations;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -104,14 +106,16 @@ public final class LeaderElection {
    */
   public LeaderElection withTiming(
       Duration leaseDuration, Duration renewDeadline, Duration retryPeriod) {
-    checkArgument(leaseDuration.toMillis() % 1000 == 0, "the lease duration must be whole seconds");
+    Duration lease = Durations.capped(leaseDuration);
+    checkArgument(lease.toMillis() % 1000 == 0, "the lease duration must be whole seconds");
     checkArgument(retryPeriod.compareTo(Duration.ZERO) > 0, "the retry period must be positive");
     checkArgument(
         leaseDuration.compareTo(renewDeadline) > 0
-            && renewDeadline.toMillis() > 1.2 * retryPeriod.toMillis(),
+            && MILLISECONDS.convert(renewDeadline) > 1.2 * MILLISECONDS.convert(retryPeriod),
         "the lease duration must be longer than the renew deadline, which must be longer than 1.2"
             + " times the retry period");
-    return new LeaderElection(namespace, leaseName, leaseDuration, renewDeadline, retryPeriod);
+    return new LeaderElection(
+        namespace, leaseName, lease, Durations.capped(renewDeadline), Durations.capped(retryPeriod));
   }
 
   /**

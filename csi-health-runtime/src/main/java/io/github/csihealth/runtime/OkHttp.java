@@ -8,6 +8,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import com.google.common.net.HttpHeaders;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.internal.client.Timeouts;
+import io.github.csihealth.runtime.internal.supervision.Durations;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ProtocolException;
@@ -125,7 +126,7 @@ public final class OkHttp {
             .header(HttpHeaders.CONTENT_TYPE, contentType);
       }
       Call call = http.newCall(request.build());
-      call.timeout().timeout(requestTimeout.toMillis(), MILLISECONDS);
+      call.timeout().timeout(Durations.capped(requestTimeout).toMillis(), MILLISECONDS);
       try (Response response = call.execute()) {
         return new ApiAnswer(
             response.code(), retryAfter(response), response.body().source().readUtf8());
@@ -140,7 +141,7 @@ public final class OkHttp {
       var isLate = new CompletableFuture<Boolean>();
       var unused =
           isLate
-              .completeOnTimeout(true, streamTimeout.toMillis(), MILLISECONDS)
+              .completeOnTimeout(true, Durations.capped(streamTimeout).toMillis(), MILLISECONDS)
               .thenRun(call::cancel);
       try {
         Response response = call.execute();

@@ -1,6 +1,5 @@
 package io.github.csihealth.runtime.internal.supervision;
 
-import com.google.common.collect.Comparators;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,9 +18,6 @@ public final class Supervisor {
 
   /** Far longer than a request, or a pause for garbage collection. */
   public static final Duration DEFAULT_STALL_TIMEOUT = Duration.ofMinutes(2);
-
-  /** Keeps nanoseconds from overflowing. */
-  private static final Duration FOREVER = Duration.ofDays(36_500);
 
   /** Work that is stalled if it neither ends nor reports progress in time. */
   public final class Task implements AutoCloseable {
@@ -42,7 +38,7 @@ public final class Supervisor {
     /** Reports progress, after which the task may be idle for this long. */
     public void mayWait(Duration time) {
       deadline =
-          System.nanoTime() + Comparators.min(time, FOREVER).toNanos() + stallTimeout.toNanos();
+          System.nanoTime() + Durations.capped(time).toNanos() + stallTimeout.toNanos();
     }
 
     public boolean isStalled() {
