@@ -119,7 +119,8 @@ public final class OkHttp {
         throws IOException, InterruptedException {
       Request.Builder request = request(path);
       if (body.isEmpty()) {
-        request.method(method, null);
+        boolean needsBody = List.of("POST", "PUT", "PATCH").contains(method);
+        request.method(method, needsBody ? RequestBody.create(null, new byte[0]) : null);
       } else {
         request
             .method(method, RequestBody.create(null, body.getBytes(UTF_8)))

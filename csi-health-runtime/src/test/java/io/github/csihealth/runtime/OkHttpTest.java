@@ -3,6 +3,7 @@ package io.github.csihealth.runtime;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.InputStream;
 import java.time.Duration;
 import okhttp3.OkHttpClient;
@@ -11,6 +12,7 @@ import okhttp3.Response;
 import okhttp3.ResponseBody;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OkHttpTest {
 
@@ -38,6 +40,16 @@ class OkHttpTest {
     try (InputStream body = response.body()) {
       assertThat(body).isEmpty();
       assertThat(response.isPinged()).isEqualTo(isPinged);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"GET", "POST", "PUT", "PATCH", "DELETE"})
+  void anyRequestMayLackABody(String method) throws Exception {
+    try (var server = InMemoryApiServer.start()) {
+      var response = Clients.plain(server.url()).send(method, "/api/v1/nodes/none", "", "");
+
+      assertThat(response.status()).isBetween(400, 499);
     }
   }
 }
