@@ -510,4 +510,15 @@ class HealthMonitorTest {
     start(builder());
     eventually("a warning", () -> log.has("WARNING the driver serves in-tree PVs"));
   }
+
+  @Test
+  void throttlingDuringThePermissionCheckReachesTheLogger() {
+    server.failNext(
+        1, ApiRequest.matching("list", "persistentvolumes", ""), Fault.status(429, "Busy"));
+
+    start(builder().leaderElection(PATIENT));
+
+    eventually("it is stored", () -> !isHealthy());
+    assertThat(log.has("throttles requests for persistentvolumes")).isTrue();
+  }
 }

@@ -13,10 +13,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 
 /** Checks at startup that RBAC allows what a monitor will need. */
-record PermissionCheck(ApiCaller api) {
+record PermissionCheck(ApiCaller api, Supervisor supervisor) {
 
   private static final String REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
-  private static final String INFORMER_LOGGER = "io.github.csihealth.runtime.Informer";
 
   /** The attributes of a SelfSubjectAccessReview. Those that do not apply are empty. */
   private record Access(
@@ -91,8 +90,6 @@ record PermissionCheck(ApiCaller api) {
   }
 
   private ListWatcher informer(ListWatcher.Builder options) {
-    var supervisor =
-        new Supervisor(System.getLogger(INFORMER_LOGGER), Supervisor.DEFAULT_STALL_TIMEOUT);
     return options.build(api, supervisor);
   }
 
