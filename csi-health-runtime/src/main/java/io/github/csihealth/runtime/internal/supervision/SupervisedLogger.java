@@ -37,14 +37,19 @@ final class SupervisedLogger implements System.Logger {
   public void log(
       Level level, @Nullable ResourceBundle bundle, String message, @Nullable Throwable cause) {
     supervise(() -> logger.log(level, message, cause));
+    printIfLost(level, cause == null ? message : message + ": " + Causes.describe(cause));
   }
 
   @Override
   public void log(
       Level level, @Nullable ResourceBundle bundle, String message, Object @Nullable ... unused) {
     supervise(() -> logger.log(level, message));
+    printIfLost(level, message);
+  }
+
+  private void printIfLost(Level level, String message) {
     if (level.compareTo(Level.WARNING) >= 0 && mayHaveLostItsHandlers()) {
-      System.err.println("csi-health: " + message);
+      System.err.println("csi-health: " + Log.oneLine(message));
     }
   }
 
