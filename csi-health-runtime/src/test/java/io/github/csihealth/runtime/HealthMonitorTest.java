@@ -18,6 +18,7 @@ import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.runtime.MonitorException.Reason;
 import io.github.csihealth.runtime.testing.ManualTicker;
 import io.github.csihealth.runtime.testing.MonitorRig;
+import io.github.csihealth.runtime.testing.Provisioned;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
@@ -74,7 +75,7 @@ class HealthMonitorTest {
 
   @BeforeEach
   void bind() {
-    server.boundClaim("shop", "data", DRIVER, "vol-1");
+    Provisioned.claim(server, "shop", "data", DRIVER, "vol-1");
   }
 
   @AfterEach

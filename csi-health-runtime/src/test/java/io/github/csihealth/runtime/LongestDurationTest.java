@@ -118,7 +118,7 @@ class LongestDurationTest {
       assertThat(watcher.mayReplace("shop", "data", Set.of(INACCESSIBLE), FOREVER).reason())
           .isEqualTo(Decision.Reason.TOO_EARLY);
 
-      rig.server.delete(MonitorRig.CLAIMS, "shop", "data");
+      rig.deleteClaim("data");
       eventually("it is gone", () -> watcher.claim("shop", "data").isEmpty());
       assertThat(rig.log.lines).isEmpty();
     }

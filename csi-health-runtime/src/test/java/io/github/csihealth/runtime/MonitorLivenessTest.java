@@ -12,6 +12,7 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.runtime.FaultInjector.Kind;
 import io.github.csihealth.runtime.testing.MonitorRig;
+import io.github.csihealth.runtime.testing.Provisioned;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
@@ -73,7 +74,7 @@ class MonitorLivenessTest {
 
   private String addFailedVolume() {
     String name = "data-" + volumes.incrementAndGet();
-    server.boundClaim("shop", name, DRIVER, name);
+    Provisioned.claim(server, "shop", name, DRIVER, name);
     return name;
   }
 

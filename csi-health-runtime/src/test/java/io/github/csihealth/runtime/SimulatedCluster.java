@@ -9,6 +9,7 @@ import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.runtime.testing.Provisioned;
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
 import io.github.csihealth.testkit.apiserver.FakeMonitor;
@@ -107,9 +108,9 @@ final class SimulatedCluster implements AutoCloseable {
     this.kind = kind;
     replicas = new ArrayList<>(Stream.generate(Replica::new).limit(count).toList());
     wanted = count;
-    server.boundClaim("bank", "data", FakeCluster.DRIVER, "of-bank");
+    Provisioned.claim(server, "bank", "data", FakeCluster.DRIVER, "of-bank");
     for (int i = 0; i < count; i++) {
-      server.boundClaim("shop", claim(i), FakeCluster.DRIVER, "vol-" + i);
+      Provisioned.claim(server, "shop", claim(i), FakeCluster.DRIVER, "vol-" + i);
     }
     show();
   }
@@ -169,7 +170,7 @@ final class SimulatedCluster implements AutoCloseable {
   void recreateEmpty(int index) {
     setFinalizers(CLAIMS, claim(index), "null");
     server.delete(CLAIMS, "shop", claim(index));
-    server.boundClaim("shop", claim(index), FakeCluster.DRIVER, UUID.randomUUID().toString());
+    Provisioned.claim(server, "shop", claim(index), FakeCluster.DRIVER, UUID.randomUUID().toString());
     var empty = new Replica();
     empty.isEmpty = true;
     empty.isInOutage = replicas.get(index).isInOutage;
@@ -230,7 +231,7 @@ final class SimulatedCluster implements AutoCloseable {
       server.delete(CLAIMS, "shop", claim(i));
     } else if (wasTerminating && !replica.isClaimTerminating) {
       setFinalizers(CLAIMS, claim(i), "null");
-      server.boundClaim("shop", claim(i), FakeCluster.DRIVER, UUID.randomUUID().toString());
+      Provisioned.claim(server, "shop", claim(i), FakeCluster.DRIVER, UUID.randomUUID().toString());
     }
     report("shop", claim(i), replica);
     String owner =

@@ -17,6 +17,7 @@ import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.PodOwner;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.runtime.FaultInjector.Kind;
+import io.github.csihealth.runtime.testing.Provisioned;
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
@@ -83,7 +84,7 @@ class WatcherScopeTest {
   }
 
   private void claim(String namespace, String name) {
-    server.boundClaim(namespace, name, FakeCluster.DRIVER, namespace + "-" + name);
+    Provisioned.claim(server, namespace, name, FakeCluster.DRIVER, namespace + "-" + name);
   }
 
   /** A Ready pod of the database, with the new PVC data-NAME and these others. */
@@ -185,7 +186,7 @@ class WatcherScopeTest {
     assertThat(awaitPods("False/Corrupt").message()).isEqualTo("PVC data-db-1: DataLoss/Corrupt");
     eventually("a callback", () -> owners.contains(new PodOwner("Database", "shop", "db", "u")));
     assertThat(watcher.ofPods("shop", "app=web").pods()).isEmpty();
-    server.delete(CLAIMS, "shop", "data-db-1");
+    Provisioned.deleteClaim(server, "shop", "data-db-1");
     awaitPods("True/Healthy");
   }
 
@@ -377,6 +378,7 @@ class WatcherScopeTest {
   @Test
   void withoutClusterWidePermissionsThereIsAConditionButNoReplacement() throws Exception {
     replica("db-0");
+    server.patch(CLAIMS, "shop", "data-db-0", "{\"metadata\": {\"annotations\": null}}");
     forbid("persistentvolumes");
     forbid("csinodes");
     assertThatThrownBy(() -> startWithMonitor(builder -> builder)).hasMessageStartingWith("403");

@@ -73,8 +73,12 @@ public final class MonitorRig {
 
   /** A claim that is bound to a volume with the same name. */
   public void claim(String name, VolumeHealthEntry... health) {
-    server.boundClaim("shop", name, fake.name(), name);
+    Provisioned.claim(server, "shop", name, fake.name(), name);
     fake.setHealth(name, health);
+  }
+
+  public void deleteClaim(String name) {
+    Provisioned.deleteClaim(server, "shop", name);
   }
 
   public HealthMonitor start() {

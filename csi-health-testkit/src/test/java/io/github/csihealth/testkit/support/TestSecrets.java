@@ -19,6 +19,7 @@ public final class TestSecrets {
     String reference =
         "\"csi\":{\"controllerExpandSecretRef\":{\"namespace\":\"%s\",\"name\":\"%s\"},"
             .formatted(NAMESPACE, secret);
+    server.patch("persistentvolumes", "", volume, "{\"metadata\": {\"finalizers\": null}}");
     server.delete("persistentvolumes", "", volume);
     server.create(json.replace("\"csi\":{", reference));
   }

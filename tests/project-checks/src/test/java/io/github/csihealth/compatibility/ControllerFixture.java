@@ -26,13 +26,19 @@ abstract class ControllerFixture {
   static final String CLAIM =
       """
       {"kind": "PersistentVolumeClaim",
-       "metadata": {"namespace": "shop", "name": "orders", "uid": "%s", "resourceVersion": "%s"},
+       "metadata": {"namespace": "shop", "name": "orders", "uid": "%s", "resourceVersion": "%s",
+         "finalizers": ["kubernetes.io/pvc-protection"],
+         "annotations": {"pv.kubernetes.io/bind-completed": "yes",
+           "pv.kubernetes.io/bound-by-controller": "yes",
+           "volume.kubernetes.io/storage-provisioner": "disk.csi.example.com"}},
        "spec": {"volumeName": "pv-1"}, "status": {"phase": "Bound"}}
       """;
 
   static final String VOLUME =
       """
-      {"kind": "PersistentVolume", "metadata": {"name": "pv-1"},
+      {"kind": "PersistentVolume",
+       "metadata": {"name": "pv-1", "finalizers": ["kubernetes.io/pv-protection"],
+         "annotations": {"pv.kubernetes.io/provisioned-by": "disk.csi.example.com"}},
        "spec": {"csi": {"driver": "disk.csi.example.com", "volumeHandle": "vol-1"},
                 "claimRef": {"namespace": "shop", "name": "orders", "uid": "%s"}},
        "status": {"phase": "Bound"}}

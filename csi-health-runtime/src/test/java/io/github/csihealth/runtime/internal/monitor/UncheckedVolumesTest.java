@@ -118,7 +118,7 @@ class UncheckedVolumesTest {
         });
     rig.start();
     isPolling.await();
-    rig.server.delete(MonitorRig.CLAIMS, "shop", "west");
+    rig.deleteClaim("west");
     eventually("the PVC is gone", () -> rig.monitor().snapshot().monitoredClaims() == 1);
     isDeleted.countDown();
     rig.awaitPolls(2);

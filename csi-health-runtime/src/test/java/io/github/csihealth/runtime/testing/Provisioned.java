@@ -1,0 +1,41 @@
+package io.github.csihealth.runtime.testing;
+
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+
+/** Bound PVCs and PVs with the annotations and finalizers of provisioned ones. */
+public final class Provisioned {
+  private Provisioned() {}
+
+  public static void claim(
+      InMemoryApiServer server, String namespace, String name, String driver, String handle) {
+    String volume = server.boundClaim(namespace, name, driver, handle).volumeName();
+    server.patch(
+        "persistentvolumes",
+        "",
+        volume,
+        """
+        {"metadata": {"finalizers": ["kubernetes.io/pv-protection"],
+          "annotations": {"pv.kubernetes.io/provisioned-by": "%s"}}}
+        """
+            .formatted(driver));
+    server.patch(
+        "persistentvolumeclaims",
+        namespace,
+        name,
+        """
+        {"metadata": {"finalizers": ["kubernetes.io/pvc-protection"],
+          "annotations": {
+            "pv.kubernetes.io/bind-completed": "yes",
+            "pv.kubernetes.io/bound-by-controller": "yes",
+            "volume.beta.kubernetes.io/storage-provisioner": "%1$s",
+            "volume.kubernetes.io/storage-provisioner": "%1$s"}}}
+        """
+            .formatted(driver));
+  }
+
+  /** Deletes a PVC, and removes its finalizer as Kubernetes would. */
+  public static void deleteClaim(InMemoryApiServer server, String namespace, String name) {
+    server.patch("persistentvolumeclaims", namespace, name, "{\"metadata\": {\"finalizers\": null}}");
+    server.delete("persistentvolumeclaims", namespace, name);
+  }
+}
