@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.csi.v1.ControllerGrpc.ControllerBlockingStub;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
+import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -100,13 +101,18 @@ final class ListCalls {
       try {
         do {
           var page = page(rpcs, token, secrets, withoutHealth::add);
-          page.getEntriesList().forEach(health -> listed.add(redacted.of(health)));
+          for (VolumeHealth health : page.getEntriesList()) {
+            if (namesAVolume(health.getVolumeId())) {
+              listed.add(redacted.of(health));
+            }
+          }
           token = page.getNextToken();
           if (!token.isEmpty() && (!tokens.add(token) || tokens.size() >= MAX_PAGES)) {
             problems.add(rpcs.listName, "pagination does not terminate");
             return new Result(listed.abandon(), Set.of(), Outcome.FAILED);
           }
         } while (!token.isEmpty());
+        withoutHealth.removeIf(id -> !namesAVolume(id));
         return new Result(listed.complete(), withoutHealth, Outcome.COMPLETE);
       } catch (StatusRuntimeException e) {
         Status status = e.getStatus();
@@ -120,6 +126,14 @@ final class ListCalls {
         }
       }
     }
+  }
+
+  /**
+   * Returns whether an entry counts. One without an ID must not show that the backend still finds
+   * volumes, or an outage would look like the deletion of all the others.
+   */
+  private static boolean namesAVolume(String entryId) {
+    return !entryId.isEmpty();
   }
 
   private static Outcome outcomeOf(Status failure) {
