@@ -2,7 +2,9 @@ package io.github.csihealth.csi.driver;
 
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import io.github.csihealth.csi.RedactedText;
 import io.github.csihealth.csi.internal.mapping.PartialReports;
 import io.github.csihealth.model.HealthCondition;
@@ -26,6 +28,8 @@ final class SafeReports {
   /** A reason that was made valid. Its letters or its hash may reveal a secret in the original. */
   private static final Pattern REWRITTEN = Pattern.compile("(?<![\\w,:*])[\\w,:*]*_[0-9a-f]{8}\\b");
 
+  private static final String NO_ID = "a report without a volume ID was left out of the list";
+
   private final boolean hasSecrets;
   private final UnaryOperator<String> redacted;
   private final ProblemLog log;
@@ -34,6 +38,16 @@ final class SafeReports {
     this.hasSecrets = !request.secrets().isEmpty();
     this.redacted = RedactedText.withoutValues(request.secrets());
     this.log = log;
+  }
+
+  /** Returns the reports that have a volume ID, which CSI requires of a list entry. */
+  Map<String, VolumeHealthReport> withIds(Map<String, VolumeHealthReport> volumes) {
+    if (volumes.keySet().stream().noneMatch(Strings::isNullOrEmpty)) {
+      log.remove("");
+      return volumes;
+    }
+    log.add("", NO_ID, NO_ID);
+    return Maps.filterKeys(volumes, volumeId -> !Strings.isNullOrEmpty(volumeId));
   }
 
   /** Returns the safe reports of the volumes that are not healthy. */

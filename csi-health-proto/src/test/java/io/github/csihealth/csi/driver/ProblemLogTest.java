@@ -7,6 +7,7 @@ import com.google.common.base.Ticker;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGrpc;
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -14,13 +15,17 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullAndEmptySource;
 
 /** The author of a driver learns what is wrong with a source, and is not told again and again. */
 @Isolated("other tests log too")
@@ -61,6 +66,28 @@ class ProblemLogTest {
     get("vol-1");
 
     assertThat(log.lines).isEmpty();
+  }
+
+  @ParameterizedTest
+  @NullAndEmptySource
+  void aReportWithoutAnIdIsLeftOutOfAListAndLoggedOnceWhileItLasts(String noId) {
+    var slow = VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "Slow", ""));
+    var reports = new HashMap<>(Map.of("vol-1", slow));
+    var request = ControllerListVolumeHealthRequest.newBuilder().setMaxEntries(1).build();
+    var service = HealthService.on(Runnable::run).volumes(source).list(unused -> reports);
+    try (var lister =
+        new DriverServer(service.addTo(new ControllerGrpc.ControllerImplBase() {}.bindService()))) {
+      var controller = ControllerGrpc.newBlockingStub(lister.channel);
+      var expected = HealthResponses.list(request, reports);
+      reports.put(noId, slow);
+      for (int i = 0; i < 2; i++) {
+        assertThat(controller.controllerListVolumeHealth(request)).isEqualTo(expected);
+        assertThat(HealthResponses.list(request, reports)).isEqualTo(expected);
+      }
+    }
+    // The log of HealthResponses is static, so other tests may have used up its rate limit.
+    assertThat(log.lines)
+        .containsOnlyOnce("list(): a report without a volume ID was left out of the list");
   }
 
   @Test
