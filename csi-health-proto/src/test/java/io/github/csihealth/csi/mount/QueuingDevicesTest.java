@@ -11,6 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -244,6 +245,33 @@ class QueuingDevicesTest {
     } finally {
       FileChannel.open(pipe, READ, WRITE).close();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"v7:0, v7:1", "v7:1, v7:0"})
+  void aLoopDeviceWhoseFileNameLeadsBackToItIsNotRead(String folderOfFirst, String folderOfSecond)
+      throws IOException {
+    Path volume = mount("7:0", "loop0");
+    var unused = mount("7:1", "loop1");
+    addImage("loop0", node.root.resolve(folderOfFirst));
+    addImage("loop1", node.root.resolve(folderOfSecond));
+    assertIsRead(volume, "7:0", false);
+  }
+
+  @Test
+  void twoLoopDevicesOnOneOtherLoopDeviceAreRead() throws IOException {
+    addImage("loop0", mount("8:8", "sda"));
+    Path shared = mount("7:0", "loop0");
+    for (String loop : List.of("dm-0/slaves/loop1", "dm-0/slaves/loop2")) {
+      addDisk(loop);
+      addImage(loop, shared);
+    }
+    assertIsRead(mount("9:9", "dm-0"), "9:9", true);
+  }
+
+  private void addImage(String loop, Path folder) throws IOException {
+    Path image = Files.createTempFile(folder, "image", "");
+    node.write("sys/devices/" + loop + "/loop/backing_file", image.toString());
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.github.csihealth.csi.mount.internal.device;
 
 import static io.github.csihealth.csi.mount.internal.device.Sysfs.common;
 
+import com.google.common.collect.Sets;
 import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Finds the devices that may queue a request for long. A read that waits there cannot be cancelled,
@@ -22,9 +24,17 @@ public final class QueuingDevices {
   private final MountTable table;
   private final DeviceStack stack;
 
+  /** The loop devices whose backing files have led to the devices that this instance judges. */
+  private final Set<String> loopsAbove;
+
   public QueuingDevices(MountTable table, DeviceStack stack) {
+    this(table, stack, Set.of());
+  }
+
+  private QueuingDevices(MountTable table, DeviceStack stack, Set<String> loopsAbove) {
     this.table = table;
     this.stack = stack;
+    this.loopsAbove = loopsAbove;
   }
 
   public boolean mayQueue(Device device) throws IOException {
@@ -39,7 +49,7 @@ public final class QueuingDevices {
       return mayAnyQueue(device.parts());
     }
     if (node.startsWith("loop")) {
-      return mayFileQueue(common(device.home().orElseThrow(), "loop/backing_file"));
+      return mayLoopQueue(device);
     }
     // An NVMe device with several controllers queues requests during a failover.
     boolean hasOneController = node.startsWith("nvme") && device.parts().size() == 1;
@@ -54,6 +64,14 @@ public final class QueuingDevices {
       }
     }
     return false;
+  }
+
+  private boolean mayLoopQueue(Device loop) throws IOException {
+    if (loopsAbove.contains(loop.node())) {
+      return true; // The name of its file leads back to it, so a mount hides the real file.
+    }
+    var below = new QueuingDevices(table, stack, Sets.union(loopsAbove, Set.of(loop.node())));
+    return below.mayFileQueue(common(loop.home().orElseThrow(), "loop/backing_file"));
   }
 
   /**
