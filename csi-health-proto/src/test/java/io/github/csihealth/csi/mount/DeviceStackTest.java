@@ -319,6 +319,25 @@ class DeviceStackTest {
     assertThat(text(mounts.check(volume))).contains("MountCheckFailed", "sda is hidden");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "mixed/raid1, running, 1, Degraded/RaidDegraded",
+    "mixed/raid1, offline, 0, Degraded/RaidDegraded",
+    "mixed/single, offline, 0, Degraded/MemberDeviceFailed",
+    "data/future-profile, running, 1, Degraded/RaidDegraded"
+  })
+  void aBtrfsIsJudgedByTheProfileOfItsBlockGroups(
+      String blockGroups, String stateOfSdy, String missing, String expected) throws IOException {
+    String pool = "sys/fs/btrfs/pool/";
+    node.write(pool + "allocation/" + blockGroups + "/total_bytes", "1");
+    node.write(pool + "devinfo/3/missing", missing);
+    node.write(pool + "devices/sdx/size", "8");
+    node.write(pool + "devices/sdy/size", "8");
+    node.write(pool + "devices/sdy/device/state", stateOfSdy);
+    Path volume = node.mount("v", "0:99 / @ rw - btrfs /dev/sdx rw");
+    assertThat(text(mounts.check(volume))).startsWith(expected);
+  }
+
   @Test
   void aBtrfsWithAnUnknownSourceIsThePoolThatNoOtherMountNames() throws IOException {
     Path volume = node.mount("v", "0:99 / @ rw - btrfs /dev/longhorn/v rw");

@@ -5,6 +5,7 @@ import static io.github.csihealth.csi.mount.internal.device.Sysfs.name;
 import static io.github.csihealth.csi.mount.internal.device.Sysfs.number;
 import static io.github.csihealth.csi.mount.internal.device.Sysfs.text;
 
+import com.google.common.math.IntMath;
 import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
 import java.io.IOException;
@@ -73,14 +74,15 @@ final class BtrfsPools {
       absent += number(member, "missing");
     }
     int tolerance = Integer.MAX_VALUE;
-    for (String use : List.of("data", "metadata")) {
+    for (String use : List.of("data", "metadata", "mixed")) {
       for (Path profile : list(pool, "allocation/" + use)) {
         tolerance = Math.min(tolerance, PROFILES.getOrDefault(name(profile), tolerance));
       }
     }
     // A file system that was mounted degraded works without its absent members.
+    int toleranceWithAbsent = IntMath.saturatedAdd(tolerance, absent);
     return down.size() < members.size() && down.size() <= tolerance
-        ? device.asArray(down, absent, members.size() + absent, tolerance + absent)
+        ? device.asArray(down, absent, members.size() + absent, toleranceWithAbsent)
         : device.onAllParts();
   }
 }
