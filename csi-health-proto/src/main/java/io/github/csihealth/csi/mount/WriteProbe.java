@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import com.google.common.annotations.VisibleForTesting;
 import com.google.common.hash.Hashing;
 import io.github.csihealth.csi.mount.internal.errno.SystemError;
 import io.github.csihealth.csi.mount.internal.table.Mount;
@@ -30,9 +31,30 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
     }
   }
 
+  /** Names the probe file of a directory. */
+  interface FileNames {
+    String of(Mount.Place place) throws IOException;
+  }
+
   VolumeHealthReport run() {
+    return run(WriteProbe::name);
+  }
+
+  @VisibleForTesting
+  VolumeHealthReport run(FileNames names) {
+    String name;
     try {
-      write(directory.resolve(name(mount.placeOf(directory))));
+      name = names.of(mount.placeOf(directory));
+    } catch (IOException e) { // This error says nothing about the volume.
+      return MountFault.CHECK_FAILED.report(
+          "the write probe cannot read the boot ID in /proc: " + SystemError.text(e));
+    }
+    return probe(directory.resolve(name));
+  }
+
+  private VolumeHealthReport probe(Path file) {
+    try {
+      write(file);
       history.writtenWith = history.permissions;
       return VolumeHealthReport.HEALTHY;
     } catch (LeftoverException e) {
