@@ -44,12 +44,22 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
   VolumeHealthReport run(FileNames names) {
     String name;
     try {
-      name = names.of(mount.placeOf(directory));
+      name = names.of(placeInName());
     } catch (IOException e) { // This error says nothing about the volume.
       return MountFault.CHECK_FAILED.report(
           "the write probe cannot read the boot ID in /proc: " + SystemError.text(e));
     }
     return probe(directory.resolve(name));
+  }
+
+  /**
+   * Returns the place from which the file's name derives. Unlike in {@link Mount#placeOf}, its path
+   * may have a slash too many or too few. That spelling must not change, because a probe has to
+   * find the file that an earlier release has left.
+   */
+  private Mount.Place placeInName() {
+    String path = mount.root() + directory.toString().substring(mount.point().length());
+    return new Mount.Place(mount.device(), mount.type(), mount.source(), path);
   }
 
   private VolumeHealthReport probe(Path file) {

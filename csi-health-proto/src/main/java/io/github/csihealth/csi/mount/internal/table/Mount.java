@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.mount.internal.table;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -116,9 +117,19 @@ public record Mount(
     return new Place(device, type, source, root);
   }
 
-  /** The place of a path in this mount. */
+  /**
+   * The place of a path in this mount. It equals the {@link #place} of a bind mount of the path.
+   */
   public Place placeOf(Path path) {
-    return new Place(device, type, source, root + path.toString().substring(point.length()));
+    if (isAt(path)) {
+      return place();
+    }
+    String below = path.toString().substring(withoutLastSlash(point).length());
+    return new Place(device, type, source, withoutLastSlash(root) + below);
+  }
+
+  private static String withoutLastSlash(String directory) {
+    return CharMatcher.is('/').trimTrailingFrom(directory);
   }
 
   public boolean isSourceUnlinked() {
