@@ -2,11 +2,13 @@ package io.github.csihealth.csi.mount.internal.errno;
 
 import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.model.VolumeHealthReport;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -38,6 +40,9 @@ public enum SystemError {
   /** Any other error, including all whose message is translated. */
   OTHER("(?s).*");
 
+  /** The message with which {@code java.io} fails to open a file, whatever the reason is. */
+  private static final Pattern PATH_AND_REASON = Pattern.compile("(?s).* \\((.+)\\)");
+
   private final Pattern texts;
 
   SystemError(String texts) {
@@ -66,7 +71,14 @@ public enum SystemError {
       return "File exists";
     }
     String text = error instanceof FileSystemException file ? file.getReason() : error.getMessage();
-    return text == null ? error.getClass().getSimpleName() : text;
+    if (text == null) {
+      return error.getClass().getSimpleName();
+    }
+    Matcher failedOpen = PATH_AND_REASON.matcher(text);
+    if (error instanceof FileNotFoundException && failedOpen.matches()) {
+      return failedOpen.group(1);
+    }
+    return text;
   }
 
   /**
