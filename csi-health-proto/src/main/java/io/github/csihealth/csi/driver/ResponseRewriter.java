@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.driver;
 
+import io.github.csihealth.csi.internal.causes.Causes;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -102,7 +103,7 @@ final class ResponseRewriter {
       var unused =
           sent.whenComplete(
               (nothing, error) ->
-                  super.close(error == null ? status : Status.fromThrowable(error), trailers));
+                  super.close(error == null ? status : Causes.statusOf(error), trailers));
     }
   }
 }

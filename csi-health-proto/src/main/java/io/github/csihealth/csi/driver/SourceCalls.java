@@ -6,6 +6,7 @@ import io.github.csihealth.csi.RedactedText;
 import io.github.csihealth.csi.internal.calls.SharedCalls;
 import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.csi.internal.calls.SourceThreads.Subject;
+import io.github.csihealth.csi.internal.causes.Causes;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -68,7 +69,7 @@ final class SourceCalls<T> {
     String thrown = Throwables.getStackTraceAsString(error);
     String safe = redacted.apply(thrown);
     Status status = toStatus(error);
-    Throwable root = Throwables.getRootCause(error);
+    Throwable root = Causes.rootOf(error);
     // Not the message of any other exception, which may hold anything.
     String description =
         status.getDescription() == null
@@ -92,7 +93,7 @@ final class SourceCalls<T> {
     if (error instanceof TimeoutException) {
       return Status.DEADLINE_EXCEEDED.withDescription("the driver's health check timed out");
     }
-    Status thrown = Status.fromThrowable(error);
+    Status thrown = Causes.statusOf(error);
     return switch (thrown.getCode()) {
       // UNIMPLEMENTED would say that the driver has no health at all.
       case OK, UNKNOWN, UNIMPLEMENTED -> Status.INTERNAL.withDescription(thrown.getDescription());

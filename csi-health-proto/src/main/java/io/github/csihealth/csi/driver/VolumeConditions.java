@@ -7,6 +7,7 @@ import com.google.common.base.Ticker;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import io.github.csihealth.csi.HealthMapping;
+import io.github.csihealth.csi.internal.causes.Causes;
 import io.github.csihealth.csi.v1.ControllerGetCapabilitiesResponse;
 import io.github.csihealth.csi.v1.ControllerGetVolumeResponse;
 import io.github.csihealth.csi.v1.ControllerGrpc;
@@ -19,7 +20,6 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -150,7 +150,7 @@ record VolumeConditions(
     health
         .addHealthStatusesBuilder()
         .setReason("HealthUnknown")
-        .setMessage("the health check failed with " + Status.fromThrowable(error).getCode());
+        .setMessage("the health check failed with " + Causes.statusOf(error).getCode());
     return health.build();
   }
 

@@ -12,6 +12,7 @@ import io.github.csihealth.csi.internal.calls.SharedCalls;
 import io.github.csihealth.csi.internal.calls.SharedCalls.TimeLimit;
 import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.csi.internal.calls.TaskOffer;
+import io.github.csihealth.csi.internal.causes.Causes;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.time.Duration;
 import java.util.List;
@@ -139,7 +140,7 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
       return failed("timed out");
     } catch (ExecutionException e) {
       // The exception's message is left out, because it may hold a secret.
-      return failed("threw " + Throwables.getRootCause(e).getClass().getName());
+      return failed("threw " + Causes.rootOf(e).getClass().getName());
     }
   }
 

@@ -2,7 +2,7 @@ package io.github.csihealth.csi.internal.libraries;
 
 import static java.util.stream.Collectors.joining;
 
-import com.google.common.base.Throwables;
+import io.github.csihealth.csi.internal.causes.Causes;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,7 +42,7 @@ public final class Libraries {
    * Netty.
    */
   public static Optional<String> transportMismatch(Throwable failure) {
-    return Throwables.getCausalChain(failure).stream()
+    return Causes.chainOf(failure).stream()
         .filter(LinkageError.class::isInstance)
         .filter(Libraries::concernsTheTransport)
         .findFirst()

@@ -3,7 +3,7 @@ package io.github.csihealth.csi.internal.poll;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.base.Strings;
-import com.google.common.base.Throwables;
+import io.github.csihealth.csi.internal.causes.Causes;
 import io.github.csihealth.csi.internal.redact.Redactor;
 import io.grpc.Status;
 import java.util.ArrayList;
@@ -81,9 +81,7 @@ public final class Problems {
   public void add(String call, Status status, String... volumes) {
     Throwable cause = status.getCause();
     String detail =
-        Stream.of(
-                description(status),
-                cause == null ? null : Throwables.getRootCause(cause).getMessage())
+        Stream.of(description(status), cause == null ? null : Causes.rootOf(cause).getMessage())
             .filter(Objects::nonNull)
             .distinct()
             .collect(joining(": "));

@@ -1,0 +1,5 @@
+/** Reads the causes of exceptions that a user's code may have thrown. Not API. */
+@NullMarked
+package io.github.csihealth.csi.internal.causes;
+
+import org.jspecify.annotations.NullMarked;

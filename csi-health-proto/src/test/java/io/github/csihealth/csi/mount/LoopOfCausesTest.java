@@ -1,0 +1,123 @@
+package io.github.csihealth.csi.mount;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.base.Ticker;
+import io.github.csihealth.csi.HealthPoller;
+import io.github.csihealth.csi.driver.HealthRequest;
+import io.github.csihealth.csi.driver.HealthService;
+import io.github.csihealth.csi.driver.HealthSource;
+import io.github.csihealth.csi.internal.libraries.Libraries;
+import io.github.csihealth.csi.mount.internal.table.MountTable;
+import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
+import io.github.csihealth.csi.v1.ControllerGrpc;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An exception whose causes form a loop is handled like any other. */
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class LoopOfCausesTest {
+
+  private static final Duration NEVER = Duration.ofDays(1);
+
+  private static final HealthSource<Optional<VolumeHealthReport>> THROWING =
+      request -> {
+        throw loop();
+      };
+
+  private static RuntimeException loop() {
+    var inner = new IOException("inner");
+    var outer = new IllegalStateException("outer", inner);
+    inner.initCause(outer);
+    return outer;
+  }
+
+  @Test
+  void aSourceFailsItsRpc() throws IOException {
+    String name = InProcessServerBuilder.generateName();
+    var service =
+        HealthService.on(Runnable::run, NEVER)
+            .volumes(THROWING)
+            .addTo(new ControllerGrpc.ControllerImplBase() {}.bindService());
+    Server server = InProcessServerBuilder.forName(name).addService(service).build().start();
+    ManagedChannel channel = InProcessChannelBuilder.forName(name).build();
+    var request = ControllerGetVolumeHealthRequest.newBuilder().setVolumeId("v1").build();
+    try {
+      assertThatThrownBy(
+              () -> ControllerGrpc.newBlockingStub(channel).controllerGetVolumeHealth(request))
+          .hasMessage("INTERNAL: the driver failed with java.io.IOException");
+    } finally {
+      channel.shutdownNow();
+      server.shutdownNow();
+    }
+  }
+
+  @Test
+  void aPollHasAProblem() {
+    var failing =
+        new Channel() {
+          @Override
+          public <Q, R> ClientCall<Q, R> newCall(
+              MethodDescriptor<Q, R> method, CallOptions options) {
+            throw Status.UNAVAILABLE.withCause(loop()).asRuntimeException();
+          }
+
+          @Override
+          public String authority() {
+            return "localhost";
+          }
+        };
+    HealthPoller poller = HealthPoller.on(failing);
+    assertThat(poller.poll(List.of("v1"), List.of())).isEmpty();
+    assertThat(poller.problem()).hasValue("ControllerGetCapabilities: UNAVAILABLE: inner");
+  }
+
+  @Test
+  void theDriversCheckDoesNotHideAFaultOfTheMount() throws Exception {
+    VolumeHealthReport lost = MountFault.MISSING.report("");
+    var source = new CombinedSource(THROWING, request -> lost, NEVER);
+    VolumeHealthReport report = source.get(new HealthRequest("v1", "/v", "", Map.of())).get();
+    assertThat(report.conditions()).isEqualTo(lost.conditions());
+    assertThat(report.isUnknown()).isTrue();
+  }
+
+  @Test
+  void aMountCheckIsUnknown(@TempDir Path folder) throws IOException {
+    MountTable table = MountTable.read(Files.createFile(folder.resolve("mountinfo")));
+    var step = new Watchdog.Step(Watchdog.Kind.READ, "scope", "subject", null);
+    var finding =
+        new Watchdog(NEVER, Ticker.systemTicker())
+            .run(
+                step,
+                table,
+                () -> {
+                  throw loop();
+                });
+    assertThat(finding.join().report())
+        .isEqualTo(MountFault.CHECK_FAILED.report("java.io.IOException: inner"));
+  }
+
+  @Test
+  void theTransportIsNotBlamed() {
+    assertThat(Libraries.transportMismatch(loop())).isEmpty();
+  }
+}
