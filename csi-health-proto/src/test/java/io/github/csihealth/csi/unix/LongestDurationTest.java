@@ -1,0 +1,212 @@
+package io.github.csihealth.csi.unix;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import io.github.csihealth.csi.HealthPoller;
+import io.github.csihealth.csi.NodeHealthPoller;
+import io.github.csihealth.csi.driver.HealthRequest;
+import io.github.csihealth.csi.driver.HealthResponses;
+import io.github.csihealth.csi.driver.HealthService;
+import io.github.csihealth.csi.mount.MountFault;
+import io.github.csihealth.csi.mount.MountHealth;
+import io.github.csihealth.csi.v1.ControllerGetCapabilitiesRequest;
+import io.github.csihealth.csi.v1.ControllerGetCapabilitiesResponse;
+import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
+import io.github.csihealth.csi.v1.ControllerGrpc;
+import io.github.csihealth.csi.v1.NodeGetCapabilitiesRequest;
+import io.github.csihealth.csi.v1.NodeGetCapabilitiesResponse;
+import io.github.csihealth.csi.v1.NodeGrpc;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.grpc.Channel;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.function.Executable;
+
+/** Each public method that takes a {@link Duration} works with the longest one. */
+class LongestDurationTest {
+
+  private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
+
+  /** Guards each row, because {@code @Timeout} does not apply to dynamic tests. */
+  private static final Duration HANG = Duration.ofMinutes(10);
+
+  private static final Pattern TYPE = Pattern.compile("\\w[\\w ]* io\\.github\\.[\\w.]*\\.(\\w+)");
+  private static final Pattern METHOD_WITH_DURATION = Pattern.compile("(\\w+)\\(.*\\bDuration\\b");
+
+  private static final VolumeHealthReport LOST = MountFault.MISSING.report("");
+
+  private Map<String, Executable> table() {
+    return Map.of(
+        "HealthPoller.on", () -> assertPolls(channel -> HealthPoller.on(channel, FOREVER)),
+        "HealthPoller.spreadOver",
+            () -> assertPolls(channel -> HealthPoller.on(channel, HANG).spreadOver(FOREVER)),
+        "NodeHealthPoller.on", this::nodePollerPolls,
+        "HealthService.on", this::serviceCallsItsSource,
+        "MountHealth.withTimeout", this::mountChecksRunBesideTheDriversCheck,
+        "UnixServer.stop", this::serverWaitsForARunningCall);
+  }
+
+  @Test
+  void theTableHasEachPublicMethodThatTakesADuration() throws IOException {
+    var methods = new HashSet<String>();
+    String type = "";
+    for (String line : Files.readAllLines(Path.of("../docs/api/csi-health-proto.txt"))) {
+      Matcher declaration = TYPE.matcher(line);
+      Matcher method = METHOD_WITH_DURATION.matcher(line);
+      if (declaration.lookingAt()) {
+        type = declaration.group(1);
+      } else if (method.find()) {
+        methods.add(type + "." + method.group(1));
+      }
+    }
+    assertThat(table().keySet()).hasSameElementsAs(methods);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> eachMethodHandlesTheLongestDuration() {
+    return table().entrySet().stream()
+        .map(
+            row ->
+                dynamicTest(row.getKey(), () -> assertTimeoutPreemptively(HANG, row.getValue())));
+  }
+
+  private static void assertPolls(Function<Channel, HealthPoller> pollerOn) throws Exception {
+    var service = HealthService.on(Runnable::run, HANG).volumes(request -> Optional.of(LOST));
+    try (var driver = new Driver(service.addTo(controller()))) {
+      assertThat(pollerOn.apply(driver.channel()).poll(List.of("v1"), List.of()))
+          .isEqualTo(Map.of("v1", LOST));
+    }
+  }
+
+  private void nodePollerPolls() throws Exception {
+    var service = HealthService.on(Runnable::run, HANG).nodeVolumes(request -> Optional.of(LOST));
+    try (var driver = new Driver(service.addTo(node()))) {
+      var volume = new NodeHealthPoller.Volume("v1", "", "");
+      assertThat(NodeHealthPoller.on(driver.channel(), FOREVER).poll(List.of(volume)).volumes())
+          .isEqualTo(Map.of(volume, LOST));
+    }
+  }
+
+  /** With a fault of the mount, the source computes how much of the service's timeout is left. */
+  private void serviceCallsItsSource() throws Exception {
+    var source = MountHealth.defaults().withTimeout(HANG).and(request -> Optional.of(LOST));
+    var service = HealthService.on(task -> new Thread(task).start(), FOREVER).nodeVolumes(source);
+    try (var driver = new Driver(service.addTo(node()))) {
+      var volume = new NodeHealthPoller.Volume("v1", driver.directory.toString(), "");
+      assertThat(NodeHealthPoller.on(driver.channel(), HANG).poll(List.of(volume)).volumes())
+          .hasEntrySatisfying(
+              volume, report -> assertThat(report).matches(MountFault.MISSING::isIn));
+    }
+  }
+
+  private void mountChecksRunBesideTheDriversCheck() throws Exception {
+    Path unmounted = Path.of("src").toAbsolutePath();
+    var source =
+        MountHealth.defaults()
+            .withTimeout(FOREVER)
+            .and(request -> Optional.of(VolumeHealthReport.HEALTHY));
+    MountFault expected = OS.LINUX.isCurrentOs() ? MountFault.MISSING : MountFault.CHECK_FAILED;
+    assertThat(source.get(new HealthRequest("v1", unmounted.toString(), "", Map.of())).get())
+        .matches(expected::isIn);
+  }
+
+  private void serverWaitsForARunningCall() throws Exception {
+    var called = new CountDownLatch(1);
+    var mayReturn = new CountDownLatch(1);
+    var service =
+        HealthService.on(Runnable::run, HANG)
+            .volumes(
+                request -> {
+                  called.countDown();
+                  mayReturn.await();
+                  return Optional.of(LOST);
+                });
+    try (var driver = new Driver(service.addTo(controller()))) {
+      var response =
+          ControllerGrpc.newFutureStub(driver.channel())
+              .controllerGetVolumeHealth(
+                  ControllerGetVolumeHealthRequest.newBuilder().setVolumeId("v1").build());
+      called.await();
+      var stop = new FutureTask<>(() -> driver.server.stop(FOREVER), true);
+      new Thread(stop).start();
+      try {
+        assertThatThrownBy(() -> stop.get(100, MILLISECONDS)).isInstanceOf(TimeoutException.class);
+      } finally {
+        mayReturn.countDown();
+      }
+      assertThat(response.get().hasVolumeHealth()).isTrue();
+      assertThat(stop.get()).isTrue();
+    }
+  }
+
+  private static ServerServiceDefinition controller() {
+    return new ControllerGrpc.ControllerImplBase() {
+      @Override
+      public void controllerGetCapabilities(
+          ControllerGetCapabilitiesRequest request,
+          StreamObserver<ControllerGetCapabilitiesResponse> observer) {
+        HealthResponses.send(observer, ControllerGetCapabilitiesResponse::getDefaultInstance);
+      }
+    }.bindService();
+  }
+
+  private static ServerServiceDefinition node() {
+    return new NodeGrpc.NodeImplBase() {
+      @Override
+      public void nodeGetCapabilities(
+          NodeGetCapabilitiesRequest request,
+          StreamObserver<NodeGetCapabilitiesResponse> observer) {
+        HealthResponses.send(observer, NodeGetCapabilitiesResponse::getDefaultInstance);
+      }
+    }.bindService();
+  }
+
+  /** A driver on a Unix socket, so that deadlines are sent as they are in production. */
+  private static final class Driver implements AutoCloseable {
+
+    private final Path directory = ShortTempDir.create();
+    private final UnixServer server;
+    private final UnixChannel client;
+
+    Driver(ServerServiceDefinition service) throws IOException {
+      var endpoint = UnixEndpoint.parse("unix://" + directory.resolve("csi.sock"));
+      server = UnixServer.builder(endpoint).service(service).start();
+      client = UnixChannel.dial(endpoint);
+    }
+
+    Channel channel() {
+      return client.channel();
+    }
+
+    @Override
+    public void close() throws IOException {
+      client.close();
+      server.close();
+      Files.delete(directory);
+    }
+  }
+}
