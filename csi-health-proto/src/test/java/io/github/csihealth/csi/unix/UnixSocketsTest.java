@@ -23,6 +23,7 @@ import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -41,6 +42,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -168,26 +170,28 @@ class UnixSocketsTest {
     try (ServerSocketChannel refusing = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         UnixChannel channel = UnixChannel.dial(endpoint)) {
       refusing.bind(UnixDomainSocketAddress.of(endpoint.path()));
-      CompletableFuture<Void> attempts =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; i < 30; i++) {
-                  closeNext(refusing);
-                }
-              });
-      while (!attempts.isDone()) {
+      var attempts = new AtomicInteger();
+      // It outlasts the calls, because a call whose connection is not accepted would hang.
+      var acceptor = CompletableFuture.runAsync(() -> closeEachConnection(refusing, attempts));
+      while (attempts.get() < 30 && !acceptor.isDone()) {
         assertThat(failure(channel).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         Thread.sleep(1); // A call that fails at once does not notice the interrupt of the timeout.
       }
-      attempts.join();
+      refusing.close();
+      acceptor.join();
     } finally {
       Files.delete(socket()); // The JDK leaves it.
     }
   }
 
-  private static void closeNext(ServerSocketChannel server) {
+  private static void closeEachConnection(ServerSocketChannel server, AtomicInteger count) {
     try {
-      server.accept().close();
+      while (true) {
+        server.accept().close();
+        count.incrementAndGet();
+      }
+    } catch (ClosedChannelException e) {
+      // The test has ended.
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
