@@ -2,6 +2,8 @@ package io.github.csihealth.csi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
+import com.google.common.graph.Traverser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
@@ -10,8 +12,10 @@ import com.google.protobuf.DescriptorProtos.FieldOptions;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Message;
 import csi.v1.Csi;
 import io.github.csihealth.csi.test.Hint;
 import io.github.csihealth.csi.test.Login;
@@ -55,6 +59,55 @@ class RedactedTextTest {
                 + " hints_by_name: [{key: \"one\", value: {text: \"open\", more: ***}}],"
                 + " whole: ***, notes: ***, parameters: ***, number: ***, key: ***,"
                 + " old: \"former\"}");
+  }
+
+  @Test
+  void everyFieldOfEveryCsiMessageIsPrinted() {
+    var nesting = Traverser.<Descriptor>forTree(Descriptor::getNestedTypes);
+    for (Descriptor type : nesting.breadthFirst(CsiProto.getDescriptor().getMessageTypes())) {
+      String ofAllFields = RedactedText.of(withFields(type, type.getFields()));
+      for (FieldDescriptor field : type.getFields()) {
+        String expected = field.getName() + ": " + startOfValue(field);
+        if (field.getContainingOneof() == null) {
+          assertThat(ofAllFields).contains(expected);
+        } else {
+          assertThat(RedactedText.of(withFields(type, List.of(field)))).contains(expected);
+        }
+      }
+    }
+  }
+
+  private static Message withFields(Descriptor type, List<FieldDescriptor> fields) {
+    var message = DynamicMessage.newBuilder(type);
+    for (FieldDescriptor field : fields) {
+      message.setField(field, field.isRepeated() ? List.of(valueOf(field)) : valueOf(field));
+    }
+    return message.build();
+  }
+
+  private static Object valueOf(FieldDescriptor field) {
+    return switch (field.getJavaType()) {
+      case INT -> Integer.valueOf(7);
+      case LONG -> Long.valueOf(7);
+      case BOOLEAN -> true;
+      case STRING -> "text";
+      case ENUM -> Iterables.getLast(field.getEnumType().getValues());
+      case MESSAGE -> withFields(field.getMessageType(), field.getMessageType().getFields());
+      default -> throw new AssertionError("add a value for " + field.getFullName());
+    };
+  }
+
+  private static String startOfValue(FieldDescriptor field) {
+    if (field.getOptions().getExtension(CsiProto.csiSecret)) {
+      return "***";
+    }
+    String start =
+        switch (field.getJavaType()) {
+          case MESSAGE -> "{";
+          case STRING -> "\"text\"";
+          default -> valueOf(field).toString();
+        };
+    return field.isRepeated() ? "[" + start : start;
   }
 
   @Test
