@@ -17,8 +17,10 @@ public interface HealthSource<T> {
    * code and the description that the caller receives, throw gRPC's {@code StatusException} or
    * {@code StatusRuntimeException}, directly or as the cause of another exception. Trailers are not
    * sent. {@code UNIMPLEMENTED}, {@code UNKNOWN} and {@code OK} become {@code INTERNAL}, because
-   * they could be read as a driver without health support, or as success. For any other exception,
-   * the caller receives {@code INTERNAL} and the name of the class of its root cause.
+   * they could be read as a driver without health support, or as success. A {@link
+   * java.util.concurrent.TimeoutException} that you throw directly gives {@code DEADLINE_EXCEEDED},
+   * as the service's own timeout does. For any other exception, the caller receives {@code
+   * INTERNAL} and the name of the class of its root cause.
    *
    * @throws Exception if the health cannot be determined
    */
