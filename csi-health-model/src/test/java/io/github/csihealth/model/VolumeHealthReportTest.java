@@ -221,6 +221,12 @@ class VolumeHealthReportTest {
   }
 
   @Test
+  void aVolumeReportEqualsNoStorageReport() {
+    assertThat(List.of(VolumeHealthReport.HEALTHY, StorageHealthReport.HEALTHY))
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
   void reportsAreEqualIfTheySayTheSame() {
     VolumeHealthReport report = VolumeHealthReport.of(degraded("path-lost", ""));
     assertThat(report)
