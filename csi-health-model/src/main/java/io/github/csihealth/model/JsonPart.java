@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * added to the problems with its path, and is unreadable. All that could be in it reads as absent,
  * except for lists: they read as one unreadable item, so that no health is missed.
  */
-record JsonPart(JsonNode node, String path, List<String> problems) {
+record JsonPart(JsonNode node, String path, JsonProblems found) {
 
   private static final JsonNode UNREADABLE = new POJONode("");
 
@@ -40,6 +40,11 @@ record JsonPart(JsonNode node, String path, List<String> problems) {
   private static final Pattern WHOLE_SECONDS =
       Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ");
 
+  /** Returns a view of the problems of the whole object, which grows as more of it is read. */
+  List<String> problems() {
+    return found.asList();
+  }
+
   boolean has(String field) {
     return node.hasNonNull(field);
   }
@@ -50,7 +55,7 @@ record JsonPart(JsonNode node, String path, List<String> problems) {
   }
 
   JsonPart part(String field) {
-    return new JsonPart(isUnreadable() ? node : node.path(field), path(path, field), problems);
+    return new JsonPart(isUnreadable() ? node : node.path(field), path(path, field), found);
   }
 
   static String path(String path, String field) {
@@ -62,7 +67,7 @@ record JsonPart(JsonNode node, String path, List<String> problems) {
   }
 
   JsonPart unreadable() {
-    return new JsonPart(UNREADABLE, path, problems);
+    return new JsonPart(UNREADABLE, path, found);
   }
 
   /** The object in a field; an empty one if there is none. */
@@ -99,8 +104,12 @@ record JsonPart(JsonNode node, String path, List<String> problems) {
     if (isUnreadable()) {
       return part;
     }
+    String json = text(field);
+    if (hasUnreadableText(field)) {
+      return part.unreadable();
+    }
     try {
-      return new JsonPart(JsonText.read(text(field)), part.path, problems).asObject();
+      return new JsonPart(JsonText.read(json), part.path, found).asObject();
     } catch (IllegalArgumentException e) {
       part.problem(String.valueOf(e.getMessage()));
       return part.unreadable();
@@ -165,7 +174,7 @@ record JsonPart(JsonNode node, String path, List<String> problems) {
     var items = new ArrayList<JsonPart>();
     if (list.expect(list.node.isArray(), "a list")) {
       for (JsonNode item : list.node) {
-        items.add(new JsonPart(item, list.path + "[" + items.size() + "]", problems));
+        items.add(new JsonPart(item, list.path + "[" + items.size() + "]", found));
       }
     } else if (list.isPresent()) {
       items.add(list);
@@ -255,6 +264,6 @@ record JsonPart(JsonNode node, String path, List<String> problems) {
 
   void problem(String problem) {
     String shown = Ascii.truncate(problem, MAX_PROBLEM_LENGTH, "...");
-    problems.add(path.isEmpty() ? shown : path + ": " + shown);
+    found.add(path.isEmpty() ? shown : path + ": " + shown);
   }
 }

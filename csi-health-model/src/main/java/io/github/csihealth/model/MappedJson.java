@@ -3,7 +3,6 @@ package io.github.csihealth.model;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +76,7 @@ final class MappedJson {
   }
 
   private static JsonPart read(Map<String, Object> json, UnaryOperator<String> status) {
-    return new JsonPart(node("", json, status), "", new ArrayList<>());
+    return new JsonPart(node("", json, status), "", new JsonProblems());
   }
 
   private static JsonNode node(String field, @Nullable Object value, UnaryOperator<String> status) {

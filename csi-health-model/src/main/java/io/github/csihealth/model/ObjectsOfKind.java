@@ -62,7 +62,7 @@ record ObjectsOfKind(String kind) {
   }
 
   private JsonPart object(JsonNode node, String path) {
-    var part = new JsonPart(node, path, new ArrayList<>());
+    var part = new JsonPart(node, path, new JsonProblems());
     if (isThisKind(node)) {
       return part;
     }

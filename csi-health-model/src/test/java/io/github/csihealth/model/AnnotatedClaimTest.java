@@ -171,6 +171,30 @@ class AnnotatedClaimTest {
     assertThat(claim(ours(SLOW.toJson()), "{}").healthNotBefore()).isNull();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        HealthAnnotation.HEALTH,
+        "volumehealth.storage.kubernetes.io/health",
+        CSI_ADDONS + "1",
+        "example.com/other"
+      })
+  void anAnnotationOfTheWrongTypeIsOneProblem(String name) {
+    String json =
+        """
+        {"metadata": {"uid": "u1", "annotations": {"%s": "u1", "%s": 5}}}
+        """;
+    assertThat(Claim.parse(json.formatted(HealthAnnotation.CLAIM_UID, name)).problems())
+        .containsExactly("metadata.annotations." + name + ": not a string");
+  }
+
+  @Test
+  void aFieldThatIsReadTwiceIsOneProblem() {
+    String json = "{\"metadata\": {\"annotations\": 5}}";
+    assertThat(Claim.parse(json).problems()).containsExactly("metadata.annotations: not an object");
+    assertThat(Pod.parse(json).problems()).containsExactly("metadata.annotations: not an object");
+  }
+
   @Test
   void ofTwoReportsOfARecreatedNodeTheLaterCounts() {
     String report = "{\"node\": \"n1\", \"state\": \"%s\", \"lastChecked\": \"%s\"}";
