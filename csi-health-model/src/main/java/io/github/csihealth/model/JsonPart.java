@@ -140,13 +140,23 @@ record JsonPart(JsonNode node, String path, JsonProblems found) {
 
   /** The time in a field; null if there is none. */
   @Nullable Instant time(String field) {
+    Instant time = timeOrGoZero(field);
+    return GO_ZERO.equals(time) ? null : time;
+  }
+
+  /** Whether a field has a value that {@link #time} cannot read, which is added to the problems. */
+  boolean hasUnreadableTime(String field) {
+    return timeOrGoZero(field) == null;
+  }
+
+  /** The time in a field; {@link #GO_ZERO} if it is not set, and null if it cannot be read. */
+  private @Nullable Instant timeOrGoZero(String field) {
     String text = text(field);
     if (text.isEmpty()) {
-      return null;
+      return hasUnreadableText(field) ? null : GO_ZERO;
     }
     try {
-      Instant time = parseTime(text);
-      return time.equals(GO_ZERO) ? null : time;
+      return parseTime(text);
     } catch (DateTimeException e) {
       part(field).problem("\"" + text + "\" is not an RFC 3339 time");
       return null;

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.collect.Collections2;
 import com.google.common.collect.ImmutableMap;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -208,6 +210,37 @@ class AnnotatedClaimTest {
       assertThat(claim.nodeHealth())
           .isEqualTo(Map.of("n1", VolumeHealthStatus.reportedHealthy(null)));
       assertThat(claim.nodeLastChecked()).isEqualTo(Map.of("n1", TIME));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          unhealthy "yesterday"            | healthy "2026-01-02T00:00:00Z" | true
+          unhealthy "2026-13-01T00:00:00Z" | healthy "2026-01-02T00:00:00Z" | true
+          unhealthy 5                      | healthy "2026-01-02T00:00:00Z" | true
+          unhealthy "yesterday"            | healthy "today"                | true
+          healthy "yesterday"              | healthy "today"                | true
+          healthy "yesterday"              | healthy "2026-01-02T00:00:00Z" | false
+          unhealthy null                   | healthy "2026-01-02T00:00:00Z" | false
+          unhealthy "0001-01-01T00:00:00Z" | healthy "2026-01-02T00:00:00Z" | false
+          """)
+  void aFaultCountsIfAnUnreadableTimeMayMakeItTheLatestReport(
+      String one, String other, boolean isFault) {
+    String oldFault = "unhealthy \"2026-01-01T00:00:00Z\"";
+    for (List<String> reports : Collections2.permutations(List.of(oldFault, one, other))) {
+      var annotations = new LinkedHashMap<String, String>();
+      for (String report : reports) {
+        annotations.put(
+            CSI_ADDONS + annotations.size(),
+            report.replaceAll(
+                "(.*) (.*)", "{\"node\": \"n1\", \"state\": \"$1\", \"lastChecked\": $2}"));
+      }
+      assertThat(claim(annotations, "{}").nodeHealth().get("n1").isHealthy())
+          .as("%s", reports)
+          .isNotEqualTo(isFault);
     }
   }
 
