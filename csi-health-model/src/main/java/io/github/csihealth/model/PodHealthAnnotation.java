@@ -28,6 +28,9 @@ public final class PodHealthAnnotation {
   /** A quarter of what all annotations of an object may have. */
   private static final int MAX_BYTES = 64 << 10;
 
+  /** Stands in for a pod's UID when the annotation is measured. Kubernetes' UIDs are UUIDs. */
+  private static final String ANY_UID = "00000000-0000-0000-0000-000000000000";
+
   private PodHealthAnnotation() {}
 
   /**
@@ -41,7 +44,7 @@ public final class PodHealthAnnotation {
     Map<String, VolumeHealthStatus> unhealthy =
         Maps.filterValues(health, status -> !status.isHealthy());
     return ImmutableMap.copyOf(
-        json("", unhealthy).getBytes(StandardCharsets.UTF_8).length <= MAX_BYTES
+        json(ANY_UID, unhealthy).getBytes(StandardCharsets.UTF_8).length <= MAX_BYTES
             ? unhealthy
             : Maps.transformValues(unhealthy, VolumeHealthStatus::withoutMessages));
   }

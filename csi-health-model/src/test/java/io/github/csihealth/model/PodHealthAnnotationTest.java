@@ -59,14 +59,19 @@ class PodHealthAnnotationTest {
   }
 
   @Test
-  void messagesStayUpToExactly64KiB() {
-    int overhead = STORED.length() - "a".length() - "full".length();
+  void messagesStayUpToExactly64KiB() throws Exception {
+    String uid = "6f1c2b0e-8a53-4d7e-9c41-0b7d5e3a9f12";
+    int overhead = STORED.length() - "a".length() + uid.length() - "full".length();
     VolumeHealthStatus stored = pod("a", STORED).annotatedHealth().get("data");
     VolumeHealthCondition full = stored.conditions().get(0);
     String message = "x".repeat(64 * 1024 - overhead);
     var fits = Map.of("data", stored.with(full.with(full.reason(), message)));
     var tooLarge = Map.of("data", stored.with(full.with(full.reason(), message + "x")));
     assertThat(PodHealthAnnotation.storable(fits)).isEqualTo(fits);
+    JsonNode patch =
+        new JsonMapper().readTree(PodHealthAnnotation.patch(pod(uid, ""), fits).body());
+    assertThat(patch.at("/metadata/annotations").path(PodHealthAnnotation.NAME).asText())
+        .hasSize(64 * 1024);
     assertThat(PodHealthAnnotation.storable(tooLarge))
         .isEqualTo(Map.of("data", stored.with(full.with(full.reason(), ""))));
   }
