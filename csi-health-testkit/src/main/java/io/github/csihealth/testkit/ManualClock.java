@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit;
 
 import java.time.Clock;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -47,8 +48,11 @@ public final class ManualClock extends Clock {
    * @param time how far to advance. A negative duration sets the clock back, as {@link #set} does,
    *     and runs no tasks
    * @return the new time
+   * @throws IllegalArgumentException if the new time would be outside the range of {@link Instant}.
+   *     The clock is then unchanged, and no task has run
    */
   public Instant advance(Duration time) {
+    checkRange(time);
     if (time.isNegative()) {
       synchronized (this) {
         return set(now.plus(time));
@@ -70,6 +74,15 @@ public final class ManualClock extends Clock {
         tasks.remove();
       }
       next.run();
+    }
+  }
+
+  private void checkRange(Duration time) {
+    try {
+      var unused = instant().plus(time);
+    } catch (ArithmeticException | DateTimeException e) {
+      throw new IllegalArgumentException(
+          "advancing by " + time + " would take the clock outside the range of Instant", e);
     }
   }
 

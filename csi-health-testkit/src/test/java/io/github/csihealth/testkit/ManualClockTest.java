@@ -14,10 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(600)
 class ManualClockTest {
@@ -63,6 +66,18 @@ class ManualClockTest {
     assertThat(runs).containsExactly("rate 12:01", "rate 12:03", "delay 12:03", "rate 12:05");
     assertThat(answer.get()).isEqualTo("done");
     assertThat(clock.instant()).isEqualTo("2026-01-01T12:05:00Z");
+  }
+
+  @ParameterizedTest
+  @EnumSource(TimeUnit.class)
+  void theLongestDelayNeverEndsAndTheShortestHasEnded(TimeUnit unit) {
+    clock.advance(Duration.ofDays(1));
+    var never = clock.scheduler().schedule(() -> {}, Long.MAX_VALUE, unit);
+    var once = clock.scheduler().scheduleAtFixedRate(() -> {}, 0, Long.MAX_VALUE, unit);
+    var due = clock.scheduler().schedule(() -> {}, Long.MIN_VALUE, unit);
+    clock.advance(Duration.ofDays(365));
+    assertThat(List.of(never.isDone(), once.isDone(), due.isDone()))
+        .containsExactly(false, false, true);
   }
 
   @Test

@@ -1,7 +1,9 @@
 package io.github.csihealth.testkit.contract;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import com.google.common.collect.Comparators;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -42,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ContractOptions {
   static final String SEED_PROPERTY = "csihealth.seed";
+
+  /** As good as forever, but short enough that its multiples do not overflow. */
+  private static final Duration LONGEST_TIMEOUT = Duration.ofDays(100 * 365);
 
   final Set<ContractRule> rules = EnumSet.allOf(ContractRule.class);
   String driverName = FakeDriver.DEFAULT_NAME;
@@ -95,8 +100,8 @@ public final class ContractOptions {
    * gets four times as long to start.
    */
   public ContractOptions timeout(Duration limit) {
-    checkArgument(limit.toMillis() > 0, "the timeout must be positive, not %s", limit);
-    timeout = limit;
+    checkArgument(MILLISECONDS.convert(limit) > 0, "the timeout must be positive, not %s", limit);
+    timeout = Comparators.min(limit, LONGEST_TIMEOUT);
     return this;
   }
 

@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.driver;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import com.google.common.collect.EvictingQueue;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -12,7 +14,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -75,7 +76,7 @@ final class Script<Q, R> {
     Executor executor =
         wait.isZero()
             ? Runnable::run
-            : CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS);
+            : CompletableFuture.delayedExecutor(NANOSECONDS.convert(wait), NANOSECONDS);
     executor.execute(() -> reaction.accept(request, reply));
   }
 

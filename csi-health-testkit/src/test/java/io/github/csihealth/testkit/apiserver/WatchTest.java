@@ -83,6 +83,13 @@ class WatchTest extends ServerFixture {
   }
 
   @Test
+  void aWatchWhoseTimeoutOverflowsAsNanosecondsGetsEvents() {
+    Rest.Watch watch = rest.watch(CLAIMS + "/b?watch=true&timeoutSeconds=999999999999999999");
+    server.boundClaim("shop", "b", "disk.example.com", "v");
+    assertThat(watch.next().path("type").asText()).isEqualTo("ADDED");
+  }
+
+  @Test
   void onlyTheNamespaceAndNameAskedForAreWatched() {
     Rest.Watch byNamespace = rest.watch(CLAIMS + "?watch=true");
     Rest.Watch byName = rest.watch(CLAIMS + "?watch=true&fieldSelector=metadata.name%3Db");

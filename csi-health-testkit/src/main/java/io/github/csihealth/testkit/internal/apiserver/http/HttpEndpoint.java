@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 
 /** Takes requests over HTTP on loopback, and lets some fail as planned. */
 public final class HttpEndpoint {
@@ -96,7 +95,7 @@ public final class HttpEndpoint {
       Optional<FaultSpec> fault = faults.take(request);
       Optional<Reply> reply = store.exclusively(() -> replyAndLog(request, fault));
       Duration delay = fault.map(FaultSpec::delay).orElse(Duration.ZERO);
-      if (!delay.isZero() && closing.await(delay.toNanos(), TimeUnit.NANOSECONDS)) {
+      if (!delay.isZero() && closing.await(NANOSECONDS.convert(delay), NANOSECONDS)) {
         return;
       }
       if (reply.isPresent()) {
