@@ -55,6 +55,9 @@ public final class ContractOptions {
   /** How much longer a controller in real time may pause after an outage, without failing. */
   Duration longPause = Duration.ofMinutes(2);
 
+  /** How long a random history is shrunk. A busy machine may therefore report a longer history. */
+  Duration timeToShrink = Duration.ofSeconds(45);
+
   @Nullable Integer histories;
   long seed = Long.getLong(SEED_PROPERTY, ThreadLocalRandom.current().nextInt(1_000_000));
   boolean limitsConditions;

@@ -12,8 +12,6 @@ import java.util.Optional;
 
 /** A violation, and the history that ends with it. */
 record Failure(Violation violation, History history) {
-  private static final Duration TIME_TO_SHRINK = Duration.ofSeconds(45);
-
   interface Player {
     /** Throws a {@link Violation} if a rule is broken. */
     void play(History history) throws Exception;
@@ -35,13 +33,17 @@ record Failure(Violation violation, History history) {
         violation.withEvidence(advice, Optional.ofNullable(violation.getCause())), history);
   }
 
-  /** Returns the error of the smallest variant of the history that breaks the same rule. */
-  AssertionError shrink(long seed, Player player) throws Exception {
+  /**
+   * Returns the error of the smallest variant of the history that breaks the same rule.
+   *
+   * @param limit the real time after which the smallest variant so far is used
+   */
+  AssertionError shrink(long seed, Duration limit, Player player) throws Exception {
     var elapsed = Stopwatch.createStarted();
     Failure smallest = this;
     Iterator<History> candidates = history.smaller().iterator();
     while (candidates.hasNext()
-        && Duration.ofNanos(elapsed.elapsed(NANOSECONDS)).compareTo(TIME_TO_SHRINK) < 0) {
+        && Duration.ofNanos(elapsed.elapsed(NANOSECONDS)).compareTo(limit) < 0) {
       History candidate = candidates.next();
       try {
         player.play(candidate);
