@@ -60,7 +60,7 @@ public final class LeaderElection {
   /**
    * Returns the default settings, with the Lease in this namespace.
    *
-   * @throws IllegalArgumentException if {@code namespace} is not a valid namespace name
+   * @throws IllegalArgumentException unless {@code namespace} has 1 to 63 of a-z, 0-9 and hyphens. Its first and last character are left to the API server to check
    */
   public static LeaderElection in(String namespace) {
     return new LeaderElection(
@@ -82,7 +82,7 @@ public final class LeaderElection {
   /**
    * Returns settings with this Lease name, which is used exactly as given.
    *
-   * @throws IllegalArgumentException if {@code name} is not a valid Lease name
+   * @throws IllegalArgumentException unless {@code name} has 1 to 253 of a-z, 0-9, dots and hyphens. Where its dots and hyphens stand is left to the API server to check
    */
   public LeaderElection withLeaseName(String name) {
     checkArgument(
