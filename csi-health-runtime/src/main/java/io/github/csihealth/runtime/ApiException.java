@@ -161,7 +161,8 @@ public final class ApiException extends IOException {
 
   /**
    * Returns whether a retry may succeed, because the API server is unreachable or overloaded. That
-   * is so for a 429, a 5xx, a response without a status code, a timeout, and an I/O error other than a TLS or certificate error.
+   * is so for a 429, a 5xx, a response without a status code, a timeout, and an I/O error other
+   * than a TLS or certificate error.
    */
   public boolean isRetryable() {
     if (status != NO_RESPONSE) {

@@ -93,7 +93,11 @@ public final class CsiSource {
   public CsiSource withPerVolumeInterval(Duration interval) {
     checkArgument(interval.compareTo(Duration.ZERO) > 0, "the interval must be positive");
     return new CsiSource(
-        channel, pollerOptions, Optional.of(Durations.capped(interval)), usesVolumeSecrets, listSecret);
+        channel,
+        pollerOptions,
+        Optional.of(Durations.capped(interval)),
+        usesVolumeSecrets,
+        listSecret);
   }
 
   /**

@@ -499,8 +499,8 @@ public class HealthWatcher implements AutoCloseable {
 
   /**
    * Stops the watches. Afterwards, no listener is called, no pod's storage is reported healthy, and
-   * no replacement is safe. A {@link VolumeReplacer} then neither begins a replacement nor deletes a
-   * PVC. This method does not wait for a listener or a step of a replacement that is running.
+   * no replacement is safe. A {@link VolumeReplacer} then neither begins a replacement nor deletes
+   * a PVC. This method does not wait for a listener or a step of a replacement that is running.
    */
   @Override
   public void close() {

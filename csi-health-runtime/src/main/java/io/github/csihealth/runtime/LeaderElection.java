@@ -60,7 +60,8 @@ public final class LeaderElection {
   /**
    * Returns the default settings, with the Lease in this namespace.
    *
-   * @throws IllegalArgumentException unless {@code namespace} has 1 to 63 of a-z, 0-9 and hyphens. Its first and last character are left to the API server to check
+   * @throws IllegalArgumentException unless {@code namespace} has 1 to 63 of a-z, 0-9 and hyphens.
+   *     Its first and last character are left to the API server to check
    */
   public static LeaderElection in(String namespace) {
     return new LeaderElection(
@@ -82,7 +83,8 @@ public final class LeaderElection {
   /**
    * Returns settings with this Lease name, which is used exactly as given.
    *
-   * @throws IllegalArgumentException unless {@code name} has 1 to 253 of a-z, 0-9, dots and hyphens. Where its dots and hyphens stand is left to the API server to check
+   * @throws IllegalArgumentException unless {@code name} has 1 to 253 of a-z, 0-9, dots and
+   *     hyphens. Where its dots and hyphens stand is left to the API server to check
    */
   public LeaderElection withLeaseName(String name) {
     checkArgument(
@@ -115,7 +117,11 @@ public final class LeaderElection {
         "the lease duration must be longer than the renew deadline, which must be longer than 1.2"
             + " times the retry period");
     return new LeaderElection(
-        namespace, leaseName, lease, Durations.capped(renewDeadline), Durations.capped(retryPeriod));
+        namespace,
+        leaseName,
+        lease,
+        Durations.capped(renewDeadline),
+        Durations.capped(retryPeriod));
   }
 
   /**

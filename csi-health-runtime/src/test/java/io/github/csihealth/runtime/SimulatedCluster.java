@@ -170,7 +170,8 @@ final class SimulatedCluster implements AutoCloseable {
   void recreateEmpty(int index) {
     setFinalizers(CLAIMS, claim(index), "null");
     server.delete(CLAIMS, "shop", claim(index));
-    Provisioned.claim(server, "shop", claim(index), FakeCluster.DRIVER, UUID.randomUUID().toString());
+    Provisioned.claim(
+        server, "shop", claim(index), FakeCluster.DRIVER, UUID.randomUUID().toString());
     var empty = new Replica();
     empty.isEmpty = true;
     empty.isInOutage = replicas.get(index).isInOutage;

@@ -33,7 +33,8 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
   static Stream<Arguments> outages() {
     return responses()
         .flatMap(
-            response -> IntStream.rangeClosed(1, 4).mapToObj(count -> Arguments.of(response, count)));
+            response ->
+                IntStream.rangeClosed(1, 4).mapToObj(count -> Arguments.of(response, count)));
   }
 
   /** A gateway responds to so many requests, beginning with the first whose path matches. */
@@ -51,7 +52,8 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
 
   private void beginWithASnapshot() {
     api.others.put("volumesnapshots/nightly", Shop.json("{'metadata': {'name': 'nightly'}}"));
-    shop.set(CLAIMS, DATA, "/spec", "{'dataSource': {'kind': 'VolumeSnapshot', 'name': 'nightly'}}");
+    shop.set(
+        CLAIMS, DATA, "/spec", "{'dataSource': {'kind': 'VolumeSnapshot', 'name': 'nightly'}}");
     expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
   }
 

@@ -35,7 +35,8 @@ public final class Provisioned {
 
   /** Deletes a PVC, and removes its finalizer as Kubernetes would. */
   public static void deleteClaim(InMemoryApiServer server, String namespace, String name) {
-    server.patch("persistentvolumeclaims", namespace, name, "{\"metadata\": {\"finalizers\": null}}");
+    server.patch(
+        "persistentvolumeclaims", namespace, name, "{\"metadata\": {\"finalizers\": null}}");
     server.delete("persistentvolumeclaims", namespace, name);
   }
 }

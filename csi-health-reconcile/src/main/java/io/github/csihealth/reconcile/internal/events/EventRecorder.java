@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class EventRecorder {
   /**
    * The rate limit and the burst of Events, as multiples of those of patches. A failed Event counts
-   * this many times, so failing Events slow down to the rate of patches. The exception is a rejected
-   * update of an Event, after which a new Event is created.
+   * this many times, so failing Events slow down to the rate of patches. The exception is a
+   * rejected update of an Event, after which a new Event is created.
    */
   public static final int RATE_FACTOR = 10;
 

@@ -61,8 +61,8 @@ public final class ClaimFields {
   }
 
   /**
-   * Whether the PVC counts as a generic ephemeral volume, which is created and deleted with its pod.
-   * That is any PVC whose owner is a pod, even if that pod does not use it.
+   * Whether the PVC counts as a generic ephemeral volume, which is created and deleted with its
+   * pod. That is any PVC whose owner is a pod, even if that pod does not use it.
    */
   public static boolean isEphemeral(JsonNode claim) {
     return ObjectFields.controllerOrFirstOwner(claim).path("kind").asText().equals("Pod");

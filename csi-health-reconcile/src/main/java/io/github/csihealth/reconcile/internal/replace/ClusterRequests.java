@@ -74,14 +74,11 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
   /** The PVs of all unfinished replacements in the cluster. */
   List<OldVolume> unfinished() {
     Predicate<JsonNode> isUnfinished = json -> new OldVolume(json).stage() != OldVolume.Stage.NONE;
-    return list(VOLUMES, isUnfinished).stream()
-        .map(OldVolume::new)
-        .toList();
+    return list(VOLUMES, isUnfinished).stream().map(OldVolume::new).toList();
   }
 
   boolean hasVolume(Predicate<OldVolume> isWanted) {
-    return !list(VOLUMES, json -> isWanted.test(new OldVolume(json)))
-        .isEmpty();
+    return !list(VOLUMES, json -> isWanted.test(new OldVolume(json))).isEmpty();
   }
 
   List<JsonNode> statefulSets() {

@@ -37,8 +37,7 @@ public final class Supervisor {
 
     /** Reports progress, after which the task may be idle for this long. */
     public void mayWait(Duration time) {
-      deadline =
-          System.nanoTime() + Durations.capped(time).toNanos() + stallTimeout.toNanos();
+      deadline = System.nanoTime() + Durations.capped(time).toNanos() + stallTimeout.toNanos();
     }
 
     public boolean isStalled() {

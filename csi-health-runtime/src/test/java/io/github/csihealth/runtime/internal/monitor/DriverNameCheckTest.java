@@ -145,7 +145,11 @@ class DriverNameCheckTest {
     rig.source = CsiSource.of(ClientInterceptors.intercept(rig.fake.channel(), failInPolls));
     rig.start();
     rig.awaitHealth("data", "Degraded/DiskSlow");
-    rig.server.patch("leases", "storage", "lease", "{\"spec\": {\"holderIdentity\": \"x\", \"leaseDurationSeconds\": 86400}}");
+    rig.server.patch(
+        "leases",
+        "storage",
+        "lease",
+        "{\"spec\": {\"holderIdentity\": \"x\", \"leaseDurationSeconds\": 86400}}");
     eventually("the term has ended", () -> rig.log.has("leaving 1 unhealthy PVCs"));
 
     isFailing.set(true);
