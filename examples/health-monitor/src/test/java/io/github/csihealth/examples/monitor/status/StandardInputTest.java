@@ -27,7 +27,7 @@ class StandardInputTest {
       assertThat(Program.run("status", "--filename", "-").out())
           .contains("DiskDied")
           .endsWith(
-              "1 conditions in 1 PersistentVolumeClaim, 0 Pod, 0 CSINode;"
+              "1 condition in 1 PersistentVolumeClaim, 0 Pods, 0 CSINodes;"
                   + " incomplete, see the gaps above\n");
     } finally {
       System.setIn(terminal);

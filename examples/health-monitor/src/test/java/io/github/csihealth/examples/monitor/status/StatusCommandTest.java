@@ -127,7 +127,7 @@ class StatusCommandTest {
             "PersistentVolumeClaim shop old pvc Degraded Because status days one [31m two",
             "Pod shop web data Degraded Because status days one [31m two",
             "CSINode <none> node-1 disk.example.com StorageDegraded PathLost status <none> <none>",
-            "4 conditions in 3 PersistentVolumeClaim, 2 Pod, 1 CSINode" + INCOMPLETE);
+            "4 conditions in 3 PersistentVolumeClaims, 2 Pods, 1 CSINode" + INCOMPLETE);
   }
 
   /** Later versions may also store that a volume is healthy, and statuses that are not known. */
@@ -184,7 +184,7 @@ class StatusCommandTest {
                 + " <none>",
             "PersistentVolumeClaim cloud data pv-1 Degraded VolumeConditionAbnormal node-7 <none>"
                 + " <none>",
-            "3 conditions in 1 PersistentVolumeClaim, 0 Pod");
+            "3 conditions in 1 PersistentVolumeClaim, 0 Pods");
     var items = new JsonMapper().readTree(status("-n", "cloud", "-o", "json").out()).path("items");
     assertThat(items.findValuesAsText("place"))
         .containsExactly("annotation", "vsphere", "csi-addons");
@@ -194,7 +194,7 @@ class StatusCommandTest {
   @Test
   void aNamespaceHasNoNodes() throws Exception {
     assertThat(status("-n", "other").out())
-        .endsWith("0 conditions in 1 PersistentVolumeClaim, 0 Pod" + INCOMPLETE + "\n");
+        .endsWith("0 conditions in 1 PersistentVolumeClaim, 0 Pods" + INCOMPLETE + "\n");
   }
 
   @Test
@@ -239,7 +239,7 @@ class StatusCommandTest {
     Program program = status();
     assertThat(program.code()).isEqualTo(Code.NO_PERMISSION.number);
     assertThat(program.out())
-        .endsWith("3 conditions in 3 PersistentVolumeClaim, 1 CSINode" + INCOMPLETE + "\n");
+        .endsWith("3 conditions in 3 PersistentVolumeClaims, 1 CSINode" + INCOMPLETE + "\n");
     assertThat(program.err()).contains("error: the report is incomplete: cannot list pods (403 ");
   }
 

@@ -424,7 +424,7 @@ class StatusReportTest {
   @Test
   void anEventEndsWithItsPvc() throws Exception {
     monitor(DATA_LOSS);
-    assertThat(table()).contains("1 conditions", "running(storage) 1 0 status");
+    assertThat(table()).contains("1 condition in", "running(storage) 1 0 status");
     server.delete(CLAIMS, "shop", "orders");
     assertThat(table()).contains("0 conditions");
     server.boundClaim("shop", "orders", DRIVER, "new");
@@ -459,9 +459,9 @@ class StatusReportTest {
     pod("web", "Running");
     monitor(DEGRADED);
     assertThat(table("-l", "app in (web,db)"))
-        .contains("1 conditions in 1 PersistentVolumeClaim, 1 Pod");
+        .contains("1 condition in 1 PersistentVolumeClaim, 1 Pod");
     assertThat(table("-l", "app=typo")).contains("0 conditions", "No PVC was found");
-    assertThat(table("-n", "typo", "-A")).contains("1 conditions");
+    assertThat(table("-n", "typo", "-A")).contains("1 condition in");
     status("-l", "app:web").failed(ExitException.Code.USAGE, "--selector", "app:web");
   }
 
@@ -501,7 +501,7 @@ class StatusReportTest {
     monitor(DEGRADED);
 
     assertThat(table("-l", selector))
-        .contains("1 conditions in 1 PersistentVolumeClaim, 1 Pod", "node-1 data orders Degraded");
+        .contains("1 condition in 1 PersistentVolumeClaim, 1 Pod", "node-1 data orders Degraded");
   }
 
   @ParameterizedTest
@@ -548,7 +548,7 @@ class StatusReportTest {
         Files.writeString(
             folder.resolve("old-client.json"),
             server.list(CLAIMS).get(0).replace("healthStatus", "other"));
-    assertThat(table(failed, healthy, "-f" + stripped)).contains("1 conditions in 1 P");
+    assertThat(table(failed, healthy, "-f" + stripped)).contains("1 condition in 1 P");
     monitor();
     assertThat(table(dump(CLAIMS), failed)).contains("0 conditions in 1 P");
   }

@@ -122,9 +122,14 @@ final class StatusTable {
 
   private static void printCounts(StatusReport report, PrintWriter out) {
     var objects = new StringJoiner(", ");
-    report.counts().forEach((kind, count) -> objects.add(count + " " + kind));
+    report.counts().forEach((kind, count) -> objects.add(countOf(count, kind)));
     String warning = report.gaps().isEmpty() ? "" : "; incomplete, see the gaps above";
-    out.println(report.items().size() + " conditions in " + objects + warning);
+    out.println(countOf(report.items().size(), "condition") + " in " + objects + warning);
+  }
+
+  /** Formats a count like "1 Pod" or "2 Pods". */
+  private static String countOf(int count, String noun) {
+    return count + " " + (count == 1 ? noun : noun + "s");
   }
 
   private static String verdictWithoutFaults(StatusReport report) {
