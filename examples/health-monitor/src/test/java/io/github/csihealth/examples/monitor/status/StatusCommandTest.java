@@ -1,22 +1,28 @@
 package io.github.csihealth.examples.monitor.status;
 
 import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
+import com.sun.net.httpserver.HttpServer;
+import io.github.csihealth.examples.monitor.Gateway;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.examples.monitor.status.inventory.Condition;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
@@ -352,5 +359,28 @@ class StatusCommandTest {
     assertThat(option.description()[0]).containsSubsequence(statuses);
     assertThat(Program.run("status", "--fail-on=other", "-f", folder.toString()).err())
         .containsSubsequence(statuses);
+  }
+
+  @ParameterizedTest
+  @MethodSource(Gateway.RESPONSES)
+  void aGatewaysResponseIsNotAnEmptyCluster(ApiAnswer response) throws Exception {
+    var gateway = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    gateway.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(response.status(), 0);
+          exchange.getResponseBody().write(response.body().getBytes(UTF_8));
+          exchange.close();
+        });
+    gateway.start();
+    try {
+      String url = "http://127.0.0.1:" + gateway.getAddress().getPort();
+      Path kubeconfig =
+          Files.writeString(
+              folder.resolve("config"), server.kubeconfig().replace(server.url(), url));
+      Program.run("status", "--kubeconfig=" + kubeconfig).failed(Code.NO_API_SERVER, url);
+    } finally {
+      gateway.stop(0);
+    }
   }
 }

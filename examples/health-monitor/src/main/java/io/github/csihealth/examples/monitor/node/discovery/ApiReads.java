@@ -1,10 +1,9 @@
 package io.github.csihealth.examples.monitor.node.discovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Stopwatch;
 import com.google.common.base.Ticker;
-import io.github.csihealth.model.KubernetesJson;
+import io.github.csihealth.examples.monitor.kubernetes.ApiResponses;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.KubernetesApi;
@@ -20,7 +19,6 @@ import java.util.Set;
  */
 final class ApiReads {
   private static final Duration TIME_PER_ROUND = Duration.ofSeconds(10);
-  private static final ObjectMapper JSON = KubernetesJson.newMapper();
 
   /**
    * A rejected read. The message omits the object's name, so that each cause is logged and
@@ -28,12 +26,16 @@ final class ApiReads {
    */
   static final class RejectedException extends IOException {
     private static final long serialVersionUID = 1L;
-    final int status;
+    final transient ApiAnswer response;
 
-    RejectedException(String what, int status) {
-      super("get on the " + what + " returned " + status);
-      this.status = status;
+    RejectedException(String what, ApiAnswer response) {
+      super("get on the " + what + " returned " + response.status());
+      this.response = response;
     }
+  }
+
+  private interface BodyReader {
+    JsonNode read(ApiAnswer response) throws IOException;
   }
 
   private final KubernetesApi api;
@@ -65,8 +67,18 @@ final class ApiReads {
     round.reset().start();
   }
 
-  /** Reads a path below {@code /api/v1/}. Errors call the object {@code what}. */
+  /** Reads the object at a path below {@code /api/v1/}. Errors call the object {@code what}. */
   JsonNode get(String what, String path) throws IOException, InterruptedException {
+    return readIfDue(what, path, ApiResponses::objectIn);
+  }
+
+  /** Reads one page of the list at a path below {@code /api/v1/}. */
+  JsonNode list(String what, String path) throws IOException, InterruptedException {
+    return readIfDue(what, path, ApiResponses::listIn);
+  }
+
+  private JsonNode readIfDue(String what, String path, BodyReader body)
+      throws IOException, InterruptedException {
     if (skipped.contains(path)) {
       throw postponed(what);
     }
@@ -75,7 +87,7 @@ final class ApiReads {
       throw postponed(what);
     }
     try {
-      return read(what, path);
+      return read(what, path, body);
     } catch (IOException e) {
       failedInRound.add(path);
       throw e;
@@ -87,7 +99,8 @@ final class ApiReads {
         "the API server is slow; reading the " + what + " is retried in a later round");
   }
 
-  private JsonNode read(String what, String path) throws IOException, InterruptedException {
+  private JsonNode read(String what, String path, BodyReader body)
+      throws IOException, InterruptedException {
     ApiAnswer response;
     try {
       response = api.send("GET", "/api/v1/" + path, "", "");
@@ -95,8 +108,8 @@ final class ApiReads {
       throw new IOException("cannot get the " + what + ": " + ApiException.of(e).getMessage());
     }
     if (response.status() != 200) {
-      throw new RejectedException(what, response.status());
+      throw new RejectedException(what, response);
     }
-    return JSON.readTree(response.body());
+    return body.read(response);
   }
 }

@@ -5,6 +5,7 @@ import com.google.common.base.Stopwatch;
 import com.google.common.collect.Streams;
 import io.github.csihealth.csi.mount.VolumeAccess;
 import io.github.csihealth.examples.monitor.base.Loggers;
+import io.github.csihealth.examples.monitor.kubernetes.ApiResponses;
 import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
@@ -123,17 +124,18 @@ final class ClaimCache {
       try {
         volumes.put(
             claim.volumeName, Volume.of(api.get("PV", "persistentvolumes/" + claim.volumeName)));
-      } catch (IOException e) {
-        int status = e instanceof ApiReads.RejectedException rejected ? rejected.status : 0;
-        if (status == 404) {
+      } catch (ApiReads.RejectedException e) {
+        if (ApiResponses.provesAbsenceOf(claim.volumeName, e.response)) {
           volumes.put(claim.volumeName, Volume.UNKNOWN);
-        } else if (status == 403) {
+        } else if (e.response.status() == 403) {
           if (!sinceRejection.isRunning()) {
             LOG.info(
                 "no RBAC permission to get persistentvolumes, so a volume that is mounted read-only from the start is assumed to be intentionally read-only");
           }
           sinceRejection.reset().start();
         }
+      } catch (IOException e) {
+        return Volume.UNKNOWN; // The next round reads the PV again.
       }
     }
     return volumes.getOrDefault(claim.volumeName, Volume.UNKNOWN);

@@ -126,7 +126,7 @@ public final class Handovers {
       return MountFailure.latestOf(
           volume.name(), list("events", volume.pod(), selector, MountFailure::fromEvent));
     } catch (ApiReads.RejectedException e) {
-      if (e.status == 403) {
+      if (e.response.status() == 403) {
         return Optional.empty(); // This permission is optional.
       }
       throw e;
@@ -170,7 +170,7 @@ public final class Handovers {
     var found = new ArrayList<T>();
     String token = "";
     do {
-      JsonNode page = api.get(resource, path + escaper.escape(token));
+      JsonNode page = api.list(resource, path + escaper.escape(token));
       page.path("items").forEach(item -> reader.apply(item).ifPresent(found::add));
       token = page.at("/metadata/continue").asText();
     } while (!token.isEmpty());

@@ -1,7 +1,6 @@
 package io.github.csihealth.examples.monitor.node.lease;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Stopwatch;
@@ -9,7 +8,7 @@ import com.google.common.collect.Comparators;
 import io.github.csihealth.examples.monitor.base.JsonFields;
 import io.github.csihealth.examples.monitor.base.LogThrottle;
 import io.github.csihealth.examples.monitor.base.Loggers;
-import io.github.csihealth.model.KubernetesJson;
+import io.github.csihealth.examples.monitor.kubernetes.ApiResponses;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.KubernetesApi;
@@ -39,7 +38,6 @@ public final class ReportPublisher {
    */
   private static final Duration RENEWAL = Duration.ofSeconds(55);
 
-  private static final ObjectMapper JSON = KubernetesJson.newMapper();
   private static final Duration MIN_VALIDITY = Duration.ofMinutes(3);
   private static final Duration AFTER_REJECTION = Duration.ofMinutes(2);
   private static final DateTimeFormatter MICRO_TIME =
@@ -108,7 +106,7 @@ public final class ReportPublisher {
   public void release() {
     try {
       if (published != null) {
-        patch(lease(published, "", false));
+        update(lease(published, "", false));
       }
     } catch (IOException | RuntimeException e) {
       LOG.debug("cannot release the Lease: {}", ApiException.of(e).getMessage());
@@ -123,30 +121,46 @@ public final class ReportPublisher {
    * collector has deleted it.
    */
   private void write(NodeReport report) throws IOException, InterruptedException {
-    ApiAnswer response = patch(lease(report, node, mayChangeOwner));
+    ApiAnswer response = update(lease(report, node, mayChangeOwner));
     if (response.status() == 409) {
       response = patch("{}"); // Reads the Lease, which the agent has no permission to get.
       if (response.status() == 200) {
-        JsonNode current = JSON.readTree(response.body());
+        JsonNode current = ApiResponses.objectIn(response);
         if (isHeldByASuccessor(current)) {
           return;
         }
         version = current.at("/metadata/resourceVersion").asText();
-        response = patch(lease(report, node, mayChangeOwner));
+        response = update(lease(report, node, mayChangeOwner));
       }
     }
     if (response.status() == 403 && mayChangeOwner && response.body().contains("ownerRef")) {
       mayChangeOwner = false;
-      response = patch(lease(report, node, false));
+      response = update(lease(report, node, false));
     }
     if (response.status() == 404) {
-      version = "";
-      response = send("POST", collection(), "application/json", lease(report, node, true));
-      requireSuccess(response, "POST", collection());
+      response = create(report);
     } else {
       requireSuccess(response, "PATCH", leasePath());
     }
-    version = JSON.readTree(response.body()).at("/metadata/resourceVersion").asText();
+    version = ApiResponses.objectIn(response).at("/metadata/resourceVersion").asText();
+  }
+
+  /**
+   * Creates the Lease after a 404. That is harmless if the 404 came from a gateway, because the
+   * request then fails, and the next round patches the Lease again.
+   */
+  private ApiAnswer create(NodeReport report) throws IOException, InterruptedException {
+    ObjectNode lease = lease(report, node, true);
+    ApiAnswer response = send("POST", collection(), "application/json", lease.toString());
+    boolean isUnproven404 =
+        response.status() == 404 && !ApiResponses.provesAbsenceOf(place.namespace, response);
+    if (isUnproven404 || response.status() == 409) {
+      throw new IOException(
+          "a patch of the Lease returned 404, and creating it returned %d; something other than the API server may have responded"
+              .formatted(response.status()));
+    }
+    requireSuccess(response, "POST", collection());
+    return response;
   }
 
   private boolean isHeldByASuccessor(JsonNode lease) {
@@ -160,6 +174,14 @@ public final class ReportPublisher {
 
   private static Instant timeOf(JsonNode spec, String field) {
     return JsonFields.parseTime(spec.path(field).asText()).orElse(Instant.EPOCH);
+  }
+
+  /** Patches the Lease, unless somebody else has written it since this agent did. */
+  private ApiAnswer update(ObjectNode lease) throws IOException, InterruptedException {
+    if (!version.isEmpty()) {
+      lease.withObjectProperty("metadata").put("resourceVersion", version);
+    }
+    return patch(lease.toString());
   }
 
   private ApiAnswer patch(String lease) throws IOException, InterruptedException {
@@ -190,16 +212,13 @@ public final class ReportPublisher {
     return "/apis/coordination.k8s.io/v1/namespaces/" + place.namespace + "/leases";
   }
 
-  private String lease(NodeReport report, String holder, boolean setsOwner) {
+  private ObjectNode lease(NodeReport report, String holder, boolean setsOwner) {
     ObjectNode lease =
         JsonNodeFactory.instance
             .objectNode()
             .put("apiVersion", "coordination.k8s.io/v1")
             .put("kind", "Lease");
     ObjectNode metadata = lease.putObject("metadata").put("name", NodeReport.LEASE_PREFIX + node);
-    if (!version.isEmpty()) {
-      metadata.put("resourceVersion", version);
-    }
     metadata.putObject("annotations").put(NodeReport.ANNOTATION, report.toJson());
     if (setsOwner && !place.podName.isEmpty() && !place.podUid.isEmpty()) {
       metadata
@@ -216,6 +235,6 @@ public final class ReportPublisher {
         .put("leaseDurationSeconds", validity.toSeconds())
         .put("acquireTime", MICRO_TIME.format(started))
         .put("renewTime", MICRO_TIME.format(Instant.now()));
-    return lease.toString();
+    return lease;
   }
 }

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** The agent's reads on a simulated clock, while the API server is silent for some objects. */
 class ApiReadsTest {
+  private static final String OBJECT = "{\"metadata\": {\"name\": \"data\"}}";
+
   private Duration now = Duration.ZERO;
   private boolean isDown = true;
   private int requests;
@@ -37,7 +39,7 @@ class ApiReadsTest {
           if (path.contains("slow")) {
             now = now.plusMillis(10_001);
           }
-          return new ApiAnswer(isDown && path.contains("refused") ? 503 : 200, Map.of(), "{}");
+          return new ApiAnswer(isDown && path.contains("refused") ? 503 : 200, Map.of(), OBJECT);
         }
 
         @Override

@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.fabric8.kubernetes.client.Config;
+import io.github.csihealth.examples.monitor.Gateway;
+import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.model.Pod;
+import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.OkHttp;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -13,6 +17,8 @@ import java.time.Instant;
 import java.util.List;
 import okhttp3.OkHttpClient;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class HandoversTest {
   private static final Instant START = Instant.parse("2026-01-01T12:00:00Z");
@@ -54,6 +60,25 @@ class HandoversTest {
           """);
       handovers.startRound(List.of(volume));
       assertThat(handovers.isInProgress(volume, START)).isFalse();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(Gateway.RESPONSES)
+  void aGatewaysResponseDoesNotHideTheHolder(ApiAnswer response) throws Exception {
+    try (var server = InMemoryApiServer.start();
+        var connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()))) {
+      server.boundClaim("shop", "orders", "plain", "orders");
+      server.runPod("shop", "old", "other", "orders");
+      AwaitedVolume volume = awaitedVolume();
+      var gateway = new Gateway(connection.api());
+      var handovers = new Handovers(gateway, Duration.ofMinutes(3));
+      handovers.startRound(List.of(volume));
+      assertThat(handovers.isInProgress(volume, START)).isTrue();
+
+      gateway.intercept(request -> true, response);
+      handovers.startRound(List.of(volume));
+      assertThat(handovers.isInProgress(volume, START.plus(Duration.ofHours(1)))).isTrue();
     }
   }
 

@@ -3,14 +3,19 @@ package io.github.csihealth.examples.monitor.node.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.client.Config;
+import io.github.csihealth.examples.monitor.Gateway;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
+import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Two agents on one node, as during an update with maxSurge. */
 class ReportPublisherTest {
@@ -23,9 +28,11 @@ class ReportPublisherTest {
   private final ApiConnection connection =
       ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()));
 
+  private final Gateway gateway = new Gateway(connection.api());
+
   private ReportPublisher start(String pod) throws InterruptedException {
     var place = new ReportPublisher.Place("storage", pod, pod);
-    var publisher = new ReportPublisher(connection.api(), place, "node", Duration.ofSeconds(30));
+    var publisher = new ReportPublisher(gateway, place, "node", Duration.ofSeconds(30));
     publisher.publish(report("first of " + pod));
     return publisher;
   }
@@ -112,5 +119,44 @@ class ReportPublisherTest {
     start("new");
 
     assertThat(lease()).contains("first of new");
+  }
+
+  @ParameterizedTest
+  @MethodSource(Gateway.RESPONSES)
+  void aReportThatAGatewayRespondedToIsSentAgainInTheNextRound(ApiAnswer response)
+      throws Exception {
+    ReportPublisher publisher = start("agent");
+    for (String intercepted : List.of("PATCH", "PATCH|POST")) {
+      gateway.intercept(request -> request.matches("(" + intercepted + ") .*"), response);
+      publisher.publish(report("after " + intercepted));
+      gateway.recover();
+      publisher.publish(report("after " + intercepted));
+      assertThat(lease()).contains("after " + intercepted);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(Gateway.RESPONSES)
+  void aGatewaysResponseDoesNotMakeTheOldAgentOverwriteItsSuccessor(ApiAnswer response)
+      throws Exception {
+    ReportPublisher old = start("old");
+    start("new");
+    String ofSuccessor = lease();
+    gateway.intercept(request -> true, response);
+    old.publish(report("second of old"));
+    gateway.recover();
+    old.publish(report("third of old"));
+
+    var requests = new AtomicInteger();
+    gateway.intercept(request -> requests.incrementAndGet() == 2, response); // After the conflict.
+    old.publish(report("fourth of old"));
+    assertThat(lease()).isEqualTo(ofSuccessor);
+  }
+
+  @Test
+  void theLeaseIsCreatedAfterA404WithoutABody() throws Exception {
+    gateway.intercept(request -> request.startsWith("PATCH"), new ApiAnswer(404, Map.of(), ""));
+    start("agent");
+    assertThat(lease()).contains("first of agent");
   }
 }

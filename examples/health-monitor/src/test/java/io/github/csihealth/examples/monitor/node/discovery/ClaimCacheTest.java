@@ -1,0 +1,64 @@
+package io.github.csihealth.examples.monitor.node.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.fabric8.kubernetes.client.Config;
+import io.github.csihealth.examples.monitor.Gateway;
+import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
+import io.github.csihealth.model.Pod;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class ClaimCacheTest {
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+
+  @AutoClose
+  private final ApiConnection connection =
+      ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()));
+
+  private final Gateway gateway = new Gateway(connection.api());
+  private final ClaimCache claims = new ClaimCache(gateway);
+  private final String volume = server.boundClaim("shop", "data", "plain", "vol").volumeName();
+  private final Pod pod = server.runPod("shop", "web", "node", "data");
+
+  private String driverInNextRound() throws Exception {
+    claims.startRound(List.of(pod));
+    return claims.volumeOf(claims.get(pod, "data", entry -> false)).driver();
+  }
+
+  @ParameterizedTest
+  @MethodSource(Gateway.RESPONSES)
+  void aGatewaysResponseForAPvIsNotRemembered(ApiAnswer response) throws Exception {
+    gateway.intercept(request -> request.contains("/persistentvolumes/"), response);
+    assertThat(driverInNextRound()).isEmpty();
+    gateway.recover();
+    assertThat(driverInNextRound()).isEqualTo("plain");
+  }
+
+  @ParameterizedTest
+  @MethodSource(Gateway.RESPONSES)
+  void aGatewaysResponseForAPvcIsAFailedRead(ApiAnswer response) throws Exception {
+    gateway.intercept(request -> true, response);
+    assertThatIOException()
+        .isThrownBy(this::driverInNextRound)
+        .withMessageContaining(
+            response.status() == 200 ? "something other than the API server" : "returned 404");
+    gateway.recover();
+    assertThat(driverInNextRound()).isEqualTo("plain");
+  }
+
+  @Test
+  void aDeletedPvIsReadOnlyOnce() throws Exception {
+    server.patch("persistentvolumes", "", volume, "{\"metadata\": {\"finalizers\": null}}");
+    server.delete("persistentvolumes", "", volume);
+    assertThat(driverInNextRound()).isEmpty();
+    assertThat(driverInNextRound()).isEmpty();
+    assertThat(server.requestCount("get", "persistentvolumes", "")).isEqualTo(1);
+  }
+}
