@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
+import com.google.common.primitives.Ints;
 import io.github.csihealth.examples.monitor.base.JsonFields;
 import io.github.csihealth.examples.monitor.base.LogThrottle;
 import io.github.csihealth.examples.monitor.base.Loggers;
@@ -232,7 +233,7 @@ public final class ReportPublisher {
     lease
         .putObject("spec")
         .put("holderIdentity", holder)
-        .put("leaseDurationSeconds", validity.toSeconds())
+        .put("leaseDurationSeconds", Ints.saturatedCast(validity.toSeconds()))
         .put("acquireTime", MICRO_TIME.format(started))
         .put("renewTime", MICRO_TIME.format(Instant.now()));
     return lease;
