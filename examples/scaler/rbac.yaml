@@ -6,7 +6,7 @@ rules:
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
   verbs: [list]
-# Optional: without it, any Terminating PVC of the namespace blocks a scale-down during a rollout.
+# Optional: without it, any Terminating PVC of the namespace blocks a scale-down during a rollout or rollback.
 - apiGroups: [""]
   resources: [pods]
   verbs: [list]

@@ -69,15 +69,12 @@ record SetClaims(List<Entry> entries, long missing) {
     Optional<String> terminatingInPodOf(StatefulSet set) {
       String namespace = set.getMetadata().getNamespace();
       List<Pod> pods = podsByNamespace.get(namespace);
-      var status = Objects.requireNonNullElseGet(set.getStatus(), StatefulSetStatus::new);
-      boolean isRollingOut =
-          !Objects.equals(status.getCurrentRevision(), status.getUpdateRevision());
       return terminatingByNamespace.get(namespace).stream()
           .map(entry -> entry.claim.name())
           .filter(
               name ->
                   pods == null
-                      ? isRollingOut
+                      ? mayRunAnotherTemplate(set)
                       : pods.stream()
                           .filter(pod -> pod.hasOwnerReferenceFor(set))
                           .flatMap(pod -> claimNames(pod.getSpec().getVolumes().stream()))
@@ -131,6 +128,19 @@ record SetClaims(List<Entry> entries, long missing) {
             .toList();
     return new SetClaims(
         entries, (long) replicas * templates.size() + shared.size() - entries.size());
+  }
+
+  /** Whether a pod of the StatefulSet may have been created from an earlier template. */
+  private static boolean mayRunAnotherTemplate(StatefulSet set) {
+    var status = Objects.requireNonNullElseGet(set.getStatus(), StatefulSetStatus::new);
+    Long observed = status.getObservedGeneration();
+    boolean isStatusStale = observed != null && observed < set.getMetadata().getGeneration();
+    boolean isRollingOut = !Objects.equals(status.getCurrentRevision(), status.getUpdateRevision());
+    // After a rollback, the revisions are equal, although a pod may still run another one.
+    boolean hasOutdatedPod =
+        Objects.requireNonNullElse(status.getUpdatedReplicas(), 0)
+            < Objects.requireNonNullElse(status.getReplicas(), 0);
+    return isStatusStale || isRollingOut || hasOutdatedPod;
   }
 
   private static Stream<String> claimNames(Stream<Volume> volumes) {

@@ -1,0 +1,155 @@
+package io.github.csihealth.examples.scaler;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.http.BasicBuilder;
+import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.Interceptor;
+import io.github.csihealth.testkit.ManualClock;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A pod keeps a Terminating PVC that its template does not name, and a list of pods fails. */
+@Timeout(600)
+class UnlistedPodsTest {
+
+  private final ManualClock clock = new ManualClock(Instant.parse("2026-12-01T12:00:00Z"));
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start(clock);
+  @AutoClose private final KubernetesClient client = TestServer.client(server.kubeconfig());
+
+  @ParameterizedTest
+  @ValueSource(strings = {"bank", "shop"})
+  void aMissingPermissionAffectsOnlyItsNamespace(String forbidden) {
+    List<Database> databases = List.of(failedDatabase("bank"), failedDatabase("shop"));
+    forbidPodsIn(forbidden);
+    runScaler(client);
+    assertThat(databases)
+        .filteredOn(database -> !database.namespace().equals(forbidden))
+        .singleElement()
+        .satisfies(database -> assertThat(database.events()).containsExactly("NotScalingDown"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "settled,      1, db-1, 2, ScaledDown",
+    "rolling out,  1, db-2, 2, NotScalingDown",
+    "rolling back, 1, db-1, 1, NotScalingDown",
+    "just edited,  0, db-1, 2, NotScalingDown"
+  })
+  void withoutThePermissionTheStatusDecides(
+      String state, int observedGeneration, String updateRevision, int updated, String event) {
+    Database database = failedDatabase("shop");
+    server.patchStatus(
+        "statefulsets",
+        "shop",
+        "db",
+        """
+        {"status": {"observedGeneration": %d, "replicas": 2, "updatedReplicas": %d,
+          "currentRevision": "db-1", "updateRevision": "%s"}}
+        """
+            .formatted(observedGeneration, updated, updateRevision));
+    forbidPodsIn("shop");
+    runScaler(client);
+    assertThat(database.events()).as(state).containsExactly(event);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "200 | {}",
+        "200 | ''",
+        "200 | <html>Sign in</html>",
+        "200 | {\"apiVersion\": \"v1\", \"kind\": \"Status\", \"metadata\": {}}",
+        "403 | <html>Forbidden</html>",
+        "404 | <html>Not found</html>",
+        "404 | ''"
+      })
+  void aGatewaysResponseDoesNotHideThePod(int status, String body) throws IOException {
+    Database database = failedDatabase("shop");
+    var gateway = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    gateway.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(status, 0);
+          exchange.getResponseBody().write(body.getBytes(UTF_8));
+          exchange.close();
+        });
+    gateway.start();
+    URI uri = URI.create("http://127.0.0.1:" + gateway.getAddress().getPort());
+    try (KubernetesClient diverted = clientThatListsPodsAt(uri)) {
+      runScaler(diverted);
+    } finally {
+      gateway.stop(0);
+    }
+    assertThat(database.replicas()).isEqualTo(2);
+  }
+
+  private KubernetesClient clientThatListsPodsAt(URI gateway) {
+    var diversion =
+        new Interceptor() {
+          @Override
+          public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {
+            if (request.uri().getPath().endsWith("/pods")) {
+              builder.uri(gateway);
+            }
+          }
+        };
+    return new KubernetesClientBuilder()
+        .withConfig(client.getConfiguration())
+        .withHttpClientBuilderConsumer(http -> http.addOrReplaceInterceptor("gateway", diversion))
+        .build();
+  }
+
+  private Database failedDatabase(String namespace) {
+    Database database = Database.create(client, namespace);
+    database.createClaims();
+    database.report("data-db-1", clock.instant(), INACCESSIBLE);
+    var set = client.apps().statefulSets().inNamespace(namespace).withName("db").get();
+    server.create(
+        """
+        {"kind": "PersistentVolumeClaim",
+         "metadata": {"namespace": "%s", "name": "archive", "finalizers": ["kubernetes.io/pvc-protection"]}}
+        """
+            .formatted(namespace));
+    server.create(
+        """
+        {"kind": "Pod", "metadata": {"namespace": "%s", "name": "db-0", "ownerReferences": [
+           {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "db", "uid": "%s"}]},
+         "spec": {"volumes": [{"name": "archive", "persistentVolumeClaim": {"claimName": "archive"}}]}}
+        """
+            .formatted(namespace, set.getMetadata().getUid()));
+    database.claim("archive").delete();
+    return database;
+  }
+
+  private void forbidPodsIn(String namespace) {
+    server.failNext(
+        Integer.MAX_VALUE,
+        request -> request.resource().equals("pods") && request.namespace().equals(namespace),
+        Fault.status(403, "Forbidden"));
+  }
+
+  private void runScaler(KubernetesClient scalerClient) {
+    var loop = Scaler.start(scalerClient, clock, clock.scheduler());
+    clock.advance(Duration.ofMinutes(11));
+    assertThat(loop).as("the scaler has not crashed").isNotDone();
+  }
+}
