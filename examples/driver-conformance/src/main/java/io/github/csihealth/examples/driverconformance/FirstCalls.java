@@ -1,6 +1,5 @@
 package io.github.csihealth.examples.driverconformance;
 
-import com.google.common.base.Throwables;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.v1.ControllerGetCapabilitiesRequest;
 import io.github.csihealth.csi.v1.ControllerGrpc;
@@ -18,6 +17,7 @@ import java.net.BindException;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -113,10 +113,7 @@ record FirstCalls(UnixChannel channel, Duration limit) {
       }
       Path socket = Path.of(channel.endpoint().path()).toAbsolutePath();
       throw new IOException(
-          "No CSI driver responds at unix:"
-              + socket
-              + ": "
-              + problem(e.getStatus(), Throwables.getRootCause(e)),
+          "No CSI driver responds at unix:" + socket + ": " + problem(e.getStatus(), rootCause(e)),
           e);
     }
   }
@@ -161,5 +158,15 @@ record FirstCalls(UnixChannel channel, Duration limit) {
     } catch (StatusRuntimeException e) {
       return Set.of(); // The driver has no such service. The rules check other failures.
     }
+  }
+
+  /** Returns the innermost cause. Unlike Guava's method, it accepts causes that form a loop. */
+  static Throwable rootCause(Throwable error) {
+    var seen = new HashSet<Throwable>();
+    Throwable root = error;
+    while (root.getCause() != null && seen.add(root)) {
+      root = root.getCause();
+    }
+    return root;
   }
 }

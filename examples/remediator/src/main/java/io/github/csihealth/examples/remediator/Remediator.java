@@ -1,6 +1,5 @@
 package io.github.csihealth.examples.remediator;
 
-import com.google.common.base.Throwables;
 import com.google.common.collect.Comparators;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
@@ -25,6 +24,7 @@ import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.event.source.inbound.SimpleInboundEventSource;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -132,7 +132,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
       LOG.warn(
           "cannot reconcile volume {}, will retry: {}",
           volume.getMetadata().getName(),
-          Throwables.getRootCause(e).toString());
+          rootCause(e).toString());
     }
     return pause;
   }
@@ -187,5 +187,15 @@ final class Remediator implements Reconciler<PersistentVolume> {
       events.explain(namespace, name, step);
     }
     return step;
+  }
+
+  /** Returns the innermost cause. Unlike Guava's method, it accepts causes that form a loop. */
+  static Throwable rootCause(Throwable error) {
+    var seen = new HashSet<Throwable>();
+    Throwable root = error;
+    while (root.getCause() != null && seen.add(root)) {
+      root = root.getCause();
+    }
+    return root;
   }
 }

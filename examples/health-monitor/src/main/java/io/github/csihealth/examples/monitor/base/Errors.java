@@ -1,8 +1,10 @@
 package io.github.csihealth.examples.monitor.base;
 
 import com.google.common.base.CharMatcher;
-import com.google.common.base.Throwables;
+import com.google.common.collect.Iterables;
 import io.github.csihealth.runtime.ApiException;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Formats errors for users: one line, without a stack trace. */
 public final class Errors {
@@ -17,18 +19,36 @@ public final class Errors {
           .or(CharMatcher.inRange('\u2028', '\u202e'))
           .or(CharMatcher.inRange('\u2066', '\u2069'));
 
+  /** A causal chain can be a loop, so only this many of its exceptions are read. */
+  private static final int MAX_CAUSES = 20;
+
   private Errors() {}
 
   public static String describe(Throwable error) {
-    for (Throwable cause : Throwables.getCausalChain(error)) {
+    for (Throwable cause : causalChain(error)) {
       if (cause instanceof ApiException known) {
         return oneLine(String.valueOf(known.getMessage()));
       }
     }
-    Throwable root = Throwables.getRootCause(error);
+    Throwable root = rootCause(error);
     String name = root.getClass().getSimpleName();
     String message = root.getMessage();
     return message == null ? name : oneLine(name + ": " + message);
+  }
+
+  /** Returns the innermost cause. Unlike Guava's method, it accepts causes that form a loop. */
+  public static Throwable rootCause(Throwable error) {
+    return Iterables.getLast(causalChain(error));
+  }
+
+  private static List<Throwable> causalChain(Throwable error) {
+    var chain = new ArrayList<Throwable>();
+    Throwable cause = error;
+    while (cause != null && chain.size() < MAX_CAUSES) {
+      chain.add(cause);
+      cause = cause.getCause();
+    }
+    return chain;
   }
 
   /**

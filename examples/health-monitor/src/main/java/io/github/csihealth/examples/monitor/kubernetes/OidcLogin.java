@@ -9,12 +9,12 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
-import com.google.common.base.Throwables;
 import com.google.common.io.BaseEncoding;
 import io.fabric8.kubernetes.api.model.AuthProviderConfig;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientFactory;
 import io.fabric8.kubernetes.client.utils.OpenIDConnectionUtils;
+import io.github.csihealth.examples.monitor.base.Errors;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import java.io.IOException;
@@ -142,7 +142,7 @@ record OidcLogin(Path file, String user) {
       throw cannotRefresh("interrupted");
     } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
       // A message may quote a token.
-      String cause = Throwables.getRootCause(e).getClass().getSimpleName();
+      String cause = Errors.rootCause(e).getClass().getSimpleName();
       throw cannotRefresh("the issuer cannot be used (" + cause + ")");
     }
     tokens.values().removeIf(Strings::isNullOrEmpty); // An issuer may keep the refresh token.
