@@ -40,6 +40,7 @@ record OidcLogin(Path file, String user) {
   private static final String ID_TOKEN = "id-token";
   private static final String REFRESH_TOKEN = "refresh-token";
   private static final String AUTHORITY = "idp-certificate-authority";
+  private static final String AUTHORITY_DATA = "idp-certificate-authority-data";
   private static final Duration CLOCK_SKEW = Duration.ofSeconds(10);
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -134,7 +135,7 @@ record OidcLogin(Path file, String user) {
     Config config = Config.empty();
     config.setAuthProvider(new AuthProviderConfig(tokens, "oidc"));
     try {
-      tokens.putIfAbsent(AUTHORITY + "-data", authorityFromFile(old.getOrDefault(AUTHORITY, "")));
+      tokens.put(AUTHORITY_DATA, authorityData(old));
       var http = new OkHttpClientFactory().newBuilder();
       OpenIDConnectionUtils.resolveOIDCTokenFromAuthConfig(config, tokens, http).get(1, MINUTES);
     } catch (InterruptedException e) {
@@ -149,11 +150,17 @@ record OidcLogin(Path file, String user) {
     return tokens;
   }
 
-  /** Reads the CA certificate file as Base64. Returns an empty string for the system's CAs. */
-  private String authorityFromFile(String path) throws IOException {
-    return path.isEmpty()
-        ? ""
-        : BaseEncoding.base64().encode(Files.readAllBytes(file.resolveSibling(path)));
+  /**
+   * Returns the issuer's CA certificate as Base64, or an empty string for the system's CAs. As in
+   * kubectl, the file is read only if the kubeconfig does not contain the certificate.
+   */
+  private String authorityData(Map<String, String> settings) throws IOException {
+    String data = settings.getOrDefault(AUTHORITY_DATA, "");
+    String path = settings.getOrDefault(AUTHORITY, "");
+    if (!data.isEmpty() || path.isEmpty()) {
+      return data;
+    }
+    return BaseEncoding.base64().encode(Files.readAllBytes(file.resolveSibling(path)));
   }
 
   private ExitException cannotRefresh(String cause) {

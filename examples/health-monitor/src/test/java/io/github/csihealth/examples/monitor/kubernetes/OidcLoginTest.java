@@ -15,9 +15,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -174,5 +178,31 @@ class OidcLoginTest {
             ExitException.class,
             e -> assertThat(e.code).isEqualTo(ExitException.Code.NO_PERMISSION));
     assertThat(file).hasContent(kubeconfig(EXPIRED));
+  }
+
+  @Test
+  void theCaFileIsNeededOnlyWithoutCaData() throws Exception {
+    String indent = "\n          ";
+    String withFile =
+        kubeconfig(EXPIRED)
+            .replace("client-id:", "idp-certificate-authority: absent.pem" + indent + "client-id:");
+    Path file = Files.writeString(folder.resolve("config"), withFile);
+    assertThatThrownBy(() -> authorization(file)).hasMessageContaining("NoSuchFileException");
+
+    String data = "idp-certificate-authority-data: " + anyCertificate();
+    Files.writeString(file, withFile.replace("client-id:", data + indent + "client-id:"));
+    assertThat(authorization(file)).isEqualTo("Bearer " + VALID);
+  }
+
+  /** Returns one of the JDK's CA certificates as a PEM file in Base64. */
+  private static String anyCertificate() throws GeneralSecurityException {
+    var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    factory.init((KeyStore) null);
+    var trust = (X509TrustManager) factory.getTrustManagers()[0];
+    String pem =
+        "-----BEGIN CERTIFICATE-----\n"
+            + Base64.getMimeEncoder().encodeToString(trust.getAcceptedIssuers()[0].getEncoded())
+            + "\n-----END CERTIFICATE-----\n";
+    return Base64.getEncoder().encodeToString(pem.getBytes(UTF_8));
   }
 }
