@@ -54,13 +54,16 @@ public final class CheckCommand implements Callable<Integer> {
 
     static Item of(Path path, MountInspection found) {
       VolumeHealthReport report = found.report();
-      return report.isUnknown()
-          ? new Item(path.toString(), "Unknown", report.unknownConditions(), found.layers())
-          : new Item(
-              path.toString(),
-              report.isHealthy() ? "Healthy" : "Unhealthy",
-              report.conditions(),
-              found.layers());
+      String health =
+          switch (report.state()) {
+            case REPORTED_HEALTHY -> "Healthy";
+            case UNHEALTHY -> "Unhealthy";
+            default -> "Unknown";
+          };
+      // A check that could not run is shown after the faults that the others have found.
+      List<VolumeHealthCondition> conditions =
+          Stream.concat(report.conditions().stream(), report.unknownConditions().stream()).toList();
+      return new Item(path.toString(), health, conditions, found.layers());
     }
 
     Stream<List<String>> rows() {

@@ -3,10 +3,15 @@ package io.github.csihealth.examples.monitor.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.github.csihealth.csi.mount.MountInspection;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -59,5 +64,20 @@ class CheckCommandTest {
   @Test
   void anEmptyPathIsRejected() {
     Program.run("check", "").failed(Code.USAGE, "PATH is empty");
+  }
+
+  @Test
+  void aCheckThatCouldNotRunDoesNotHideAFault() {
+    var fault = new VolumeHealthCondition(VolumeHealthStatusType.DEGRADED, "ReadOnly", "");
+    var report =
+        VolumeHealthReport.combine(
+            List.of(VolumeHealthReport.UNKNOWN, VolumeHealthReport.of(fault)));
+
+    var item = CheckCommand.Item.of(folder, new MountInspection(report, List.of(), false));
+
+    assertThat(item.health()).isEqualTo("Unhealthy");
+    assertThat(item.conditions())
+        .map(VolumeHealthCondition::reason)
+        .containsExactly("ReadOnly", "HealthUnknown");
   }
 }
