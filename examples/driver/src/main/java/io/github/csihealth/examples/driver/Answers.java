@@ -1,7 +1,9 @@
 package io.github.csihealth.examples.driver;
 
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.util.concurrent.Callable;
 
 /** Sends the responses of unary RPCs. */
@@ -14,15 +16,30 @@ final class Answers {
     A answer;
     try {
       answer = work.call();
-    } catch (IllegalArgumentException e) {
-      observer.onError(
-          Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
-      return;
     } catch (Exception e) {
-      observer.onError(Status.fromThrowable(e).asRuntimeException());
+      observer.onError(statusOf(e).asRuntimeException());
       return;
     }
     observer.onNext(answer);
     observer.onCompleted();
+  }
+
+  /**
+   * Returns the status for an exception. gRPC sends only its code and description, which Kubernetes
+   * shows in Events, so the description must never have a secret.
+   */
+  private static Status statusOf(Exception error) {
+    if (error instanceof StatusRuntimeException failure) {
+      return failure.getStatus();
+    }
+    if (error instanceof IllegalArgumentException) {
+      return Status.INVALID_ARGUMENT.withDescription(error.getMessage());
+    }
+    if (error instanceof IOException) {
+      // It has only paths and the output of mount, to which this driver passes no secret.
+      return Status.UNKNOWN.withDescription(error.toString());
+    }
+    // The message of an unexpected exception could quote the request.
+    return Status.UNKNOWN.withDescription(error.getClass().getName());
   }
 }
