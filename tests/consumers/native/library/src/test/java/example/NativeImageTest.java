@@ -4,12 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.csi.unix.UnixChannel;
+import io.github.csihealth.csi.unix.UnixEndpoint;
+import io.github.csihealth.csi.v1.ControllerGrpc;
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -122,5 +127,29 @@ class NativeImageTest {
       System.out.println(Files.readString(log, UTF_8));
     }
     assertThat(folder.resolve("csi.sock")).doesNotExist();
+  }
+
+  /** Netty pools small buffers, so only a large response makes it free one. */
+  @Test
+  void theDriverTemplateFreesLargeBuffers() throws Exception {
+    Files.write(
+        folder.resolve("disks"),
+        IntStream.range(0, 10_000).mapToObj("pvc-%036d=offline"::formatted).toList());
+    Process driver =
+        shell("\"$PROJECT/driver/target/driver\" \"$PWD/csi.sock\" disks disk-1 >log 2>&1").start();
+    try (var socket = UnixChannel.dial(UnixEndpoint.parse(folder.resolve("csi.sock").toString()))) {
+      for (int list = 0; list < 20; list++) {
+        var response =
+            ControllerGrpc.newBlockingStub(socket.channel())
+                .withWaitForReady()
+                .withDeadlineAfter(4, MINUTES)
+                .controllerListVolumeHealth(ControllerListVolumeHealthRequest.getDefaultInstance());
+        assertThat(response.getSerializedSize()).isGreaterThan(400_000);
+      }
+    } finally {
+      driver.destroy();
+      driver.waitFor();
+    }
+    assertThat(folder.resolve("log")).content().doesNotContain("Arena.ofShared");
   }
 }
