@@ -25,7 +25,7 @@ public final class ExitException extends Exception {
     OTHER_DRIVER(10),
     /** This replica has lost leadership. */
     LEASE_LOST(11),
-    /** The address for metrics and probes cannot be used. */
+    /** The address or the path for metrics and probes cannot be used. */
     HTTP_ADDRESS(12),
     /** A volume is unhealthy. */
     UNHEALTHY(13),

@@ -14,6 +14,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -24,6 +25,8 @@ public final class HttpPages implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpPages.class);
   private static final int THREADS = 4;
+  private static final String LIVENESS_PATH = "/healthz";
+  private static final String READINESS_PATH = "/readyz";
 
   private final HttpServer server;
 
@@ -41,6 +44,13 @@ public final class HttpPages implements AutoCloseable {
       Supplier<ProbeResult> liveness,
       Supplier<ProbeResult> readiness)
       throws ExitException {
+    if (!metricsPath.startsWith("/")
+        || Set.of(LIVENESS_PATH, READINESS_PATH).contains(metricsPath)) {
+      throw new ExitException(
+          Code.HTTP_ADDRESS,
+          "cannot serve metrics at \"%s\": set --metrics-path to a path that starts with / and is not that of a probe"
+              .formatted(metricsPath));
+    }
     try {
       server = HttpServer.create(socketAddress(address), 0);
       pages(metricsPath, metrics, liveness, readiness).forEach(server::createContext);
@@ -64,9 +74,9 @@ public final class HttpPages implements AutoCloseable {
     return Map.of(
         metricsPath,
         new MetricsHandler(metrics),
-        "/healthz",
+        LIVENESS_PATH,
         page(liveness),
-        "/readyz",
+        READINESS_PATH,
         page(readiness));
   }
 

@@ -168,6 +168,14 @@ class CommandLineTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"metrics", "", "/healthz", "/readyz"})
+  void aBadMetricsPathIsNamed(String path) throws IOException {
+    String kubeconfig = kubeconfig("http://127.0.0.1:1", "{}");
+    run(socket, kubeconfig, "--http-endpoint=127.0.0.1:0", "--metrics-path=" + path)
+        .failed(Code.HTTP_ADDRESS, "--metrics-path");
+  }
+
   @Test
   @EnabledOnOs(OS.LINUX)
   void aWrongKubeletDirectoryIsExplained() {
