@@ -1,6 +1,8 @@
 package io.github.csihealth.examples.monitor.cli;
 
+import io.github.csihealth.examples.monitor.base.Loggers;
 import io.github.csihealth.examples.monitor.telemetry.Logs;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
@@ -13,6 +15,7 @@ final class LogFlags {
 
   private final OptionSpec verbosity;
   private final OptionSpec format;
+  private volatile boolean isConfigured;
 
   /**
    * Creates the flags for one command.
@@ -45,9 +48,18 @@ final class LogFlags {
   /** Configures logging for the whole JVM. */
   void configureLogging() {
     Logs.configure(verbosity.getValue(), format.getValue());
+    isConfigured = true;
   }
 
-  boolean isJson() {
-    return format.<Logs.Format>getValue() == Logs.Format.json;
+  /** Prints the error with which a command exits, in the configured log format. */
+  void printError(CommandLine command, String message) {
+    if (format.<Logs.Format>getValue() != Logs.Format.json) {
+      command.getErr().println("error: " + message);
+      return;
+    }
+    if (!isConfigured) { // Another flag is invalid, so the command has not started.
+      Logs.configure(/* verbosity= */ 0, Logs.Format.json);
+    }
+    Loggers.forCommand(command.getCommand().getClass()).error("{}", message);
   }
 }

@@ -115,11 +115,13 @@ public final class MainCommand {
 
   private static int fail(CommandLine command, Code code, @Nullable String message) {
     String line = Errors.oneLine(String.valueOf(message));
-    if (command.getCommand() instanceof RunCommand run) {
-      run.printError(line);
-    } else {
-      command.getErr().println("error: " + line);
+    for (Object mixin : command.getMixins().values()) {
+      if (mixin instanceof LogFlags logFlags) {
+        logFlags.printError(command, line);
+        return code.number;
+      }
     }
+    command.getErr().println("error: " + line);
     return code.number;
   }
 

@@ -3,12 +3,14 @@ package io.github.csihealth.examples.monitor.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.collect.Iterables;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.csi.unix.UnixServer;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.github.csihealth.examples.monitor.LoggingProgram;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.examples.monitor.telemetry.Logs;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -149,6 +151,21 @@ class CommandLineTest {
     assertThat(lines).hasSize(1);
     assertThat(new JsonMapper().readTree(lines.get(0)).path("formattedMessage").asText())
         .contains(socket);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "node, --node-name=Not_A_Node, is not a node name",
+    "node, --check-interval=soon, is not a duration",
+    "run, --timeout=soon, is not a duration"
+  })
+  void aUsageErrorUsesTheLogFormat(String command, String flag, String part) throws IOException {
+    Logs.configure(0, Logs.Format.text);
+    Program program = LoggingProgram.run(command, "--logging-format=json", flag);
+    assertThat(program.code()).isEqualTo(Code.USAGE.number);
+    String lastLine = Iterables.getLast(program.err().lines().toList());
+    assertThat(new JsonMapper().readTree(lastLine).path("formattedMessage").asText())
+        .contains(part);
   }
 
   @Test
