@@ -1,6 +1,7 @@
 package io.github.csihealth.examples.monitor.cli;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.csihealth.examples.monitor.base.NativeBinary;
 import java.time.Duration;
 
 /**
@@ -26,8 +27,7 @@ final class HeapTrimmer {
 
   static void start() {
     // The native binary has a serial collector too, but no jvm.options.
-    boolean isNative = System.getProperty("org.graalvm.nativeimage.imagecode") != null;
-    if (isNative || Boolean.getBoolean(PROPERTY)) {
+    if (NativeBinary.isRunning() || Boolean.getBoolean(PROPERTY)) {
       var thread = new Thread(HeapTrimmer::run, "heap-trimmer");
       thread.setDaemon(true);
       thread.start();

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.github.csihealth.examples.monitor.base.Errors;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.examples.monitor.base.NativeBinary;
 import io.github.csihealth.examples.monitor.base.Version;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.examples.monitor.kubernetes.ConnectionFlags;
@@ -136,11 +137,14 @@ public final class StatusCommand implements Callable<Integer> {
     try {
       return report();
     } catch (OutOfMemoryError e) {
+      String advice =
+          NativeBinary.isRunning()
+              ? "pass a larger -Xmx as an argument"
+              : "raise -Xmx in JAVA_OPTS";
       throw new ExitException(
           Code.USAGE,
-          "the objects do not fit in a heap of "
-              + (Runtime.getRuntime().maxMemory() >> 20)
-              + " MiB; raise -Xmx in JAVA_OPTS, or read less at a time",
+          "the objects do not fit in a heap of %d MiB; %s, or read less at a time"
+              .formatted(Runtime.getRuntime().maxMemory() >> 20, advice),
           e);
     }
   }
