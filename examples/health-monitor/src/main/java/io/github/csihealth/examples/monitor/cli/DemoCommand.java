@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
@@ -66,9 +67,23 @@ final class DemoCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
+  private final Predicate<BooleanSupplier> awaitStep;
   private FakeDriver driver;
   private InMemoryApiServer server;
   private boolean isAsExpected = true;
+
+  DemoCommand() {
+    this(DemoCommand::await);
+  }
+
+  /**
+   * Creates a demo that waits in another way.
+   *
+   * @param awaitStep waits for the expected result of a step, and returns whether it came
+   */
+  DemoCommand(Predicate<BooleanSupplier> awaitStep) {
+    this.awaitStep = awaitStep;
+  }
 
   @Override
   public Integer call() throws ExitException, InterruptedException {
@@ -152,7 +167,8 @@ final class DemoCommand implements Callable<Integer> {
     Map<String, String> expected = Map.of("orders", orders, "media", media);
     print("\n@|bold " + event + "|@");
     int lists = driver.calls(list());
-    isAsExpected &= await(() -> driver.calls(list()) > lists + 2 && health().equals(expected));
+    boolean hasSucceeded =
+        awaitStep.test(() -> driver.calls(list()) > lists + 2 && health().equals(expected));
     health()
         .forEach(
             (claim, health) -> {
@@ -164,7 +180,8 @@ final class DemoCommand implements Callable<Integer> {
                         + (health.isEmpty() ? "@|green healthy|@" : "@|red " + health + "|@"));
               }
             });
-    if (!isAsExpected) {
+    if (!hasSucceeded) {
+      isAsExpected = false;
       print("  @|bold,red not as expected: " + expected + "|@");
     }
   }

@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.examples.monitor.LoggingProgram;
 import io.github.csihealth.examples.monitor.Program;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** What the program prints, and that it prints nothing else. */
 @Isolated("Other tests log to standard error.")
@@ -49,5 +53,15 @@ class OutputTest {
         .containsSubsequence(
             "  PVC shop/orders: Degraded/VolumeConditionAbnormal: VolumeNotFound: no such volume",
             "  PVC shop/orders: healthy");
+  }
+
+  @Test
+  void theDemoBlamesOnlyTheStepThatFailed() {
+    var steps = new AtomicInteger();
+    var out = new StringWriter();
+    var demo = new CommandLine(new DemoCommand(result -> steps.incrementAndGet() != 2));
+
+    assertThat(demo.setOut(new PrintWriter(out)).execute()).isEqualTo(1);
+    assertThat(out.toString()).containsOnlyOnce("not as expected");
   }
 }
