@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a dump that were not read: one line for each cause, with its first few locations.
@@ -27,6 +28,23 @@ public final class DumpProblems {
   private static final class Places {
     final List<String> named = new ArrayList<>();
     long others;
+    @Nullable String latest;
+
+    /**
+     * Adds a place, unless it is a repeat. The repeats of a file follow each other, so the places
+     * that are only counted need not be kept.
+     */
+    void add(String place) {
+      if (named.contains(place) || place.equals(latest)) {
+        return;
+      }
+      latest = place;
+      if (named.size() < MAX_NAMED) {
+        named.add(place);
+      } else {
+        others++;
+      }
+    }
 
     String describe() {
       return String.join(", ", named) + (others == 0 ? "" : " and " + others + " more");
@@ -38,12 +56,7 @@ public final class DumpProblems {
   DumpProblems() {}
 
   void add(Level level, String place, String cause) {
-    Places known = places.computeIfAbsent(new Cause(level, cause), unused -> new Places());
-    if (known.named.size() == MAX_NAMED) {
-      known.others++;
-    } else if (!known.named.contains(place)) {
-      known.named.add(place);
-    }
+    places.computeIfAbsent(new Cause(level, cause), unused -> new Places()).add(place);
   }
 
   public List<String> lines(Level level) {
