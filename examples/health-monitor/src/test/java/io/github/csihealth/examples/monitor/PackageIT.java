@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.contentOf;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ObjectArrays;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -248,5 +251,21 @@ class PackageIT {
     assertThat(old.code()).isEqualTo(1);
     assertThat(old.err())
         .isEqualTo("error: Java 17 or later is needed, but " + java + " is version 11\n");
+  }
+
+  @Test
+  void theSidecarLogsItsReleaseOnce() throws Exception {
+    try (var server = InMemoryApiServer.start();
+        var driver = FakeDriver.start()) {
+      List<String> command =
+          Launcher.JAR.command(List.of(), "run", "--csi-address=" + driver.endpoint());
+      var monitor = MonitorProcess.start(command, server.kubeconfig());
+      try {
+        monitor.until("it has started", () -> monitor.output().contains("the heartbeat is Lease"));
+        assertThat(monitor.output()).containsOnlyOnce(", release ");
+      } finally {
+        monitor.kill();
+      }
+    }
   }
 }
