@@ -160,4 +160,17 @@ class DriverTest {
     assertThat(Driver.await(socket, SHORT, why -> {}).whyIneffective(flags).isPresent())
         .isEqualTo(warns);
   }
+
+  @Test
+  void aDriverWithOnlyVolumeConditionIsToldWhatItLacks() {
+    int volumeCondition = 11;
+    var capabilities = ControllerGetCapabilitiesResponse.newBuilder();
+    capabilities.addCapabilitiesBuilder().getRpcBuilder().setTypeValue(volumeCondition);
+    fake.answer(CsiMethods.CONTROLLER_GET_CAPABILITIES, request -> capabilities.build());
+
+    assertThatThrownBy(() -> new Driver(socket, PATIENT))
+        .hasMessageContaining("offers VOLUME_CONDITION, but neither LIST_VOLUMES nor GET_VOLUME")
+        .isInstanceOfSatisfying(
+            ExitException.class, end -> assertThat(end.code).isEqualTo(Code.NO_CAPABILITY));
+  }
 }
