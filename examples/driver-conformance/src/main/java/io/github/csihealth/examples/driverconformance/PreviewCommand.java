@@ -45,7 +45,8 @@ final class PreviewCommand implements Callable<Integer> {
   @Option(
       names = "--watch",
       paramLabel = "<seconds>",
-      description = "Poll at this interval, and print each change, until Ctrl-C.")
+      description =
+          "Poll at this interval, but at most once a second, and print each change, until Ctrl-C.")
   private @Nullable Integer watch;
 
   @Option(
@@ -94,7 +95,7 @@ final class PreviewCommand implements Callable<Integer> {
           if (watch == null) {
             return 0;
           }
-          TimeUnit.SECONDS.sleep(watch);
+          TimeUnit.SECONDS.sleep(Math.max(1, watch));
         }
       }
     } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.github.csihealth.examples.driverconformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Stopwatch;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerServiceCapability;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
@@ -12,6 +13,7 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -138,6 +140,27 @@ class PreviewCommandTest {
     }
     command.interrupt();
     command.join();
+  }
+
+  @Test
+  void aWatchWithoutAnIntervalPausesBetweenPolls() throws InterruptedException {
+    Thread command = new Thread(() -> console.run("preview", endpoint, "--watch=0"));
+    command.start();
+    try {
+      awaitPolls(1);
+      var elapsed = Stopwatch.createStarted();
+      awaitPolls(driver.calls(CsiMethods.NODE_GET_STORAGE_HEALTH) + 2);
+      assertThat(elapsed.elapsed()).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+    } finally {
+      command.interrupt();
+    }
+    command.join(); // Only a pause notices the interrupt, so this would hang after a failure.
+  }
+
+  private void awaitPolls(int count) throws InterruptedException {
+    while (driver.calls(CsiMethods.NODE_GET_STORAGE_HEALTH) < count) {
+      Thread.sleep(20);
+    }
   }
 
   @Test
