@@ -15,8 +15,8 @@ record Flags(boolean isDryRun, Duration settleTime, HeartbeatPolicy heartbeats) 
 
   private static final String SETTLE_TIME = "--settle-time";
   private static final String HEARTBEAT_NAMESPACE = "--heartbeat-namespace";
-  private static final String USAGE =
-      "Usage: java -jar remediator.jar [--act] [--settle-time=10m]"
+  static final String USAGE =
+      "Usage: java -jar remediator.jar [--act | --dry-run] [--settle-time=10m]"
           + " [--heartbeat-namespace=NS]... [--require-heartbeat]";
 
   static Flags parseOrExit(String... args) {

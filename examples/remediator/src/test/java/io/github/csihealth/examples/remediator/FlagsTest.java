@@ -50,4 +50,11 @@ class FlagsTest {
         .isThrownBy(() -> Flags.parse("--act", flag))
         .withMessageContaining("--settle");
   }
+
+  @Test
+  void theUsageNamesEachFlag() {
+    assertThat(Flags.USAGE)
+        .contains(
+            "--act", "--dry-run", "--settle-time", "--heartbeat-namespace", "--require-heartbeat");
+  }
 }
