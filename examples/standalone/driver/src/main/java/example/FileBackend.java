@@ -35,7 +35,10 @@ record FileBackend(Path file) implements DiskDriver.Backend {
     return disks;
   }
 
-  /** A file is never incomplete. With a real storage API, request this one disk instead. */
+  /**
+   * Reads the whole file again, so a disk counts as deleted if the file omits it. With a real
+   * storage API, request this one disk instead.
+   */
   @Override
   public Optional<VolumeHealthReport> disk(String id) {
     return Optional.ofNullable(disks().get(id));

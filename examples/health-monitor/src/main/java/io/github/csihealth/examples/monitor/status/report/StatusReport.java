@@ -99,8 +99,8 @@ public record StatusReport(
   }
 
   /**
-   * Whether the reports differ. Object counts are ignored, because pods are created and deleted all
-   * the time.
+   * Whether the reports differ in more than their counts and their coverage of drivers. Those two
+   * change whenever a pod or a PVC is created or deleted.
    */
   public boolean differsFrom(StatusReport other) {
     return !items.equals(other.items)
