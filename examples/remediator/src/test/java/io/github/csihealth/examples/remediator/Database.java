@@ -12,7 +12,10 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.VolumeHealthStatus;
 import io.fabric8.kubernetes.api.model.VolumeHealthStatusBuilder;
+import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -29,6 +32,17 @@ final class Database {
 
   private static final String PROTECTION = "kubernetes.io/pvc-protection";
 
+  private static final Map<String, String> PROVISIONED =
+      Map.of(
+          "pv.kubernetes.io/bind-completed",
+          "yes",
+          "pv.kubernetes.io/bound-by-controller",
+          "yes",
+          "volume.kubernetes.io/storage-provisioner",
+          DRIVER,
+          "volume.beta.kubernetes.io/storage-provisioner",
+          DRIVER);
+
   private final KubernetesClient client;
 
   Database(KubernetesClient client) {
@@ -41,8 +55,20 @@ final class Database {
    * @param annotations of the claim
    */
   void start(String name, Map<String, String> annotations) {
+    createStorageClass();
     createClaim(name, annotations);
     startPod(name);
+  }
+
+  private void createStorageClass() {
+    var local =
+        new StorageClassBuilder()
+            .withNewMetadata()
+            .withName("local")
+            .endMetadata()
+            .withProvisioner(DRIVER)
+            .build();
+    client.resource(local).createOr(existing -> local);
   }
 
   private void createClaim(String name, Map<String, String> annotations) {
@@ -179,6 +205,7 @@ final class Database {
           }
           endPods();
           endClaims();
+          endVolumes();
           provision();
           return false;
         });
@@ -205,6 +232,17 @@ final class Database {
     }
   }
 
+  /** A deleted PV goes even while it is bound, as if an admin had removed its finalizer. */
+  private void endVolumes() {
+    for (var volume : client.persistentVolumes().list().getItems()) {
+      if (volume.isMarkedForDeletion()) {
+        client
+            .resource(volume)
+            .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\": {\"finalizers\": null}}");
+      }
+    }
+  }
+
   private static boolean uses(Pod pod, String claim) {
     var volume = pod.getSpec().getVolumes().get(0);
     return claim.equals(volume.getPersistentVolumeClaim().getClaimName());
@@ -223,6 +261,8 @@ final class Database {
                   new PersistentVolumeBuilder()
                       .withNewMetadata()
                       .withName("pvc-" + uid)
+                      .addToAnnotations("pv.kubernetes.io/provisioned-by", DRIVER)
+                      .withFinalizers("kubernetes.io/pv-protection")
                       .endMetadata()
                       .withNewSpec()
                       .withAccessModes("ReadWriteOnce")
@@ -247,7 +287,7 @@ final class Database {
       volume.getStatus().setPhase("Bound");
       client.resource(volume).updateStatus();
       claim.getSpec().setVolumeName("pvc-" + uid);
-      claim.getMetadata().getAnnotations().put("pv.kubernetes.io/bind-completed", "yes");
+      claim.getMetadata().getAnnotations().putAll(PROVISIONED);
       var bound = client.resource(claim).update();
       bound.getStatus().setPhase("Bound");
       client.resource(bound).updateStatus();

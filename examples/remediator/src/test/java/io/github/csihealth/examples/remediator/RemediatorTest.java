@@ -215,7 +215,7 @@ class RemediatorTest {
 
   private void annotateVolume(PersistentVolumeClaim claim, Map<String, String> annotations) {
     var volume = database.volume(claim.getSpec().getVolumeName());
-    volume.getMetadata().setAnnotations(annotations);
+    volume.getMetadata().getAnnotations().putAll(annotations);
     volume.getSpec().setPersistentVolumeReclaimPolicy("Retain");
     client.resource(volume).update();
   }

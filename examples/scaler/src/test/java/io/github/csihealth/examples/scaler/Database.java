@@ -23,6 +23,9 @@ import java.util.stream.Stream;
 /** The StatefulSet in {@code database.yaml}. */
 record Database(KubernetesClient client, String namespace) {
 
+  private static final String DRIVER = "disk.example.com";
+  private static final String PROTECTION = "kubernetes.io/pvc-protection";
+
   static Database create(KubernetesClient client, String namespace) {
     client
         .resource(
@@ -77,6 +80,7 @@ record Database(KubernetesClient client, String namespace) {
 
   /** Creates the claims, as Kubernetes does with the pods. */
   void createClaims() {
+    removeDeletedClaims();
     var template = statefulSet().get().getSpec().getVolumeClaimTemplates().get(0);
     for (int i = 0; i < 2; i++) {
       client
@@ -85,10 +89,22 @@ record Database(KubernetesClient client, String namespace) {
                   .withNewMetadata()
                   .withNamespace(namespace)
                   .withName("data-db-" + i)
+                  .addToAnnotations("volume.kubernetes.io/storage-provisioner", DRIVER)
+                  .addToAnnotations("volume.beta.kubernetes.io/storage-provisioner", DRIVER)
+                  .withFinalizers(PROTECTION)
                   .endMetadata()
                   .withSpec(template.getSpec())
                   .build())
           .create();
+    }
+  }
+
+  /** Lets the Terminating PVCs go, as Kubernetes does when no pod uses them. */
+  void removeDeletedClaims() {
+    for (var claim : client.persistentVolumeClaims().inNamespace(namespace).list().getItems()) {
+      if (claim.isMarkedForDeletion() && claim.removeFinalizer(PROTECTION)) {
+        client.resource(claim).update();
+      }
     }
   }
 

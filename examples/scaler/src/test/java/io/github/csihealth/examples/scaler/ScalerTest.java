@@ -140,6 +140,7 @@ class ScalerTest {
   }
 
   private void recover() {
+    database.removeDeletedClaims();
     report("data-db-1");
     clock.advance(Duration.ofMinutes(1));
   }

@@ -142,6 +142,7 @@ class InstallRealIT {
     try (var monitor = new Replica(cluster)) {
       monitor.bind("data", entry(DEGRADED, "DiskSlow", "5 s"));
       monitor.bind("healthy");
+      var provisioned = monitor.claim("data").get().getMetadata().getAnnotations();
       monitor.start();
       monitor.untilStored("data", "Degraded/DiskSlow: 5 s");
       monitor.process().stop();
@@ -155,7 +156,7 @@ class InstallRealIT {
       }
       assertThat(monitor.conditions("data")).isEmpty();
       assertThat(monitor.claim("data").get().getStatus().getPhase()).isEqualTo("Bound");
-      assertThat(monitor.claim("data").get().getMetadata().getAnnotations()).isNullOrEmpty();
+      assertThat(monitor.claim("data").get().getMetadata().getAnnotations()).isEqualTo(provisioned);
     }
   }
 }

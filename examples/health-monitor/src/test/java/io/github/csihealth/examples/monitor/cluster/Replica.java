@@ -104,7 +104,7 @@ final class Replica implements AutoCloseable {
 
   /** Creates a claim that says that it is bound to this PersistentVolume. Returns its uid. */
   String create(String claim, String volume) {
-    return binder.create(claim, volume);
+    return binder.create(claim, driver.name(), volume);
   }
 
   void patchStatus(String claim, String patch) {
