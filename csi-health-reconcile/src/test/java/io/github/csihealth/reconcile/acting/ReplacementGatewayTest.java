@@ -78,6 +78,18 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"persistentvolumeclaims", "persistentvolumes"})
+  void aResourceWithoutARouteFailsEachStep(String resource) {
+    RequestSender broken = always(".*/" + resource + "[/?].*", Gateways.of(404, ""));
+    for (Kind next : List.of(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD)) {
+      ReplacementStep step = reconcile(DATA, broken);
+      assertThat(step.kind()).isEqualTo(Kind.FAILED);
+      assertThat(step.message()).contains("may be from a gateway");
+      expect(next);
+    }
+  }
+
+  @ParameterizedTest
   @MethodSource("outages")
   void theOldVolumeIsNotReportedAsLost(ApiAnswer response, int count) {
     expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);

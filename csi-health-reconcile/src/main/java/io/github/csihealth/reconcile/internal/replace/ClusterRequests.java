@@ -22,12 +22,23 @@ import java.util.function.Predicate;
 /**
  * The requests of a replacement in one namespace. A method throws {@link Failure} if its request
  * fails.
+ *
+ * @param isClaimInView whether the watch of PVCs has the PVC with this name
  */
-public record ClusterRequests(String namespace, Function<Request, Response> sender) {
+public record ClusterRequests(
+    String namespace, Function<Request, Response> sender, Predicate<String> isClaimInView) {
   private static final String VOLUMES = "/api/v1/persistentvolumes";
   private static final String STORAGE_CLASSES = "/apis/storage.k8s.io/v1/storageclasses";
   private static final String APPS = "/apis/apps/v1";
   private static final String EVICTION_PERMISSION = "create on pods/eviction";
+
+  /** What must confirm a 404 that does not name its object. */
+  private enum Proof {
+    /** For an object that was seen to exist, and that the replacer may list. */
+    LIST,
+    /** For any other object, because RBAC, a missing CRD or a mock may rule out a list. */
+    LIST_OR_SECOND_READ
+  }
 
   /** A request that was rejected, or got no response from the API server. */
   static final class Failure extends RuntimeException {
@@ -39,11 +50,19 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
     final boolean isOutage;
 
     Failure(Response response, String permission) {
-      super(response.problem(permission));
+      super(describe(response, permission));
       status = response.status();
       this.permission = permission;
       isNamespaceDeleted = response.isNamespaceDeleted();
       isOutage = response.isOutage();
+    }
+
+    private static String describe(Response response, String permission) {
+      String problem = response.problem(permission);
+      if (mayBeNotFound(response) && !response.json().has("details")) {
+        return problem.strip() + " (it names no object, so it may be from a gateway or proxy)";
+      }
+      return problem;
     }
 
     /** Whether the object was changed or deleted since it was read. */
@@ -59,12 +78,13 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
 
   /** Reads a PVC, and returns a missing node if it does not exist. */
   JsonNode claim(String name) {
-    return get(inNamespace("persistentvolumeclaims"), name);
+    Proof proof = isClaimInView.test(name) ? Proof.LIST : Proof.LIST_OR_SECOND_READ;
+    return get(inNamespace("persistentvolumeclaims"), name, proof);
   }
 
   /** Reads a PV. If it does not exist, the result wraps a missing node. */
   OldVolume volume(String name) {
-    return new OldVolume(get(VOLUMES, name));
+    return new OldVolume(get(VOLUMES, name, Proof.LIST));
   }
 
   List<WorkloadPod> pods() {
@@ -181,12 +201,16 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
     return inNamespace("pods/" + escape(pod.name()) + "/eviction");
   }
 
-  /** Reads an object, and returns a missing node if it does not exist. */
   private JsonNode get(String collection, String name) {
+    return get(collection, name, Proof.LIST_OR_SECOND_READ);
+  }
+
+  /** Reads an object, and returns a missing node if it does not exist. */
+  private JsonNode get(String collection, String name, Proof proof) {
     String resource = resourceOf(collection);
     Response response = read(collection, name);
     if (response.isNotFound(resource, name)
-        || (mayBeNotFound(response) && confirmGone(collection, name))) {
+        || (mayBeNotFound(response) && confirmGone(collection, name, proof))) {
       return MissingNode.getInstance();
     }
     return objectIn(response, "get on " + resource);
@@ -202,10 +226,13 @@ public record ClusterRequests(String namespace, Function<Request, Response> send
   }
 
   /** Finds out with further requests whether an object is really gone. */
-  private boolean confirmGone(String collection, String name) {
+  private boolean confirmGone(String collection, String name, Proof proof) {
     try {
       return list(collection, object -> ObjectFields.name(object).equals(name)).isEmpty();
     } catch (Failure cannotBeListed) {
+      if (proof == Proof.LIST) {
+        throw cannotBeListed;
+      }
       // The list of pods throws if a gateway still responds in the API server's place.
       var unused = pods();
       return mayBeNotFound(read(collection, name));
