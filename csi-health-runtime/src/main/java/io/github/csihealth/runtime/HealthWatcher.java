@@ -434,9 +434,13 @@ public class HealthWatcher implements AutoCloseable {
     return unsafeIfClosed(decide(nullToEmpty(namespace), nullToEmpty(claimName), policy));
   }
 
-  /** Withdraws a safe decision if the watcher is closed, because its cache no longer changes. */
+  /**
+   * If the watcher is closed, replaces a safe decision, and one that waits for the watches. Its
+   * cache no longer changes.
+   */
   Decision unsafeIfClosed(Decision decision) {
-    if (!isClosed || !decision.isSafe()) {
+    boolean needsWatches = decision.isSafe() || decision.reason() == Decision.Reason.INCOMPLETE_VIEW;
+    if (!isClosed || !needsWatches) {
       return decision;
     }
     return new Decision(
