@@ -73,6 +73,8 @@
  *   <li>If you only need to know how long a condition has lasted, use {@link
  *       io.github.csihealth.reconcile.ConditionAges}.
  * </ul>
+ *
+ * <p>An interval or a timeout of more than 68 years counts as 68 years.
  */
 @NullMarked
 package io.github.csihealth.runtime;
