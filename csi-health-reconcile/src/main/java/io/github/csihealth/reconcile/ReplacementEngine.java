@@ -108,7 +108,8 @@ public final class ReplacementEngine {
         !namespace.isEmpty() && !claimName.isEmpty(), "pass the namespace and the name of a PVC");
     var api =
         new ClusterRequests(
-            namespace, request -> Response.from(() -> sender.send(toPublic(request))),
+            namespace,
+            request -> Response.from(() -> sender.send(toPublic(request))),
             name -> view.claim(namespace, name).isPresent());
     ViewOfClaim seen = view.viewOfClaim(namespace, claimName, now);
     return new Replacement(new StepContext(claimName, decider, options, api, seen, now)).takeStep();

@@ -439,7 +439,8 @@ public class HealthWatcher implements AutoCloseable {
    * cache no longer changes.
    */
   Decision unsafeIfClosed(Decision decision) {
-    boolean needsWatches = decision.isSafe() || decision.reason() == Decision.Reason.INCOMPLETE_VIEW;
+    boolean needsWatches =
+        decision.isSafe() || decision.reason() == Decision.Reason.INCOMPLETE_VIEW;
     if (!isClosed || !needsWatches) {
       return decision;
     }

@@ -176,7 +176,8 @@ class VolumeReplacerTest {
     assertThat(health.mayReplace("shop", "data-db-0", POLICY).message()).contains("is closed");
     server.boundClaim("bank", "unseen", "other.example.com", "vol-1");
     assertThat(health.mayReplace("shop", "data-db-0", POLICY).message()).contains("is closed");
-    assertThat(health.mayReplace("shop", "data-db-1", POLICY).reason()).isEqualTo(Reason.NOT_FAILED);
+    assertThat(health.mayReplace("shop", "data-db-1", POLICY).reason())
+        .isEqualTo(Reason.NOT_FAILED);
     for (String claim : List.of("data-db-0", "data-db-1")) {
       assertThat(replacer.reconcile("shop", claim, () -> SAFE).message()).contains("is closed");
     }
