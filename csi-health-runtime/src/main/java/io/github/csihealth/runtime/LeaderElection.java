@@ -2,7 +2,6 @@ package io.github.csihealth.runtime;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.google.common.hash.Hashing;
 import com.google.errorprone.annotations.CheckReturnValue;
@@ -113,7 +112,7 @@ public final class LeaderElection {
     checkArgument(retryPeriod.compareTo(Duration.ZERO) > 0, "the retry period must be positive");
     checkArgument(
         leaseDuration.compareTo(renewDeadline) > 0
-            && MILLISECONDS.convert(renewDeadline) > 1.2 * MILLISECONDS.convert(retryPeriod),
+            && millis(renewDeadline) > 1.2 * millis(retryPeriod),
         "the lease duration must be longer than the renew deadline, which must be longer than 1.2"
             + " times the retry period");
     return new LeaderElection(
@@ -122,6 +121,11 @@ public final class LeaderElection {
         lease,
         Durations.capped(renewDeadline),
         Durations.capped(retryPeriod));
+  }
+
+  /** Unlike {@link Duration#toMillis}, this does not overflow. */
+  private static double millis(Duration duration) {
+    return duration.toSeconds() * 1000.0 + duration.toMillisPart();
   }
 
   /**

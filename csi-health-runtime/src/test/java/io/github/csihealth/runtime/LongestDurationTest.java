@@ -102,7 +102,7 @@ class LongestDurationTest {
     rig.election =
         Optional.of(
             LeaderElection.in("storage")
-                .withTiming(FOREVER, FOREVER.minusSeconds(1), FOREVER.dividedBy(1_000_000)));
+                .withTiming(FOREVER, FOREVER.minusSeconds(1), FOREVER.dividedBy(2)));
     assertMonitors();
   }
 
