@@ -265,9 +265,13 @@ public class HealthWatcher implements AutoCloseable {
 
   private <T> void callListeners(List<Consumer<T>> listeners, T value) {
     for (Consumer<T> listener : listeners) {
-      if (!isClosed) {
-        supervisor.call("a listener of the health watcher", () -> listener.accept(value));
-      }
+      supervisor.call("a listener of the health watcher", () -> callIfOpen(listener, value));
+    }
+  }
+
+  private <T> void callIfOpen(Consumer<T> listener, T value) {
+    if (!isClosed) {
+      listener.accept(value);
     }
   }
 
