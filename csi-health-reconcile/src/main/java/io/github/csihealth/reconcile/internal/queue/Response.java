@@ -79,9 +79,11 @@ public record Response(int status, Map<String, List<String>> headers, String bod
 
   /** Whether the API server says that this object does not exist. A gateway cannot name it. */
   public boolean isNotFound(String resource, String name) {
+    if (status != 404) {
+      return false;
+    }
     JsonNode details = json().path("details");
-    return status == 404
-        && details.path("kind").asText().equals(resource)
+    return details.path("kind").asText().equals(resource)
         && details.path("name").asText().equals(name);
   }
 
