@@ -14,7 +14,7 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.testkit.internal.ServerLock;
+import io.github.csihealth.testkit.internal.ServerInternals;
 import io.github.csihealth.testkit.internal.VolumeObjects;
 import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
@@ -121,7 +121,8 @@ public final class InMemoryApiServer implements AutoCloseable {
   private static final String CSI_NODES = "csinodes";
 
   static {
-    ServerLock.register(InMemoryApiServer.class, InMemoryApiServer::exclusively);
+    ServerInternals.register(
+        InMemoryApiServer.class, server -> new ServerInternals(server::exclusively));
   }
 
   private final ObjectStore store = new ObjectStore();
