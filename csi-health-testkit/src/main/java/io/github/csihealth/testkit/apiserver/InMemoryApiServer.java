@@ -17,6 +17,7 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.internal.ServerInternals;
 import io.github.csihealth.testkit.internal.VolumeObjects;
 import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
+import io.github.csihealth.testkit.internal.apiserver.base.DeleteOptions;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
@@ -298,7 +299,7 @@ public final class InMemoryApiServer implements AutoCloseable {
         () -> {
           boolean exists = store.get(key).isPresent();
           if (exists) {
-            writes.delete(key, Json.object());
+            writes.delete(key, DeleteOptions.NONE);
           }
           return exists;
         });

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.testkit.internal.apiserver.base.DeleteOptions;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
 import io.github.csihealth.testkit.internal.apiserver.base.WriteTarget;
@@ -52,7 +53,7 @@ final class SingleObjectServer {
     edit.accept(edited);
     writes.patch(new WriteTarget(key, "", ""), SingleObjectServer::withoutFinalizers);
     if (store.get(key).isPresent()) {
-      writes.delete(key, Json.object());
+      writes.delete(key, DeleteOptions.NONE);
     }
     writes.createAsGiven(edited);
   }

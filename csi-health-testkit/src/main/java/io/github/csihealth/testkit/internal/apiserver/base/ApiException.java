@@ -73,6 +73,13 @@ public final class ApiException extends RuntimeException {
     return invalid;
   }
 
+  /** An option of the request is not valid. */
+  public static ApiException invalidOptions(StatusCause cause) {
+    ApiException invalid = of(422, "Invalid", "the options are invalid: " + cause);
+    invalid.details.putArray("causes").add(cause.toJson());
+    return invalid;
+  }
+
   private static ApiException about(ObjectKey key, int code, String reason, String message) {
     ObjectNode details = Json.object().put("name", key.name());
     if (!key.type().group().isEmpty()) {

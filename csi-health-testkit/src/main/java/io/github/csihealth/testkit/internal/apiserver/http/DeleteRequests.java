@@ -3,11 +3,13 @@ package io.github.csihealth.testkit.internal.apiserver.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
+import io.github.csihealth.testkit.internal.apiserver.base.DeleteOptions;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
 import io.github.csihealth.testkit.internal.apiserver.http.Reply.Answer;
 import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
 import io.github.csihealth.testkit.internal.apiserver.store.Writes;
+import java.util.List;
 
 /** Serves the requests that delete objects: delete, deletecollection and eviction. */
 final class DeleteRequests {
@@ -21,40 +23,51 @@ final class DeleteRequests {
     this.lists = lists;
   }
 
-  ObjectNode deleteOne(ObjectKey key, String body, boolean isDryRun) {
-    return isDryRun ? store.require(key) : writes.delete(key, preconditions(body));
+  ObjectNode deleteOne(ObjectKey key, Query query, String body) {
+    return writes.delete(key, options(query, body));
   }
 
   /** Deletes what a list with the same query has, and returns that list. */
-  ObjectNode deleteAll(ObjectKey scope, Query query) {
+  ObjectNode deleteAll(ObjectKey scope, Query query, String body) {
+    DeleteOptions options = options(query, body);
     return store.exclusively(
         () -> {
           ObjectNode list = lists.list(scope, query);
           for (JsonNode item : list.path("items")) {
             String namespace = Json.metadata(item, "namespace");
             writes.delete(
-                new ObjectKey(scope.type(), namespace, Json.metadata(item, "name")), Json.object());
+                new ObjectKey(scope.type(), namespace, Json.metadata(item, "name")), options);
           }
           return list;
         });
   }
 
-  private static JsonNode preconditions(String deleteOptions) {
-    return deleteOptions.isEmpty()
-        ? Json.object()
-        : Json.parse(deleteOptions).path("preconditions");
+  /** If a DELETE has a body, kube-apiserver ignores the options in its query. */
+  private static DeleteOptions options(Query query, String body) {
+    return body.isEmpty() ? optionsIn(query) : DeleteOptions.of(Json.parse(body));
+  }
+
+  private static DeleteOptions optionsIn(Query query) {
+    ObjectNode options = Json.object();
+    if (query.has("dryRun")) {
+      options.putArray("dryRun").add(query.text("dryRun"));
+    }
+    ObjectNode preconditions = options.putObject("preconditions");
+    for (String field : List.of("uid", "resourceVersion")) {
+      if (!query.text(field).isEmpty()) {
+        preconditions.put(field, query.text(field));
+      }
+    }
+    return DeleteOptions.of(options);
   }
 
   /** Deletes a pod; disruption budgets do not protect it. */
-  Answer evict(ObjectKey pod, JsonNode eviction, boolean isDryRun) {
+  Answer evict(ObjectKey pod, Query query, JsonNode eviction) {
     if (!Json.metadata(eviction, "name").equals(pod.name())) {
       throw ApiException.badRequest("name in URL does not match name in Eviction object");
     }
-    if (isDryRun || !eviction.at("/deleteOptions/dryRun").isEmpty()) {
-      store.require(pod);
-    } else {
-      writes.delete(pod, eviction.path("deleteOptions").path("preconditions"));
-    }
+    DeleteOptions options = DeleteOptions.of(eviction.path("deleteOptions"));
+    writes.delete(pod, optionsIn(query).isDryRun() ? options.asDryRun() : options);
     ObjectNode success = Json.object().put("kind", "Status").put("apiVersion", "v1");
     success.putObject("metadata");
     return new Answer(201, success.put("status", "Success").put("code", 201));

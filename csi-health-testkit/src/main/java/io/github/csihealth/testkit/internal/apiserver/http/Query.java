@@ -29,6 +29,10 @@ record Query(Map<String, String> parameters) {
     return parameters.getOrDefault(name, "");
   }
 
+  boolean has(String name) {
+    return parameters.containsKey(name);
+  }
+
   boolean flag(String name) {
     return text(name).equals("true") || text(name).equals("1");
   }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
 import io.github.csihealth.testkit.internal.apiserver.base.BuiltInTypes;
+import io.github.csihealth.testkit.internal.apiserver.base.DeleteOptions;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.MalformedContentException;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
@@ -164,7 +165,7 @@ public final class Writes {
     return change(
         target,
         old -> {
-          require(target.key(), old, replacement.path("metadata"), "uid");
+          requireIfGiven(target.key(), old, replacement, "uid");
           new ManagedFields(target, version).update(old, replacement);
           return replacement;
         });
@@ -275,13 +276,20 @@ public final class Writes {
               StatusCause.invalid(
                   "metadata.resourceVersion", "", "must be specified for an update")));
     }
-    require(key, old, changed.path("metadata"), "resourceVersion");
+    requireIfGiven(key, old, changed, "resourceVersion");
+  }
+
+  private static void requireIfGiven(
+      ObjectKey key, ObjectNode old, ObjectNode given, String field) {
+    String value = Json.metadata(given, field);
+    if (!value.isEmpty()) {
+      require(key, old, field, value);
+    }
   }
 
   /** Refuses a write that is meant for another object or another version of it. */
-  private static void require(ObjectKey key, ObjectNode old, JsonNode wanted, String field) {
-    String value = wanted.path(field).asText();
-    if (!value.isEmpty() && !value.equals(Json.metadata(old, field))) {
+  private static void require(ObjectKey key, ObjectNode old, String field, String value) {
+    if (!value.equals(Json.metadata(old, field))) {
       throw ApiException.conflict(
           key,
           "the object has been modified; please apply your changes to the latest version and try"
@@ -345,27 +353,34 @@ public final class Writes {
     }
   }
 
-  /**
-   * Deletes an object, or marks it as being deleted while it has finalizers.
-   *
-   * @param preconditions may hold the {@code uid} and {@code resourceVersion} that it must have
-   */
-  public ObjectNode delete(ObjectKey key, JsonNode preconditions) {
+  /** Deletes an object, or marks it as being deleted while it has finalizers. */
+  public ObjectNode delete(ObjectKey key, DeleteOptions options) {
     return store.exclusively(
         () -> {
           ObjectNode old = store.require(key);
-          require(key, old, preconditions, "uid");
-          require(key, old, preconditions, "resourceVersion");
+          options.uid().ifPresent(uid -> require(key, old, "uid", uid));
+          options
+              .resourceVersion()
+              .ifPresent(wanted -> require(key, old, "resourceVersion", wanted));
           if (!hasFinalizers(old)) {
-            return store.remove(key, old);
+            return options.isDryRun() ? old : store.remove(key, old);
           }
           if (old.path("metadata").has(DELETION_TIME)) {
             return old;
           }
-          ObjectNode marked = old.deepCopy();
-          objectAt(marked, "/metadata").put(DELETION_TIME, now());
-          return store.put(key, marked);
+          ObjectNode marked = markedAsTerminating(old);
+          return options.isDryRun() ? marked : store.put(key, marked);
         });
+  }
+
+  private ObjectNode markedAsTerminating(ObjectNode object) {
+    ObjectNode marked = object.deepCopy();
+    ObjectNode metadata = objectAt(marked, "/metadata").put(DELETION_TIME, now());
+    long generation = metadata.path("generation").asLong();
+    if (generation > 0) {
+      metadata.put("generation", generation + 1);
+    }
+    return marked;
   }
 
   private static boolean hasFinalizers(ObjectNode object) {
