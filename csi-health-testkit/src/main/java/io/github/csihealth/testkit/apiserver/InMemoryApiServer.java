@@ -15,6 +15,7 @@ import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.internal.ServerInternals;
+import io.github.csihealth.testkit.internal.ServerInternals.Deletion;
 import io.github.csihealth.testkit.internal.VolumeObjects;
 import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
 import io.github.csihealth.testkit.internal.apiserver.base.DeleteOptions;
@@ -123,7 +124,8 @@ public final class InMemoryApiServer implements AutoCloseable {
 
   static {
     ServerInternals.register(
-        InMemoryApiServer.class, server -> new ServerInternals(server::exclusively));
+        InMemoryApiServer.class,
+        server -> new ServerInternals(server::exclusively, server::deletions));
   }
 
   private final ObjectStore store = new ObjectStore();
@@ -169,6 +171,12 @@ public final class InMemoryApiServer implements AutoCloseable {
           action.run();
           return true;
         });
+  }
+
+  private List<Deletion> deletions() {
+    return router.deletions().stream()
+        .map(key -> new Deletion(key.type().plural(), key.namespace(), key.name()))
+        .toList();
   }
 
   List<ObjectNode> trees(String resource) {
@@ -586,10 +594,14 @@ public final class InMemoryApiServer implements AutoCloseable {
     return requests.stream().filter(ApiRequest.matching(verb, resource, subresource)).count();
   }
 
-  /** Clears the recorded {@link #requests()} and {@link #rejections()}. */
+  /**
+   * Clears the recorded {@link #requests()} and {@link #rejections()}. The assertions on the server
+   * also forget the deletions so far.
+   */
   public void clearRequests() {
     requests.clear();
     rejections.clear();
+    router.clearDeletions();
   }
 
   /**

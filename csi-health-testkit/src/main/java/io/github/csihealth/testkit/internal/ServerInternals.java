@@ -2,8 +2,10 @@ package io.github.csihealth.testkit.internal;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +17,19 @@ public final class ServerInternals {
   private static volatile @Nullable Function<Object, ServerInternals> access;
 
   private final Consumer<Runnable> lock;
+  private final Supplier<List<Deletion>> deletions;
 
-  public ServerInternals(Consumer<Runnable> lock) {
+  /** An object that a client has deleted or evicted. An empty name stands for a collection. */
+  public record Deletion(String plural, String namespace, String name) {
+    @Override
+    public String toString() {
+      return plural + " " + namespace + "/" + name;
+    }
+  }
+
+  public ServerInternals(Consumer<Runnable> lock, Supplier<List<Deletion>> deletions) {
     this.lock = lock;
+    this.deletions = deletions;
   }
 
   /** The server's class calls this when it is initialized. */
@@ -32,5 +44,10 @@ public final class ServerInternals {
   /** Runs an action while no request or simulated controller can change the server's objects. */
   public void exclusively(Runnable action) {
     lock.accept(action);
+  }
+
+  /** Returns the deletions since the server's requests were last cleared, oldest first. */
+  public List<Deletion> deletions() {
+    return deletions.get();
   }
 }

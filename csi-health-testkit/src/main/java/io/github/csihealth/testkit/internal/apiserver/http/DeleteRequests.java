@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.internal.apiserver.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
 import io.github.csihealth.testkit.internal.apiserver.base.DeleteOptions;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
@@ -10,12 +11,15 @@ import io.github.csihealth.testkit.internal.apiserver.http.Reply.Answer;
 import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
 import io.github.csihealth.testkit.internal.apiserver.store.Writes;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Serves the requests that delete objects: delete, deletecollection and eviction. */
+/** Serves delete, deletecollection and eviction, and remembers what they have deleted. */
 final class DeleteRequests {
   private final ObjectStore store;
   private final Writes writes;
   private final ListPager lists;
+  private final Queue<ObjectKey> deleted = new ConcurrentLinkedQueue<>();
 
   DeleteRequests(ObjectStore store, Writes writes, ListPager lists) {
     this.store = store;
@@ -23,8 +27,17 @@ final class DeleteRequests {
     this.lists = lists;
   }
 
+  /** A key without a name follows the objects of each collection. */
+  List<ObjectKey> deleted() {
+    return store.exclusively(() -> List.copyOf(deleted));
+  }
+
+  void forgetDeleted() {
+    deleted.clear();
+  }
+
   ObjectNode deleteOne(ObjectKey key, Query query, String body) {
-    return writes.delete(key, options(query, body));
+    return delete(key, options(query, body));
   }
 
   /** Deletes what a list with the same query has, and returns that list. */
@@ -35,8 +48,10 @@ final class DeleteRequests {
           ObjectNode list = lists.list(scope, query);
           for (JsonNode item : list.path("items")) {
             String namespace = Json.metadata(item, "namespace");
-            writes.delete(
-                new ObjectKey(scope.type(), namespace, Json.metadata(item, "name")), options);
+            delete(new ObjectKey(scope.type(), namespace, Json.metadata(item, "name")), options);
+          }
+          if (!options.isDryRun() && !list.path("items").isEmpty()) {
+            deleted.add(scope);
           }
           return list;
         });
@@ -67,9 +82,18 @@ final class DeleteRequests {
       throw ApiException.badRequest("name in URL does not match name in Eviction object");
     }
     DeleteOptions options = DeleteOptions.of(eviction.path("deleteOptions"));
-    writes.delete(pod, optionsIn(query).isDryRun() ? options.asDryRun() : options);
+    delete(pod, optionsIn(query).isDryRun() ? options.asDryRun() : options);
     ObjectNode success = Json.object().put("kind", "Status").put("apiVersion", "v1");
     success.putObject("metadata");
     return new Answer(201, success.put("status", "Success").put("code", 201));
+  }
+
+  @CanIgnoreReturnValue
+  private ObjectNode delete(ObjectKey key, DeleteOptions options) {
+    ObjectNode last = writes.delete(key, options);
+    if (!options.isDryRun()) {
+      deleted.add(key);
+    }
+    return last;
   }
 }
