@@ -322,7 +322,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    */
   public String patchStatus(String resource, String namespace, String name, String mergePatch) {
     return patch(
-        new WriteTarget(key(resource, namespace, name), WriteTarget.STATUS, "test"), mergePatch);
+        WriteTarget.ofTest(key(resource, namespace, name), WriteTarget.STATUS), mergePatch);
   }
 
   /**
@@ -334,7 +334,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @throws IllegalArgumentException if the object does not exist, or the server rejects the patch
    */
   public String patch(String resource, String namespace, String name, String mergePatch) {
-    return patch(new WriteTarget(key(resource, namespace, name), "", "test"), mergePatch);
+    return patch(WriteTarget.ofTest(key(resource, namespace, name), ""), mergePatch);
   }
 
   private String patch(WriteTarget target, String mergePatch) {

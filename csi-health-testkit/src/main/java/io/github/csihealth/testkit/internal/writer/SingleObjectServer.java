@@ -51,7 +51,7 @@ final class SingleObjectServer {
   void edit(Consumer<ObjectNode> edit) {
     ObjectNode edited = get().deepCopy();
     edit.accept(edited);
-    writes.patch(new WriteTarget(key, "", ""), SingleObjectServer::withoutFinalizers);
+    writes.patch(WriteTarget.ofTest(key, ""), SingleObjectServer::withoutFinalizers);
     if (store.get(key).isPresent()) {
       writes.delete(key, DeleteOptions.NONE);
     }

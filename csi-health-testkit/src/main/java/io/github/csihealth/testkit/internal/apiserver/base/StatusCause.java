@@ -25,6 +25,10 @@ public record StatusCause(String reason, String field, String message) {
     return new StatusCause("FieldValueInvalid", field, "Invalid value: null: field is immutable");
   }
 
+  public static StatusCause forbidden(String field, String rule) {
+    return new StatusCause("FieldValueForbidden", field, "Forbidden: " + rule);
+  }
+
   public static StatusCause notFound(String field, String value) {
     return new StatusCause("FieldValueNotFound", field, "Not found: " + Json.quote(value));
   }

@@ -68,7 +68,7 @@ final class ImmutableFields {
     }
     if (!without(spec, mutable).equals(without(old, mutable))) {
       causes.add(
-          forbidden(
+          StatusCause.forbidden(
               "spec",
               "spec is immutable after creation except resources.requests and"
                   + " volumeAttributesClassName for bound claims"));
@@ -80,7 +80,7 @@ final class ImmutableFields {
     List<String> mutable = List.of("controllerExpandSecretRef");
     if (!without(spec.path("csi"), mutable).equals(without(old.path("csi"), mutable))) {
       causes.add(
-          forbidden(
+          StatusCause.forbidden(
               "spec.persistentvolumesource",
               "spec.persistentvolumesource is immutable after creation"));
     }
@@ -101,9 +101,5 @@ final class ImmutableFields {
 
   private static JsonNode without(JsonNode node, List<String> fields) {
     return node instanceof ObjectNode object ? object.deepCopy().without(fields) : node;
-  }
-
-  private static StatusCause forbidden(String field, String rule) {
-    return new StatusCause("FieldValueForbidden", field, "Forbidden: " + rule);
   }
 }

@@ -55,6 +55,22 @@ public final class ObjectValidation {
     return validation.causes;
   }
 
+  /** Returns a cause if a write adds a finalizer to an object that is being deleted. */
+  public static List<StatusCause> lateFinalizers(JsonNode object, JsonNode old) {
+    if (!old.path("metadata").has("deletionTimestamp")
+        || finalizers(old).containsAll(finalizers(object))) {
+      return List.of();
+    }
+    return List.of(
+        StatusCause.forbidden(
+            "metadata.finalizers",
+            "no new finalizers can be added if the object is being deleted"));
+  }
+
+  private static List<JsonNode> finalizers(JsonNode object) {
+    return Json.elements(object.at("/metadata/finalizers")).toList();
+  }
+
   private void nameAndSize() {
     String name = Json.metadata(object, "name");
     if (name.isEmpty()) {

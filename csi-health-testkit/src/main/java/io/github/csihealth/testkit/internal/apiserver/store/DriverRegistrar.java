@@ -32,7 +32,7 @@ final class DriverRegistrar {
               || CsiNode.parse(Json.write(node)).drivers().contains(driver)) {
             return node;
           }
-          return writes.patch(new WriteTarget(key, "", "test"), old -> withDriver(old, driver));
+          return writes.patch(WriteTarget.ofTest(key, ""), old -> withDriver(old, driver));
         });
   }
 

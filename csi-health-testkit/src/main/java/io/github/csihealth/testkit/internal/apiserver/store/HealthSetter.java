@@ -111,7 +111,7 @@ public final class HealthSetter {
   private void write(ObjectKey key, Consumer<ObjectNode> change) {
     requireFeatureGate();
     writes.patch(
-        new WriteTarget(key, WriteTarget.STATUS, "test"),
+        WriteTarget.ofTest(key, WriteTarget.STATUS),
         old -> {
           ObjectNode changed = old.deepCopy();
           change.accept(objectAt(changed, "/status"));

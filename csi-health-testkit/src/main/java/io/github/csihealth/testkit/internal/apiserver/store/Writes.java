@@ -209,12 +209,21 @@ public final class Writes {
     return store.exclusively(
         () -> {
           if (!target.isStatus() && store.get(key).isEmpty()) {
+            requireNoUid(key, configuration);
             ObjectNode created = apply.apply(Json.object());
             setName(key, created);
             return new Applied(create(key.type(), key.namespace(), created), /* isCreated= */ true);
           }
           return new Applied(change(target, apply), /* isCreated= */ false);
         });
+  }
+
+  /** An apply with a UID is meant for an object that has since been deleted. */
+  private static void requireNoUid(ObjectKey key, ObjectNode configuration) {
+    String uid = Json.metadata(configuration, "uid");
+    if (!uid.isEmpty()) {
+      throw ApiException.conflict(key, "uid mismatch: no object has the applied uid " + uid);
+    }
   }
 
   /**
@@ -311,7 +320,7 @@ public final class Writes {
       boolean isNewSpec = !target.isStatus() && !changed.path("spec").equals(old.path("spec"));
       metadata.put("generation", oldMetadata.path("generation").asLong() + (isNewSpec ? 1 : 0));
     }
-    if (!metadata.has("uid")) {
+    if (metadata.path("uid").asText().isEmpty()) {
       restore(metadata, oldMetadata, "uid");
     }
     if (target.isStatus()) {
@@ -345,6 +354,9 @@ public final class Writes {
               : StatusCause.immutable("metadata.uid"));
     }
     causes.addAll(ObjectValidation.updated(target.type(), changed, old));
+    if (!target.isSetUp()) {
+      causes.addAll(ObjectValidation.lateFinalizers(changed, old));
+    }
     if (target.isStatus()) {
       causes.addAll(HealthValidation.causes(target.type(), changed, old, version));
     }
