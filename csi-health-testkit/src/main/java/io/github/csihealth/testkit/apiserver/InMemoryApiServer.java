@@ -262,7 +262,7 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * Creates an object exactly as given, including its status and UID.
+   * Creates an object exactly as given, including its status, UID and generation.
    *
    * <p>Health in the object is neither validated nor dropped by the feature gate, so that a test
    * can start from data that another Kubernetes version stored.

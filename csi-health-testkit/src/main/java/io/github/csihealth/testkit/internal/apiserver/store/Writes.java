@@ -80,6 +80,9 @@ public final class Writes {
     ObjectNode created = ObjectNormalization.ofClient(type, given, version);
     ObjectNode metadata = objectAt(created, "/metadata");
     metadata.remove(List.of("uid", "resourceVersion", "creationTimestamp", DELETION_TIME));
+    if (hasGeneration(type)) {
+      metadata.remove("generation");
+    }
     if (type.hasStatus()) {
       created.remove(STATUS);
       newStatus(type).ifPresent(status -> created.set(STATUS, status));
@@ -126,7 +129,7 @@ public final class Writes {
       String suffix = UUID.randomUUID().toString().substring(0, 5);
       metadata.put("name", Json.metadata(created, "generateName") + suffix);
     }
-    if (hasGeneration(type)) {
+    if (hasGeneration(type) && metadata.path("generation").asLong() < 1) {
       metadata.put("generation", 1);
     }
     if (type.equals(BuiltInTypes.DEFINITION)) {
@@ -317,8 +320,10 @@ public final class Writes {
     JsonNode oldMetadata = old.path("metadata");
     restore(metadata, oldMetadata, "resourceVersion", "creationTimestamp", DELETION_TIME);
     if (hasGeneration(target.type())) {
-      boolean isNewSpec = !target.isStatus() && !changed.path("spec").equals(old.path("spec"));
-      metadata.put("generation", oldMetadata.path("generation").asLong() + (isNewSpec ? 1 : 0));
+      restore(metadata, oldMetadata, "generation");
+      if (!target.isStatus() && !changed.path("spec").equals(old.path("spec"))) {
+        metadata.put("generation", oldMetadata.path("generation").asLong() + 1);
+      }
     }
     if (metadata.path("uid").asText().isEmpty()) {
       restore(metadata, oldMetadata, "uid");
