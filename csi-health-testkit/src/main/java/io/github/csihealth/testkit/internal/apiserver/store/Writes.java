@@ -204,7 +204,7 @@ public final class Writes {
   /** Carries out a server-side apply, which creates an object that is missing. */
   public Applied apply(WriteTarget target, JsonNode given) {
     ObjectKey key = target.key();
-    ObjectNode configuration = ObjectNormalization.of(key.type(), given, version);
+    ObjectNode configuration = ObjectNormalization.ofClient(key.type(), given, version);
     UnaryOperator<ObjectNode> apply =
         old ->
             ObjectNormalization.of(
