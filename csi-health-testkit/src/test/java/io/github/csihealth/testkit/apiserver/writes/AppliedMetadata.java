@@ -22,7 +22,11 @@ public final class AppliedMetadata {
           new Step("one", "c", "pabc"),
           new Step("two", null, "pc"),
           new Step("one", "", "p"),
-          new Step("one", null, "p"));
+          new Step("one", null, "p"),
+          new Step("one", "b", "pb"),
+          new Step("one", "ab", "pab"),
+          new Step("two", "x", "pabx"),
+          new Step("one", "cba", "pcbxa"));
 
   private AppliedMetadata() {}
 
