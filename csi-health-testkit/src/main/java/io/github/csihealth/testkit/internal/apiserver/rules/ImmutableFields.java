@@ -8,9 +8,14 @@ import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import io.github.csihealth.testkit.internal.apiserver.base.StatusCause;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** What a kube-apiserver does not let anyone change in claims, volumes and StatefulSets. */
 final class ImmutableFields {
+  /** The values that mean the same as an absent field. An empty storageClassName does not. */
+  private static final Map<String, String> DEFAULTS =
+      Map.of("volumeMode", "Filesystem", "volumeName", "", "fsType", "", "readOnly", "false");
+
   private final JsonNode spec;
   private final JsonNode old;
   private final List<StatusCause> causes = new ArrayList<>();
@@ -52,7 +57,7 @@ final class ImmutableFields {
           .removeIf(
               field ->
                   (field.getValue().isContainerNode() && field.getValue().isEmpty())
-                      || field.getValue().asText().equals("Filesystem"));
+                      || field.getValue().asText().equals(DEFAULTS.get(field.getKey())));
     }
   }
 
