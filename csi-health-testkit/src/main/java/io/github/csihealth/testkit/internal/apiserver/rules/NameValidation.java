@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.internal.apiserver.rules;
 
+import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The forms of names in Kubernetes. */
@@ -9,9 +11,29 @@ final class NameValidation {
   private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?");
   private static final int MAX_LABEL = 63;
 
+  /** Beside roles and their bindings, the resources whose names need not be DNS subdomains. */
+  private static final Set<String> WITH_OTHER_NAMES =
+      Set.of(
+          "apiservices.apiregistration.k8s.io",
+          "certificatesigningrequests.certificates.k8s.io",
+          "clustertrustbundles.certificates.k8s.io",
+          "events",
+          "ipaddresses.networking.k8s.io",
+          "poddisruptionbudgets.policy");
+
   private NameValidation() {}
 
-  /** Whether a text is a DNS subdomain, as the names of objects must be. */
+  /** Whether objects of this resource may have a name such as {@code system:node}. */
+  static boolean allowsAnyPathSegment(ResourceType type) {
+    return type.group().equals("rbac.authorization.k8s.io")
+        || WITH_OTHER_NAMES.contains(type.fullName());
+  }
+
+  static boolean isPathSegment(String name) {
+    return !name.equals(".") && !name.equals("..") && !name.contains("/") && !name.contains("%");
+  }
+
+  /** Whether a text is a DNS subdomain, as the names of most objects must be. */
   static boolean isSubdomain(String name) {
     return name.length() <= 253 && SUBDOMAIN.matcher(name).matches();
   }

@@ -28,9 +28,9 @@ public final class ObjectValidation {
   }
 
   /** Returns what is wrong with an object, whoever stores it. */
-  public static List<StatusCause> always(JsonNode object) {
+  public static List<StatusCause> always(ResourceType type, JsonNode object) {
     ObjectValidation validation = new ObjectValidation(object, Json.object());
-    validation.nameAndSize();
+    validation.nameAndSize(type);
     return validation.causes;
   }
 
@@ -71,10 +71,14 @@ public final class ObjectValidation {
     return Json.elements(object.at("/metadata/finalizers")).toList();
   }
 
-  private void nameAndSize() {
+  private void nameAndSize(ResourceType type) {
     String name = Json.metadata(object, "name");
     if (name.isEmpty()) {
       causes.add(StatusCause.required("metadata.name"));
+    } else if (NameValidation.allowsAnyPathSegment(type)) {
+      if (!NameValidation.isPathSegment(name)) {
+        invalid("metadata.name", name, "may not be . or .., and may not contain / or %");
+      }
     } else if (!NameValidation.isSubdomain(name)) {
       causes.add(StatusCause.invalid("metadata.name", name, "must be a DNS subdomain"));
     }
@@ -89,11 +93,11 @@ public final class ObjectValidation {
   }
 
   private void metadata(ResourceType type) {
-    nameAndSize();
+    nameAndSize(type);
     String prefix = Json.metadata(object, "generateName");
-    // One hyphen at the end is fine, since more follows. Only Events of the core group may differ.
+    // One hyphen at the end is fine, since more follows.
     if (!prefix.isEmpty()
-        && !type.fullName().equals("events")
+        && !NameValidation.allowsAnyPathSegment(type)
         && !NameValidation.isSubdomain(prefix.replaceFirst("(?<=.)-$", "a"))) {
       causes.add(
           StatusCause.invalid("metadata.generateName", prefix, "must begin a DNS subdomain"));

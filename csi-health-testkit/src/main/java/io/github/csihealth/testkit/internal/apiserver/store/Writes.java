@@ -113,7 +113,7 @@ public final class Writes {
     } else if (!metadata.has("namespace")) {
       metadata.put("namespace", "default");
     }
-    return insert(type, created, ObjectValidation::always);
+    return insert(type, created, object -> ObjectValidation.always(type, object));
   }
 
   private ObjectNode insert(
