@@ -1,6 +1,5 @@
 package io.github.csihealth.testkit.internal.apiserver.http;
 
-import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
@@ -64,11 +63,16 @@ final class Selector {
           "field selectors of %s support %s, not %s"
               .formatted(type.plural(), type.selectableFields(), field));
     }
-    JsonPointer path =
-        JsonPointer.compile(
-            field.equals("source") ? "/source/component" : "/" + field.replace('.', '/'));
     boolean wanted = !equality.group(2).equals("!=");
-    return object -> object.at(path).asText().equals(equality.group(3)) == wanted;
+    return object -> valueOf(object, field).equals(equality.group(3)) == wanted;
+  }
+
+  private static String valueOf(JsonNode object, String field) {
+    if (field.equals("source")) {
+      String component = object.at("/source/component").asText();
+      return component.isEmpty() ? object.path("reportingComponent").asText() : component;
+    }
+    return object.at("/" + field.replace('.', '/')).asText();
   }
 
   private static Matcher equality(String term) {
