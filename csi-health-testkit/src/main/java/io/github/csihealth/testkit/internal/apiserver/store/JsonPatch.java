@@ -33,6 +33,12 @@ final class JsonPatch {
   }
 
   private static void applyOne(JsonNode document, JsonNode operation) {
+    if (operation.path("op").asText().equals("move")) {
+      // The removal comes first, because it shifts the indexes in the path.
+      JsonNode moved = Place.of(document, operation, "from").remove();
+      Place.of(document, operation, "path").add(moved);
+      return;
+    }
     Place path = Place.of(document, operation, "path");
     JsonNode value =
         operation.has("value") ? operation.path("value").deepCopy() : NullNode.getInstance();
@@ -40,7 +46,6 @@ final class JsonPatch {
       case "add" -> path.add(value);
       case "remove" -> path.remove();
       case "replace" -> path.replace(value);
-      case "move" -> path.add(Place.of(document, operation, "from").remove());
       case "copy" -> path.add(Place.of(document, operation, "from").get().deepCopy());
       case "test" -> path.test(value);
       default -> throw notApplicable(operation, "unknown operation");
