@@ -21,11 +21,12 @@ public record Request(
     String contentType,
     String body) {
 
+  // In /namespaces/shop/status, the namespace is the object itself.
   // The last alternative lets paths that name no resource match without any group.
   private static final Pattern PATH =
       Pattern.compile(
           "/(?:api|apis/(?<group>[^/]+))/(?<version>v\\d[^/]*)"
-              + "(?:/namespaces/(?<namespace>[^/]+)(?=/[^/]))?"
+              + "(?:/namespaces/(?<namespace>[^/]+)(?=/[^/])(?!/(?:status|finalize)/?$))?"
               + "/(?<resource>[^/]+)(?:/(?<name>[^/]+)(?:/(?<subresource>[^/]+))?)?/?"
               + "|.*",
           Pattern.DOTALL);
