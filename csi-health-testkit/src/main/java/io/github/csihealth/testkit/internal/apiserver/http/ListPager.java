@@ -30,6 +30,7 @@ final class ListPager {
    * @param scope where to look; an empty namespace stands for all
    */
   ObjectNode list(ObjectKey scope, Query query) {
+    var unused = query.timeout(); // It rejects a malformed value.
     String token = query.text("continue");
     ObjectStore.Snapshot found = token.isEmpty() ? find(scope, query) : rests.getIfPresent(token);
     if (found == null) {

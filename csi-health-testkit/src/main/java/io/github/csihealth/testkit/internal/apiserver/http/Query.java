@@ -4,8 +4,10 @@ import com.google.common.base.Splitter;
 import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** The parameters of a query; of those that are repeated the first counts. */
 record Query(Map<String, String> parameters) {
@@ -44,5 +46,16 @@ record Query(Map<String, String> parameters) {
       throw ApiException.badRequest(name + " must be a number: \"" + value + "\"");
     }
     return value.isEmpty() ? 0 : Long.parseLong(value);
+  }
+
+  /** The {@code timeoutSeconds}; empty if there is no timeout. It may be negative. */
+  Optional<Duration> timeout() {
+    String value = text("timeoutSeconds");
+    try {
+      long seconds = value.isEmpty() ? 0 : Long.parseLong(value);
+      return seconds == 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(seconds));
+    } catch (NumberFormatException e) {
+      throw ApiException.badRequest("timeoutSeconds must be a number: \"" + value + "\"");
+    }
   }
 }
