@@ -106,12 +106,15 @@ public final class Rest {
   }
 
   /** Opens a watch; reading its lines waits for them. */
-  Watch watch(String pathAndQuery) {
-    HttpRequest request = HttpRequest.newBuilder(URI.create(url + pathAndQuery)).build();
+  public Watch watch(String pathAndQuery) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(url + pathAndQuery))
+            .header("Authorization", "Bearer " + token)
+            .build();
     try {
       HttpResponse<Stream<String>> response =
           client.send(request, HttpResponse.BodyHandlers.ofLines());
-      return new Watch(response.statusCode(), response.body().iterator());
+      return new Watch(response.statusCode(), response.body().iterator(), response.body());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
@@ -119,9 +122,14 @@ public final class Rest {
     }
   }
 
-  record Watch(int code, Iterator<String> lines) {
+  public record Watch(int code, Iterator<String> lines, Stream<String> body) {
 
-    JsonNode next() {
+    /** Closes the connection. */
+    public void cancel() {
+      body.close();
+    }
+
+    public JsonNode next() {
       return Rest.json(lines.next());
     }
 

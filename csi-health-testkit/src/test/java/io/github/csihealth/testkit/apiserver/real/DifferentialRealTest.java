@@ -9,15 +9,18 @@ import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.apiserver.Rest;
+import io.github.csihealth.testkit.apiserver.real.RandomLifecycle.Kind;
 import io.github.csihealth.testkit.apiserver.real.RandomWrites.Write;
 import io.github.csihealth.testkit.apiserver.writes.AppliedMetadata;
 import io.github.csihealth.testkit.apiserver.writes.StrategicExample;
+import io.github.csihealth.testkit.apiserver.writes.UnusualRequests;
 import io.github.csihealth.testkit.internal.apiserver.base.BuiltInTypes;
 import io.github.csihealth.testkit.internal.apiserver.base.EventConversion;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import io.github.csihealth.testkit.internal.apiserver.store.MergePatch;
 import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
 import io.github.csihealth.testkit.internal.apiserver.store.ResourceTypes;
+import io.github.csihealth.testkit.support.Eventually;
 import io.github.csihealth.testkit.support.NeedsTools;
 import io.github.csihealth.testkit.support.ToolsCondition;
 import java.util.ArrayList;
@@ -30,8 +33,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random writes of health get the same answers from the server in memory and from a real one, and
- * leave the same health.
+ * Random writes and deletions get the same responses from the server in memory and from a real one,
+ * leave the same objects, and cause the same watch events.
  */
 @NeedsTools({"etcd", "kube-apiserver"})
 class DifferentialRealTest {
@@ -60,6 +63,18 @@ class DifferentialRealTest {
           List.of("", patchOfSize((256 << 10) - "ab".length() + 1)),
           List.of("/status", patchOfSize((256 << 10) - "ab".length() + 1)),
           List.of("", "{'metadata': {'annotations': null}}"));
+
+  private static final String DEFINITIONS =
+      "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+  private static final String WIDGETS =
+      """
+      {"metadata": {"name": "widgets.example.com"},
+       "spec": {"group": "example.com", "scope": "Namespaced",
+         "names": {"plural": "widgets", "kind": "Widget"},
+         "versions": [{"name": "v1", "served": true, "storage": true, "subresources": {"status": {}},
+           "schema": {"openAPIV3Schema":
+             {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}
+      """;
 
   private static KubeApiServer kube;
   private static InMemoryApiServer inMemory;
@@ -99,6 +114,7 @@ class DifferentialRealTest {
         .isEqualTo(real.get("/version").json().path("minor"));
     compareEvents(real);
     compareObjects(real);
+    compareLifecycles(real);
     List<Twin> twins = new ArrayList<>();
     for (ResourceType type : TYPES) {
       Twin.create(real, type, OBJECTS + 1).compareVersionDifferences(real);
@@ -174,6 +190,20 @@ class DifferentialRealTest {
     }
     AppliedMetadata.assertIsMerged(real);
     AppliedMetadata.assertIsMerged(simple);
+    UnusualRequests.assertResponses(real);
+  }
+
+  private static void compareLifecycles(Rest real) {
+    for (Rest server : List.of(real, simple)) {
+      assertThat(server.post(DEFINITIONS, WIDGETS).code()).isEqualTo(201);
+    }
+    String watch = Kind.WIDGET.collection() + "?watch=true&timeoutSeconds=1";
+    Eventually.eventually("widgets can be watched", () -> real.get(watch).code() == 200);
+    for (Kind kind : Kind.values()) {
+      IntStream.range(0, OBJECTS)
+          .parallel()
+          .forEach(seed -> LifecycleComparison.compare(simple, real, kind, seed));
+    }
   }
 
   private static void compare(Rest real, String method, String path, String body) {
