@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.github.csihealth.testkit.ManualClock;
+import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,7 @@ public final class FakeCluster implements AutoCloseable {
     nodes = new FakeNodes(server);
     volumes = new FakeVolumes(server, nodes);
     monitor = new FakeMonitor(server, nodes);
+    server.onChange(this::observe);
     repeat(
         Executors.newSingleThreadScheduledExecutor(
             new ThreadFactoryBuilder().setNameFormat("fake-cluster").setDaemon(true).build()),
@@ -68,6 +70,12 @@ public final class FakeCluster implements AutoCloseable {
    */
   public static FakeCluster on(InMemoryApiServer server) {
     return new FakeCluster(server);
+  }
+
+  private void observe(ObjectStore.Change change) {
+    if (parts.containsKey("claims")) {
+      volumes.observe(change);
+    }
   }
 
   private void repeat(ScheduledExecutorService scheduler, Duration pause) {

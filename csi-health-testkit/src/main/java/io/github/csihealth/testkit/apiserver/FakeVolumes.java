@@ -3,18 +3,17 @@ package io.github.csihealth.testkit.apiserver;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.VOLUMES;
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
-import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Sets;
 import io.github.csihealth.testkit.internal.VolumeObjects;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
-import java.util.HashMap;
+import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Provisions, protects and reclaims the volumes of a {@link FakeCluster}. */
 final class FakeVolumes {
@@ -23,10 +22,9 @@ final class FakeVolumes {
   private final InMemoryApiServer server;
   private final FakeObjects objects;
   private final FakeNodes nodes;
-  private final List<String> destroyed = new CopyOnWriteArrayList<>();
 
-  /** The PVs of the last round, by UID. */
-  private Map<String, ObjectNode> known = Map.of();
+  /** The destroyed PVs by UID, oldest first. */
+  private final Map<String, String> destroyed = Collections.synchronizedMap(new LinkedHashMap<>());
 
   volatile boolean areLocal;
 
@@ -37,7 +35,14 @@ final class FakeVolumes {
   }
 
   List<String> destroyed() {
-    return List.copyOf(destroyed);
+    return List.copyOf(destroyed.values());
+  }
+
+  /** Records a PV that has been removed, whoever has deleted it. */
+  void observe(ObjectStore.Change change) {
+    if (change.isDeletion() && change.key().type().fullName().equals(VOLUMES)) {
+      recordDestruction(change.after());
+    }
   }
 
   /** One round, in which no request comes in between. */
@@ -51,9 +56,7 @@ final class FakeVolumes {
         provision(claim);
       }
     }
-    noteDeletions();
     server.trees(VOLUMES).forEach(this::reclaim);
-    noteDeletions();
   }
 
   private void provision(ObjectNode claim) {
@@ -86,6 +89,7 @@ final class FakeVolumes {
       isReleased = true;
     }
     if (isReleased && volume.at("/spec/persistentVolumeReclaimPolicy").asText().equals("Delete")) {
+      recordDestruction(volume); // A finalizer keeps only the PV, not its data.
       objects.delete(VOLUMES, volume);
     }
   }
@@ -99,13 +103,8 @@ final class FakeVolumes {
             .isEmpty();
   }
 
-  private void noteDeletions() {
-    var present = new HashMap<String, ObjectNode>();
-    server.trees(VOLUMES).forEach(volume -> present.put(Json.metadata(volume, "uid"), volume));
-    for (String uid : Sets.difference(known.keySet(), present.keySet())) {
-      destroyed.add(describe(requireNonNull(known.get(uid))));
-    }
-    known = present;
+  private void recordDestruction(ObjectNode volume) {
+    destroyed.putIfAbsent(Json.metadata(volume, "uid"), describe(volume));
   }
 
   private static String describe(JsonNode volume) {

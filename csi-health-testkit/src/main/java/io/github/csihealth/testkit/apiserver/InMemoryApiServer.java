@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -171,6 +172,11 @@ public final class InMemoryApiServer implements AutoCloseable {
           action.run();
           return true;
         });
+  }
+
+  /** Passes each change of a stored object to the listener, while the server's lock is held. */
+  void onChange(Consumer<ObjectStore.Change> listener) {
+    store.addListener(listener);
   }
 
   private List<Deletion> deletions() {

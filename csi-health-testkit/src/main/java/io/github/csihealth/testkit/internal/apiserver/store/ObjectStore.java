@@ -16,6 +16,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ public final class ObjectStore {
 
   private final NavigableMap<ObjectKey, ObjectNode> objects = new TreeMap<>();
   private final Deque<Change> changes = new ArrayDeque<>();
+  private final List<Consumer<Change>> listeners = new ArrayList<>();
   // Not near 0, so that a small resourceVersion is an old one, as on any server that ran a while.
   private long revision = 1000;
   private long forgotten = revision;
@@ -96,7 +98,13 @@ public final class ObjectStore {
     return copy;
   }
 
+  /** Passes each change from now on to the listener, which must not change the store. */
+  public synchronized void addListener(Consumer<Change> listener) {
+    listeners.add(listener);
+  }
+
   private void remember(Change change) {
+    listeners.forEach(listener -> listener.accept(change));
     changes.addLast(change);
     if (changes.size() > KEPT_CHANGES) {
       forgotten = changes.removeFirst().revision();
