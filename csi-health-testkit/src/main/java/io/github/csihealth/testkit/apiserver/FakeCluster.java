@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +27,14 @@ import org.jspecify.annotations.Nullable;
  * cluster.monitor().report("shop", "data-db-0", INACCESSIBLE, "DiskFailure");
  * }</pre>
  *
- * <p>The controllers run every 50 milliseconds on a background thread; call {@link #sync} to run
- * them immediately. Their requests bypass injected faults and do not appear in {@link
+ * <p>The controllers react to each write of a client before the server handles the next request,
+ * because a real cluster may be that fast. An operator that deletes a PVC, and only then retains
+ * its volume, therefore always destroys the volume.
+ *
+ * <p>The controllers also run every 50 milliseconds on a background thread, and the monitor polls
+ * only then. What your test changes with the methods of {@link InMemoryApiServer} is picked up by
+ * that thread or before the next request; call {@link #sync} to run everything immediately. The
+ * requests of the controllers bypass injected faults and do not appear in {@link
  * InMemoryApiServer#requests()}.
  */
 public final class FakeCluster implements AutoCloseable {
@@ -40,6 +46,16 @@ public final class FakeCluster implements AutoCloseable {
 
   private static final Duration ROUND = Duration.ofMillis(50);
 
+  /** The parts that react to changes, in the order of a round. The monitor polls instead. */
+  private static final List<String> CONTROLLERS = List.of("nodes", "sets", "claims", "pods");
+
+  /** The resources that the controllers read. */
+  private static final Set<String> WATCHED =
+      Set.of(FakeObjects.CLAIMS, FakeObjects.VOLUMES, FakeObjects.PODS, "statefulsets.apps");
+
+  /** Controllers can undo each other's work forever, as with a StatefulSet on a removed node. */
+  private static final int MAX_ROUNDS = 100;
+
   private final InMemoryApiServer server;
   private final FakeNodes nodes;
   private final FakeVolumes volumes;
@@ -48,12 +64,16 @@ public final class FakeCluster implements AutoCloseable {
   private final FakeMonitor monitor;
   private volatile @Nullable RuntimeException failure;
 
+  /** Whether an object has changed since the controllers were idle. The server's lock guards it. */
+  private boolean hasWork;
+
   private FakeCluster(InMemoryApiServer server) {
     this.server = server;
     nodes = new FakeNodes(server);
     volumes = new FakeVolumes(server, nodes);
     monitor = new FakeMonitor(server, nodes);
     server.onChange(this::observe);
+    server.addControllers(() -> recordingFailure(this::runUntilIdle));
     repeat(
         Executors.newSingleThreadScheduledExecutor(
             new ThreadFactoryBuilder().setNameFormat("fake-cluster").setDaemon(true).build()),
@@ -73,21 +93,38 @@ public final class FakeCluster implements AutoCloseable {
   }
 
   private void observe(ObjectStore.Change change) {
+    hasWork |= WATCHED.contains(change.key().type().fullName());
     if (parts.containsKey("claims")) {
       volumes.observe(change);
     }
   }
 
+  /** A real cluster may be this fast, so an operator must not win a race against it by chance. */
+  private void runUntilIdle() {
+    server.exclusively(
+        () -> {
+          for (int round = 0; hasWork && round < MAX_ROUNDS; round++) {
+            hasWork = false;
+            run(CONTROLLERS);
+          }
+        });
+  }
+
+  private void run(List<String> names) {
+    names.stream().map(parts::get).filter(Objects::nonNull).forEach(Runnable::run);
+  }
+
+  private void recordingFailure(Runnable controllers) {
+    try {
+      controllers.run();
+    } catch (RuntimeException e) {
+      failure = e;
+    }
+  }
+
   private void repeat(ScheduledExecutorService scheduler, Duration pause) {
     schedulers.add(scheduler);
-    Runnable round =
-        () -> {
-          try {
-            sync();
-          } catch (RuntimeException e) {
-            failure = e;
-          }
-        };
+    Runnable round = () -> recordingFailure(this::sync);
     var unused =
         scheduler.scheduleWithFixedDelay(round, pause.toMillis(), pause.toMillis(), MILLISECONDS);
   }
@@ -116,7 +153,11 @@ public final class FakeCluster implements AutoCloseable {
 
   /**
    * Returns the PersistentVolumes that have been reclaimed or deleted, each in the form {@code
-   * <volume> of PVC <namespace>/<name>}. It calls {@link #sync} first.
+   * <volume> of PVC <namespace>/<name>}. It first lets the controllers finish their work.
+   *
+   * <p>Only a PV with the reclaim policy {@code Delete} is reclaimed. The PV of {@link
+   * InMemoryApiServer#boundClaim} has no policy, so set one to have it checked. A StatefulSet's
+   * {@code persistentVolumeClaimRetentionPolicy} is ignored, so scaling down deletes no PVC.
    *
    * @throws IllegalStateException if {@link #bindNewClaims} is not enabled, because no volumes are
    *     reclaimed without it
@@ -125,6 +166,7 @@ public final class FakeCluster implements AutoCloseable {
     checkState(
         parts.containsKey("claims"), "this cluster reclaims no volumes; call bindNewClaims()");
     sync();
+    runUntilIdle();
     return volumes.destroyed();
   }
 
@@ -185,18 +227,17 @@ public final class FakeCluster implements AutoCloseable {
    */
   public FakeCluster sync() {
     server.exclusively(
-        () ->
-            Stream.of("nodes", "sets", "claims", "pods", "monitor")
-                .map(parts::get)
-                .filter(Objects::nonNull)
-                .forEach(Runnable::run));
+        () -> {
+          run(CONTROLLERS);
+          run(List.of("monitor"));
+        });
     return this;
   }
 
   /**
    * Stops all controllers. The API server keeps running.
    *
-   * @throws IllegalStateException if a controller has failed in the background
+   * @throws IllegalStateException if a controller has failed outside of {@link #sync}
    */
   @Override
   public void close() {

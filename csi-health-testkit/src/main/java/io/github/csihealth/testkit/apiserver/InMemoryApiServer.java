@@ -162,7 +162,7 @@ public final class InMemoryApiServer implements AutoCloseable {
 
   /** A request of a simulated part of the cluster. It meets no fault, and is not recorded. */
   Reply.Answer sendDirectly(String method, String path, String contentType, String body) {
-    return (Reply.Answer) router.reply(Request.parse(method, path, "", contentType, body));
+    return (Reply.Answer) router.replyDirectly(Request.parse(method, path, "", contentType, body));
   }
 
   /** Runs an action between two requests. */
@@ -177,6 +177,11 @@ public final class InMemoryApiServer implements AutoCloseable {
   /** Passes each change of a stored object to the listener, while the server's lock is held. */
   void onChange(Consumer<ObjectStore.Change> listener) {
     store.addListener(listener);
+  }
+
+  /** Runs the controllers before and after each HTTP request, while the server's lock is held. */
+  void addControllers(Runnable runUntilIdle) {
+    router.addControllers(runUntilIdle);
   }
 
   private List<Deletion> deletions() {
