@@ -143,4 +143,17 @@ class ManualClockTest {
     assertThatThrownBy(() -> scheduler.execute(task("refused")))
         .isInstanceOf(RejectedExecutionException.class);
   }
+
+  @Test
+  void aRepeatingTaskThatRunsDuringTheShutdownIsCancelled() {
+    Runnable shutDown =
+        () -> {
+          task("last").run();
+          scheduler.shutdown();
+        };
+    var future = scheduler.scheduleWithFixedDelay(shutDown, 1, 1, MINUTES);
+    clock.advance(Duration.ofMinutes(5));
+    assertThat(runs).containsExactly("last 12:01");
+    assertThat(future.isCancelled()).isTrue();
+  }
 }
