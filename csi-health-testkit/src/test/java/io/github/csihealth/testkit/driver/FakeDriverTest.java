@@ -381,6 +381,17 @@ class FakeDriverTest {
   }
 
   @Test
+  void theChannelSurvivesAFailedRestart() {
+    driver.setHealth("vol-1", SLOW).stop();
+    try (FakeDriver other = FakeDriver.start(driver.endpoint())) {
+      assertThat(other.endpoint()).isEqualTo(driver.endpoint());
+      assertThatExceptionOfType(UncheckedIOException.class).isThrownBy(driver::restart);
+    }
+    driver.restart();
+    assertThat(get("vol-1")).isEqualTo(health("vol-1", SLOW));
+  }
+
+  @Test
   void aClosedDriverLeavesNothing() {
     Path directory = Path.of(driver.endpoint().path()).getParent();
     assertThat(directory).isDirectory();
