@@ -176,6 +176,12 @@ class FakeDriverTest {
   }
 
   @Test
+  void aPageSizeOfZeroIsNoLimit() {
+    driver.setHealth("a", SLOW).setHealth("b", SLOW).pageSize(1).pageSize(0);
+    assertThat(list("", 0)).isEqualTo(FakeDriver.page("", health("a", SLOW), health("b", SLOW)));
+  }
+
+  @Test
   void aListGoesOnThoughVolumesComeAndGo() {
     driver.setHealth("b", SLOW).setHealth("d", SLOW).pageSize(1);
     driver.betweenPages(
