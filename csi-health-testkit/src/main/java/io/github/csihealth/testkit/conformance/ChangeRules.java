@@ -282,14 +282,15 @@ final class ChangeRules {
 
   /** Changes the first volume's health while the backend is unreachable. */
   private void duringOutage(String description, Change change) throws RuleEndedException {
+    String volumeId = volumeIds.get(0);
+    TrialFaults.Fault earlier = faults.get(volumeId);
     TrialFaults.Fault outage = trial.faults().disconnectBackend();
     view.poll(trial, volumeIds); // This lets the driver notice the outage.
     try {
       change.make();
     } catch (RuleEndedException e) {
       outage.end();
-      trial.faults().recoverIfDegraded(view.call(), volumeIds.get(0));
-      await(volumeIds, trial.recoveryTime(view)); // The next rule needs a driver that works again.
+      endUncertainFault(earlier != null ? earlier : trial.faults().track(view.call(), volumeId));
       throw notEnabled(
           "needs %s during a backend outage, but %s".formatted(description, e.getMessage()));
     }
@@ -299,6 +300,15 @@ final class ChangeRules {
       throw failed(
           "after %s during a backend outage, %s. Read the current health again when the backend returns"
               .formatted(description, wrong.get()));
+    }
+  }
+
+  /** After a failed change, only the driver can tell whether the fault exists. */
+  private void endUncertainFault(TrialFaults.Fault fault) throws RuleEndedException {
+    fault.endIfPresent();
+    // The wait also gives the next rule a driver that works again.
+    if (await(volumeIds, trial.recoveryTime(view)).isEmpty()) {
+      fault.markAsOver();
     }
   }
 
