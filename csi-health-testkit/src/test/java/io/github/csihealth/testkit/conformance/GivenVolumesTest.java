@@ -76,6 +76,12 @@ class GivenVolumesTest {
                 + " give volumes that exist (--volume-id)");
   }
 
+  @Test
+  void aVolumeThatIsGivenTwiceCountsOnce() {
+    assertThat(conformance.volumes(List.of("a", "a", "b", "b", "c")).run())
+        .allMatch(result -> result.verdict() == Verdict.PASS);
+  }
+
   private static boolean isBlamed(RuleResult result) {
     return result.verdict() == Verdict.FAIL || result.verdict() == Verdict.WARN;
   }
