@@ -100,7 +100,9 @@ record LegacyConditionRules(LegacyCall call) {
   private void requireNormal(Trial trial, String volumeId) throws RuleEndedException {
     LegacyCondition condition = condition(trial, volumeId);
     if (condition.abnormal()) {
-      throw failed("the volume has no fault, but is reported as abnormal: " + condition.message());
+      throw failed(
+          "the volume has no fault, but is reported as abnormal: "
+              + Report.quote(condition.message()));
     }
   }
 
@@ -114,7 +116,8 @@ record LegacyConditionRules(LegacyCall call) {
   private LegacyCondition normal(Trial trial, String volumeId) throws RuleEndedException {
     LegacyCondition condition = condition(trial, volumeId);
     if (condition.abnormal()) {
-      throw inconclusive(call + " reports abnormal before any fault: " + condition.message());
+      throw inconclusive(
+          call + " reports abnormal before any fault: " + Report.quote(condition.message()));
     }
     return condition;
   }
