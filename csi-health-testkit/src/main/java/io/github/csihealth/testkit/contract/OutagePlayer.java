@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
-import com.google.common.collect.Iterables;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.internal.history.Step;
@@ -69,8 +68,8 @@ final class OutagePlayer {
     active = new ActiveOutage(outage, environment.backend, environment.server, MAX_BLOCKING);
 
     List<VolumeHealthCondition> none = List.of();
-    mild = step.report().subList(0, 1);
-    List<VolumeHealthCondition> severe = List.of(Iterables.getLast(step.report()));
+    mild = List.of(step.mildestCondition());
+    List<VolumeHealthCondition> severe = List.of(step.worstCondition());
     courses.add(new Course("stays-unhealthy", severe, severe, severe));
     courses.add(new Course("fails", none, mild, mild));
     courses.add(new Course("recovers", mild, none, none));

@@ -38,6 +38,7 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.contract.ContractRule;
 import io.github.csihealth.testkit.internal.outage.Outage;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -54,7 +55,7 @@ public record Step(
     this(kind, pvc, report, Optional.empty());
   }
 
-  /** Returns a step in which volumes report the first and the last of the given conditions. */
+  /** Returns a step in which volumes report the mildest and the worst of the given conditions. */
   static Step of(Outage outage, List<VolumeHealthCondition> conditions) {
     Kind kind = outage.cause().isInDriver() ? Kind.DRIVER_OUTAGE : Kind.API_OUTAGE;
     return new Step(kind, "a", conditions, Optional.of(outage));
@@ -304,6 +305,23 @@ public record Step(
     }
   }
 
+  /** Returns the first of the report's conditions with the mildest status. */
+  public VolumeHealthCondition mildestCondition() {
+    return mildestFirst().get(0);
+  }
+
+  /** Returns the last of the report's conditions with the worst status. */
+  public VolumeHealthCondition worstCondition() {
+    return Iterables.getLast(mildestFirst());
+  }
+
+  private List<VolumeHealthCondition> mildestFirst() {
+    // The statuses are declared with the worst first.
+    return report.stream()
+        .sorted(Comparator.comparing(VolumeHealthCondition::status).reversed())
+        .toList();
+  }
+
   /** The steps that ask the same of the controller, without what this step's rule is about. */
   List<Step> withoutFault() {
     if (outage.isPresent() || kind == Kind.ALL_HANDLES || kind == Kind.ALL_STATES) {
@@ -322,17 +340,17 @@ public record Step(
 
   /** What a step with many volumes takes for granted, including a brief form of its fault. */
   private List<Step> basicSteps() {
-    List<VolumeHealthCondition> first = report.subList(0, 1);
-    List<VolumeHealthCondition> last = List.of(Iterables.getLast(report));
+    List<VolumeHealthCondition> mild = List.of(mildestCondition());
+    List<VolumeHealthCondition> severe = List.of(worstCondition());
     var steps = new ArrayList<Step>();
-    steps.add(new Step(Kind.REPORT, "b", first));
-    steps.add(new Step(Kind.REPORT, pvc, first));
-    steps.add(new Step(Kind.REPORT, pvc, last));
+    steps.add(new Step(Kind.REPORT, "b", mild));
+    steps.add(new Step(Kind.REPORT, pvc, mild));
+    steps.add(new Step(Kind.REPORT, pvc, severe));
     steps.add(new Step(Kind.REPORT, pvc, List.of()));
     if (outage.isPresent()) {
       steps.add(new Step(Kind.RESTART, "b", List.of()));
-      steps.add(new Step(Kind.REPORT, pvc, first));
-      briefFaults().forEach(fault -> steps.add(new Step(fault, pvc, last)));
+      steps.add(new Step(Kind.REPORT, pvc, mild));
+      briefFaults().forEach(fault -> steps.add(new Step(fault, pvc, severe)));
     }
     return steps;
   }
