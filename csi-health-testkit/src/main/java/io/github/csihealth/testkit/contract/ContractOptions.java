@@ -115,7 +115,11 @@ public final class ContractOptions {
     return this;
   }
 
-  /** Sets the seed of the first random history, to reproduce a failure. */
+  /**
+   * Sets the seed of the first random history, to reproduce a failure. The seed chooses the steps
+   * and the kinds of objects. Run the whole class with the same rules, because a {@link
+   * ControllerContract} varies its PVCs only after the test of that rule has passed.
+   */
   public ContractOptions seed(long first) {
     seed = first;
     return this;

@@ -10,11 +10,15 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** A violation, and the history that ends with it. */
-record Failure(Violation violation, History history) {
+/**
+ * A violation, and the history that ends with it.
+ *
+ * @param kindsOfPvcs one line for each PVC of the history that is not of the plain kind
+ */
+record Failure(Violation violation, History history, List<String> kindsOfPvcs) {
   interface Player {
-    /** Throws a {@link Violation} if a rule is broken. */
-    void play(History history) throws Exception;
+    /** Returns the violations of all rules. */
+    List<Failure> play(History history) throws Exception;
   }
 
   ContractRule rule() {
@@ -30,7 +34,9 @@ record Failure(Violation violation, History history) {
         "\nThe test %s found this violation. Rerun the whole class, because this test may pass alone"
             .formatted(test);
     return new Failure(
-        violation.withEvidence(advice, Optional.ofNullable(violation.getCause())), history);
+        violation.withEvidence(advice, Optional.ofNullable(violation.getCause())),
+        history,
+        kindsOfPvcs);
   }
 
   /**
@@ -44,14 +50,13 @@ record Failure(Violation violation, History history) {
     Iterator<History> candidates = history.smaller().iterator();
     while (candidates.hasNext()
         && Duration.ofNanos(elapsed.elapsed(NANOSECONDS)).compareTo(limit) < 0) {
-      History candidate = candidates.next();
-      try {
-        player.play(candidate);
-      } catch (Violation again) {
-        if (again.rule == rule()) {
-          smallest = new Failure(again, candidate);
-          candidates = candidate.smaller().iterator();
-        }
+      Optional<Failure> again =
+          player.play(candidates.next()).stream()
+              .filter(found -> found.rule() == rule())
+              .findFirst();
+      if (again.isPresent()) {
+        smallest = again.get();
+        candidates = smallest.history.smaller().iterator();
       }
     }
     return smallest.toError(
@@ -67,6 +72,10 @@ record Failure(Violation violation, History history) {
     List<Step> steps = history.steps();
     for (int i = 0; i < steps.size(); i++) {
       text.append("\n  ").append(i + 1).append(". ").append(steps.get(i));
+    }
+    if (!kindsOfPvcs.isEmpty()) {
+      text.append("\nThe kind of PVC may matter:");
+      kindsOfPvcs.forEach(kind -> text.append("\n  ").append(kind));
     }
     return new AssertionError(text.toString(), violation.getCause());
   }

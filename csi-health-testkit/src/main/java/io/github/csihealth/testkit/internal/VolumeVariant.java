@@ -161,6 +161,14 @@ public record VolumeVariant(String handlePattern, boolean isProvisioned, State s
     arrayAt(claim, "/status/conditions").addObject().put("type", type).put("status", "True");
   }
 
+  /** Adds the form of the volume handle to {@link #toString}, unless it is the plain one. */
+  public String describeWithHandle() {
+    if (handlePattern.equals(PLAIN.handlePattern)) {
+      return toString();
+    }
+    return this + ". Its volume handle has the form " + handle("ID");
+  }
+
   @Override
   public String toString() {
     return "The PVC is %s. Its PV is %s"
