@@ -13,7 +13,9 @@ import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * A clock that only moves when the test advances or sets it. Tasks on its {@link #scheduler} run as
- * the clock advances, so a test never has to sleep. This class is thread-safe.
+ * the clock advances, so a test never has to sleep. Any thread may read the clock or schedule
+ * tasks, but only one thread at a time should advance it, or a repeating task can miss some of its
+ * runs.
  *
  * <pre>{@code
  * ManualClock clock = new ManualClock(Instant.parse("2026-01-01T12:00:00Z"));

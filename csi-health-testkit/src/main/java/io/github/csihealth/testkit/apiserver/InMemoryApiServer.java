@@ -112,7 +112,14 @@ import java.util.stream.Stream;
  *   <li>Strategic merge patches may contain lists and directives only for health, plus {@code
  *       $patch} and {@code $retainKeys} for the enclosing status. Others are rejected with HTTP
  *       415.
- *   <li>Protobuf requests are rejected, as are dry runs other than evictions.
+ *   <li>Protobuf requests are rejected, as are dry runs other than deletions and evictions.
+ *   <li>A deletion ignores the grace period and the propagation policy. It always responds with the
+ *       object, where a real server responds with a {@code Status} for many resources.
+ *   <li>Only custom resources and those of the groups {@code apps}, {@code batch} and {@code
+ *       policy} get a {@code generation}. It rises when the spec changes, and when a deletion
+ *       begins.
+ *   <li>An error may have another message, and for a malformed request another status code.
+ *   <li>A watch from a future resource version gets HTTP 504, where a real server stays silent.
  *   <li>Each version drops the other's pod health field without a {@code Warning} header.
  * </ul>
  */
@@ -354,7 +361,8 @@ public final class InMemoryApiServer implements AutoCloseable {
   }
 
   /**
-   * Creates a PVC without health and a CSI PersistentVolume, bound to each other.
+   * Creates a PVC without health and a CSI PersistentVolume, bound to each other. The volume has no
+   * reclaim policy, so a {@link FakeCluster} does not destroy it when the PVC is deleted.
    *
    * @param driver the name of the CSI driver, for {@code spec.csi.driver}
    * @param volumeHandle the driver's ID of the volume, for {@code spec.csi.volumeHandle}

@@ -14,7 +14,10 @@ public final class ClusterAssert extends AbstractAssert<ClusterAssert, FakeClust
     super(actual, ClusterAssert.class);
   }
 
-  /** Verifies that there are no {@linkplain FakeCluster#destroyedVolumes destroyed volumes}. */
+  /**
+   * Verifies that no PersistentVolume has been reclaimed or deleted. {@link
+   * FakeCluster#destroyedVolumes} says which volumes the cluster reclaims.
+   */
   public ClusterAssert hasDestroyedNoVolume() {
     isNotNull();
     List<String> destroyed = actual.destroyedVolumes();

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What every health call has to report about a fault. */
+/** The rules for each health RPC: that it responds, and what it reports about a fault. */
 final class ReportRules {
 
   /**
@@ -21,9 +21,9 @@ final class ReportRules {
   private static final Map<String, String> REQUIREMENTS =
       ImmutableMap.of(
           "unknown status",
-              "statuses and modes that csi.proto defines, other than 0 (except for one entry with the reason HealthUnknown beside a fault)",
+              "statuses and modes that csi.proto defines, other than 0 (except for one entry with the reason HealthUnknown, and for a volume one with LastKnownHealth, beside a fault)",
           "invalid reason",
-              "a reason of a letter followed by letters, digits, \"_\", \",\" or \":\", such as PathDown",
+              "a reason of a letter followed by letters, digits, \"_\", \",\" or \":\", such as PathDown, that has at most 256 bytes and does not end with \",\" or \":\"",
           "message truncated", "a message of at most 1024 bytes",
           "reported more than once", "each status and reason only once",
           "only the worst", "at most 16 conditions");

@@ -6,8 +6,16 @@ public enum Verdict {
   PASS,
 
   /**
-   * The driver violates an optional rule, or reports the injected fault only through a different
-   * RPC. Or the faults of two volumes affect each other, which the {@link FaultInjector} may cause.
+   * Something deserves a look, but the driver passes. The detail says which of these it is:
+   *
+   * <ul>
+   *   <li>The driver violates an optional rule.
+   *   <li>The driver may be at fault. For example, it offers no health RPC, its conditions change
+   *       during an outage, or the faults of two volumes affect each other.
+   *   <li>The rule was not checked, because only another RPC reports the injected fault, the {@link
+   *       FaultInjector} holds only one fault at a time, or the list has no second page.
+   *   <li>The run could not clean up a volume, a path or a fault.
+   * </ul>
    */
   WARN,
 

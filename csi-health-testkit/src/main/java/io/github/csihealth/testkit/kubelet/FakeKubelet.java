@@ -38,7 +38,8 @@ import java.util.function.Function;
  * <p>The kubelet polls the driver's volumes in all pods on its node that have not terminated. It
  * runs no containers and mounts nothing, but assumes that the volumes are mounted. Unlike a real
  * kubelet v1.38, it polls sequentially, stores healthy conditions without a message, and registers
- * drivers only in {@code spec.drivers}.
+ * drivers only in {@code spec.drivers}. It does that only when it creates the CSINode, so if that
+ * object exists already, register the driver in it yourself.
  *
  * <p>It has no background threads. Call {@link #poll} once for each minute that passes in your
  * test.
