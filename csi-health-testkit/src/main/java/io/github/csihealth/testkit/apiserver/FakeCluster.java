@@ -153,7 +153,7 @@ public final class FakeCluster implements AutoCloseable {
 
   /**
    * Returns the PersistentVolumes that have been reclaimed or deleted, each in the form {@code
-   * <volume> of PVC <namespace>/<name>}. It first lets the controllers finish their work.
+   * <volume> of PVC <namespace>/<name>}. It calls {@link #sync} first.
    *
    * <p>Only a PV with the reclaim policy {@code Delete} is reclaimed. The PV of {@link
    * InMemoryApiServer#boundClaim} has no policy, so set one to have it checked. A StatefulSet's
@@ -166,7 +166,6 @@ public final class FakeCluster implements AutoCloseable {
     checkState(
         parts.containsKey("claims"), "this cluster reclaims no volumes; call bindNewClaims()");
     sync();
-    runUntilIdle();
     return volumes.destroyed();
   }
 
