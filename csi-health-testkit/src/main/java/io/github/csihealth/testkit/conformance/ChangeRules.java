@@ -305,7 +305,7 @@ final class ChangeRules {
 
   /** After a failed change, only the driver can tell whether the fault exists. */
   private void endUncertainFault(TrialFaults.Fault fault) throws RuleEndedException {
-    fault.endIfPresent();
+    fault.tryToEnd();
     // The wait also gives the next rule a driver that works again.
     if (await(volumeIds, trial.recoveryTime(view)).isEmpty()) {
       fault.markAsOver();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,7 @@ class FailedRepairsTest {
   /** The repairs and reconnections that fail, counted from 1. */
   private Set<Integer> failingCalls = Set.of();
 
+  private List<String> given = List.of();
   private boolean failsAfterTheChange;
   private int calls;
 
@@ -59,7 +61,8 @@ class FailedRepairsTest {
 
   private Verdict check(String name, Integer... failing) {
     failingCalls = Set.of(failing);
-    var conformance = driver.conformance(driver.fake.channel()).faults(new Injector());
+    var conformance =
+        driver.conformance(driver.fake.channel()).faults(new Injector()).volumes(given);
     conformance.maxWait = Duration.ZERO;
     Rule rule =
         DriverConformance.rules().stream()
@@ -76,7 +79,9 @@ class FailedRepairsTest {
 
   private void assertIsReported() {
     assertThat(faults).hasSize(1);
-    assertThat(run.cleanUpWarning().orElseThrow().detail()).contains("the array is busy");
+    assertThat(run.cleanUpWarning().orElseThrow().detail())
+        .isEqualTo(
+            "could not clean up: the fault of volume volume-1 may remain, because the FaultInjector failed: the array is busy");
   }
 
   @Test
@@ -87,8 +92,32 @@ class FailedRepairsTest {
 
   @Test
   void aRepairThatKeepsFailingIsReported() {
-    assertThat(check(RECOVERY, 1, 2)).isEqualTo(Verdict.INCONCLUSIVE);
+    assertThat(check(RECOVERY, 1, 2, 3)).isEqualTo(Verdict.INCONCLUSIVE);
     assertIsReported();
+  }
+
+  @Test
+  void aRepairThatFirstFailsInTheCleanUpIsTriedAgain() {
+    assertThat(check("reports a fault", 1)).isEqualTo(Verdict.PASS);
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void theWarningNamesEachGivenVolumeThatKeepsItsFault() {
+    driver.fake.healthy("a").healthy("b");
+    for (String volumeId : List.of("a", "b")) {
+      given = List.of(volumeId);
+      check("reports a fault", 1, 2, 3, 4);
+    }
+
+    assertThat(run.cleanUpWarning().orElseThrow().detail()).contains("volume a ", "volume b ");
+  }
+
+  @Test
+  void aRepairThatFailsDuringAnOutageIsMadeRightAfterIt() {
+    assertThat(check(OUTAGE, 3)).isEqualTo(Verdict.SKIPPED);
+    assertNothingIsLeft();
+    assertThat(run.missedAChange).as("later rules still wait for a slow driver").isEmpty();
   }
 
   @Test
@@ -99,7 +128,7 @@ class FailedRepairsTest {
 
   @Test
   void aRepairThatFailsDuringAndAfterAnOutageIsReported() {
-    assertThat(check(OUTAGE, 3, 5, 6)).isEqualTo(Verdict.SKIPPED);
+    assertThat(check(OUTAGE, 3, 5, 6, 7)).isEqualTo(Verdict.SKIPPED);
     assertIsReported();
   }
 
