@@ -157,7 +157,9 @@ public final class FakeCluster implements AutoCloseable {
    *
    * <p>Only a PV with the reclaim policy {@code Delete} is reclaimed. The PV of {@link
    * InMemoryApiServer#boundClaim} has no policy, so set one to have it checked. A StatefulSet's
-   * {@code persistentVolumeClaimRetentionPolicy} is ignored, so scaling down deletes no PVC.
+   * {@code persistentVolumeClaimRetentionPolicy} is ignored, so scaling down deletes no PVC. There
+   * is no garbage collection either, so the pods of a deleted StatefulSet keep protecting their
+   * PVCs.
    *
    * @throws IllegalStateException if {@link #bindNewClaims} is not enabled, because no volumes are
    *     reclaimed without it
