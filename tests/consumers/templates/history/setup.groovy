@@ -1,4 +1,4 @@
-// The property of docs/testing.md about replacements: as it is, with a planted bug, and with an operator that idles or crashes.
+// The property of docs/testing-operators.md about replacements: as it is, with a planted bug, and with an operator that idles or crashes.
 import io.github.csihealth.consumers.Sources
 
 def sources = new Sources(root, basedir)
@@ -6,7 +6,7 @@ sources.copy('examples/standalone/controller', 'controller')
 String jqwik = sources.read('examples/standalone/reader/pom.xml').find(/(?s)<dependency>\s*<groupId>net.jqwik.*?<\/dependency>/)
 sources.replace('controller/pom.xml', '\n  </dependencies>', "$jqwik</dependencies>")
 
-String test = sources.codeBlocks('testing.md', 'java').find { it.contains('class ReplacementTest') }
+String test = sources.codeBlocks('testing-operators.md', 'java').find { it.contains('class ReplacementTest') }
     .replace('@Property(', '@Property(seed = "1", ')
 String bug = 'if (health.mayReplace("shop", pvc, policy).isSafe()) cluster.server().delete("persistentvolumeclaims", "shop", pvc);'
 

@@ -81,7 +81,6 @@ public final class Sources {
         codeBlocks(guide, "java").stream()
             .filter(code -> code.startsWith("import "))
             .filter(code -> !code.contains("// The bug.")) // See templates/property.
-            .filter(code -> !code.contains("ClusterHistory")) // See templates/history.
             .toList();
     if (classes.isEmpty()) {
       throw new IllegalStateException(guide + " has no class with imports");
