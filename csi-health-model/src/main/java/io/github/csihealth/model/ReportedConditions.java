@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -26,6 +27,9 @@ final class ReportedConditions {
   private static final Pattern BEFORE_FIRST_LETTER = Pattern.compile("^[^A-Za-z]+");
   private static final int HASH_DIGITS = 8;
 
+  private static final String UNRECOGNIZED = "unknown status or mode, not written: ";
+  private static final String UNDETERMINED = "health could not be determined: ";
+
   private ReportedConditions() {}
 
   /** The valid conditions, the worst first. Whatever is changed or left out is a problem. */
@@ -34,7 +38,7 @@ final class ReportedConditions {
     var valid = new TreeSet<C>();
     for (C condition : sorted(reported)) {
       if (!condition.isKnown()) {
-        problems.add("unknown status or mode, not written: " + condition);
+        problems.add(unknownProblem(condition.toString()));
         continue;
       }
       C next = withValidTexts(condition);
@@ -50,6 +54,35 @@ final class ReportedConditions {
       }
     }
     return worst(valid, problems);
+  }
+
+  /**
+   * Describes an unknown condition. The status {@code Unknown} stands for a failed check, and
+   * Kubernetes v1.38 stores it. Anything else is a value that this library does not recognize.
+   *
+   * @param condition the text of the condition, which is all that a stored problem has
+   */
+  private static String unknownProblem(String condition) {
+    boolean isUndetermined =
+        condition.startsWith(VolumeHealthStatusType.UNKNOWN.value() + "/")
+            || condition.startsWith(StorageHealthStatusType.UNKNOWN.value() + "/");
+    return (isUndetermined ? UNDETERMINED : UNRECOGNIZED) + condition;
+  }
+
+  /**
+   * Reads the problems of a serialized report. Earlier releases called every unknown condition
+   * unrecognized. Such a problem gets the current wording, so that the report equals a new one.
+   */
+  static List<String> readProblems(JsonPart report) {
+    var problems = new ArrayList<String>();
+    for (String problem : report.strings("problems")) {
+      if (problem.startsWith(UNRECOGNIZED)) {
+        problems.add(unknownProblem(problem.substring(UNRECOGNIZED.length())));
+      } else {
+        problems.add(problem);
+      }
+    }
+    return problems;
   }
 
   /** The unknown ones among the conditions, within the same limits. */

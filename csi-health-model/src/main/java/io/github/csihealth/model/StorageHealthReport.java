@@ -101,7 +101,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
     // The problem of UNKNOWN was worded differently when earlier releases stored it.
     return status.state() == HealthState.NOT_REPORTED || status.conditions().equals(UNKNOWN.all())
         ? UNKNOWN
-        : new StorageHealthReport(status.conditions(), report.strings("problems"));
+        : new StorageHealthReport(status.conditions(), ReportedConditions.readProblems(report));
   }
 
   @JsonValue

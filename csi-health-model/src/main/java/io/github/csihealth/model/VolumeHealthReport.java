@@ -125,7 +125,7 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
     var status = VolumeHealthStatus.read(report);
     return status.state() == HealthState.NOT_REPORTED
         ? UNKNOWN
-        : new VolumeHealthReport(status.conditions(), report.strings("problems"));
+        : new VolumeHealthReport(status.conditions(), ReportedConditions.readProblems(report));
   }
 
   @JsonValue

@@ -130,6 +130,18 @@ class JacksonTest {
   }
 
   @Test
+  void aPartlyUnknownReportOfAnEarlierReleaseEqualsANewOne() throws Exception {
+    expectRead(
+        """
+        {'healthConditions': [{'status': 'StorageDegraded', 'reason': 'Busy'},
+                              {'status': 'StorageHealthUnknown', 'reason': 'HealthUnknown'}],
+         'problems': ['unknown status or mode, not written: StorageHealthUnknown/HealthUnknown']}
+        """,
+        StorageHealthReport.UNKNOWN.after(
+            StorageHealthReport.of(new StorageHealthCondition(STORAGE_DEGRADED, "Busy", ""))));
+  }
+
+  @Test
   void nullFieldsAreAbsent() throws Exception {
     expectRead("{'healthConditions':null,'lastTransitionTime':null}", VolumeHealthStatus.ABSENT);
   }

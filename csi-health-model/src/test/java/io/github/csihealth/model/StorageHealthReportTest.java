@@ -57,6 +57,15 @@ class StorageHealthReportTest {
   }
 
   @Test
+  void aFailedCheckIsNotCalledAnUnrecognizedStatusOrMode() {
+    assertThat(StorageHealthReport.combine(List.of(StorageHealthReport.UNKNOWN, SLOW)).problems())
+        .containsExactly("health could not be determined: StorageHealthUnknown/HealthUnknown");
+    assertThat(StorageHealthReport.of(condition(AccessMode.UNKNOWN, null)).problems())
+        .containsExactly(
+            "unknown status or mode, not written: StorageDegraded/Slow accessMode=Unknown");
+  }
+
+  @Test
   void withoutAnyCheckTheResultIsUnknown() {
     assertThat(StorageHealthReport.combine(List.of())).isEqualTo(StorageHealthReport.UNKNOWN);
   }

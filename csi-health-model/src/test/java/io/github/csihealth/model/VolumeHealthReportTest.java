@@ -189,6 +189,23 @@ class VolumeHealthReportTest {
   }
 
   @Test
+  void aFailedCheckIsNotCalledAnUnrecognizedStatus() {
+    var failed = VolumeHealthReport.UNKNOWN;
+    assertThat(
+            List.of(
+                failed,
+                failed.after(SLOW),
+                failed.plus(SLOW),
+                VolumeHealthReport.combine(List.of(SLOW, failed))))
+        .map(VolumeHealthReport::problems)
+        .containsOnly(List.of("health could not be determined: Unknown/HealthUnknown"));
+
+    var newer = new VolumeHealthCondition(UNKNOWN, "Hot", "", "UnknownToUs");
+    assertThat(VolumeHealthReport.of(newer).problems())
+        .containsExactly("unknown status or mode, not written: UnknownToUs/Hot");
+  }
+
+  @Test
   void twoReportsAddUp() {
     var a = VolumeHealthReport.of(degraded("A", "2"), degraded("B", ""));
     var b =

@@ -8,11 +8,15 @@ import static io.github.csihealth.testkit.conformance.RuleEndedException.unseen;
 import com.google.common.collect.ImmutableMap;
 import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 
 /** The rules for each health RPC: that it responds, and what it reports about a fault. */
 final class ReportRules {
+
+  private static final String DEFINED_STATUSES =
+      "statuses and modes that csi.proto defines, other than 0 (except for one entry with the reason HealthUnknown, and for a volume one with LastKnownHealth, beside a fault)";
 
   /**
    * What Kubernetes requires, by the prefix of the model's problem text. {@code ReportRulesTest}
@@ -20,8 +24,8 @@ final class ReportRules {
    */
   private static final Map<String, String> REQUIREMENTS =
       ImmutableMap.of(
-          "unknown status",
-              "statuses and modes that csi.proto defines, other than 0 (except for one entry with the reason HealthUnknown, and for a volume one with LastKnownHealth, beside a fault)",
+          "unknown status", DEFINED_STATUSES,
+          "health could not be determined", DEFINED_STATUSES,
           "invalid reason",
               "a reason of a letter followed by letters, digits, \"_\", \",\" or \":\", such as PathDown, that has at most 256 bytes and does not end with \",\" or \":\"",
           "message truncated", "a message of at most 1024 bytes",
@@ -113,14 +117,17 @@ final class ReportRules {
 
   /** Returns the requirements that a report's problems name, or all if they name none. */
   static List<String> unmetRequirements(Report report) {
-    var unmet = new ArrayList<String>();
+    var unmet = new LinkedHashSet<String>();
     REQUIREMENTS.forEach(
         (prefix, requirement) -> {
           if (report.problems().stream().anyMatch(problem -> problem.startsWith(prefix))) {
             unmet.add(requirement);
           }
         });
-    return unmet.isEmpty() ? List.copyOf(REQUIREMENTS.values()) : unmet;
+    if (unmet.isEmpty()) {
+      unmet.addAll(REQUIREMENTS.values());
+    }
+    return List.copyOf(unmet);
   }
 
   private void reportsShortTexts(Trial trial) throws Exception {

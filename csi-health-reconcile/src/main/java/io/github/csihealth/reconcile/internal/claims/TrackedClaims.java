@@ -392,7 +392,7 @@ public final class TrackedClaims {
       return;
     }
     if (!report.problems().isEmpty()) {
-      // The problem of an unknown status says "not written", but explicit health stores it.
+      // The problem of an unrecognized status says "not written", but explicit health stores it.
       String problem =
           switch (report.state()) {
             case UNKNOWN ->
