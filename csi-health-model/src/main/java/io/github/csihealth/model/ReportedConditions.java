@@ -46,8 +46,7 @@ final class ReportedConditions {
         problems.add("invalid reason, written as " + next.reason() + ": " + condition);
       }
       if (!next.message().equals(condition.message())) {
-        problems.add(
-            "message truncated to " + MAX_MESSAGE_BYTES + " bytes of valid UTF-8: " + next);
+        problems.add(messageRepair(condition.message()) + ": " + next);
       }
       if (!valid.add(next)) {
         problems.add("reported more than once: " + condition);
@@ -143,6 +142,14 @@ final class ReportedConditions {
       end--;
     }
     return new String(bytes, 0, end, UTF_8);
+  }
+
+  /** Describes why {@link #validMessage} has changed this message. */
+  private static String messageRepair(String message) {
+    if (message.getBytes(UTF_8).length > MAX_MESSAGE_BYTES) {
+      return "message truncated to " + MAX_MESSAGE_BYTES + " bytes of valid UTF-8";
+    }
+    return "unpaired surrogate in the message, written as \"?\"";
   }
 
   private static boolean isContinuation(byte b) {

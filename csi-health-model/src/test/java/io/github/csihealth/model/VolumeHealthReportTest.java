@@ -140,6 +140,14 @@ class VolumeHealthReportTest {
     assertThat(written("half a character: \ud83d")).isEqualTo("half a character: ?");
   }
 
+  @Test
+  void onlyALongMessageIsCalledTruncated() {
+    assertThat(VolumeHealthReport.of(degraded("A", "a".repeat(1025))).problems().get(0))
+        .startsWith("message truncated to 1024 bytes of valid UTF-8: Degraded/A: aaa");
+    assertThat(VolumeHealthReport.of(degraded("A", "a".repeat(1023) + "\ud83d")).problems().get(0))
+        .startsWith("unpaired surrogate in the message, written as \"?\": Degraded/A: aaa");
+  }
+
   private static String written(String message) {
     VolumeHealthReport report = VolumeHealthReport.of(degraded("A", message));
     String written = report.conditions().get(0).message();
