@@ -19,6 +19,7 @@ import io.github.csihealth.reconcile.internal.queue.Timeline;
 import io.github.csihealth.reconcile.internal.write.Step;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -137,6 +138,10 @@ public final class ClaimHealthWriter {
    * has a patch, send it with {@link Plan#sendInline}, or report its outcome to the {@link
    * ClaimWrite}. Until then, but for at most 30 seconds, no other patch is planned for the PVC.
    *
+   * <p>If an argument is JSON of another kind, such as a list or an error response, the plan has
+   * the reason {@link Reason#NOT_BOUND} and a {@linkplain Plan#problem problem} that names what was
+   * passed.
+   *
    * @param claimJson the raw JSON of the PVC, including {@code status.healthStatus}. It may come
    *     from an informer's cache
    * @param volumeJson the JSON of the PV that the PVC's {@code spec.volumeName} names
@@ -188,15 +193,34 @@ public final class ClaimHealthWriter {
       Map<String, VolumeHealthReport> reports,
       Instant now) {
     Optional<Reason> mismatch = storage.mismatch(claim, volume);
-    VolumeHealthReport report = mismatch.isPresent() ? null : reports.get(volume.volumeHandle());
+    if (mismatch.isPresent()) {
+      return new Plan(
+          Optional.empty(), Optional.empty(), unreadableObjects(claim, volume), mismatch.get());
+    }
+    VolumeHealthReport report = reports.get(volume.volumeHandle());
     if (report == null) {
-      return Plan.done(mismatch.orElse(Reason.NO_REPORT));
+      return Plan.done(Reason.NO_REPORT);
     }
     advance(now);
     ClaimWriter writer = writers.computeIfAbsent(claim.uid(), uid -> new ClaimWriter(storage, uid));
     writer.observe(claim, mayLackHealth);
     writer.want(new TimedReport(report, now, false), HealthPlace.NONE);
     return toPlan(writer, writer.next());
+  }
+
+  /**
+   * Describes the arguments of which not even the name could be read, as with JSON of another kind.
+   * Such an object would otherwise just look unbound.
+   */
+  private static Optional<String> unreadableObjects(Claim claim, PersistentVolume volume) {
+    var problems = new ArrayList<String>();
+    if (claim.name().isEmpty() && !claim.problems().isEmpty()) {
+      problems.add("cannot read the PVC that was passed to plan: " + claim.problems().get(0));
+    }
+    if (volume.name().isEmpty() && !volume.problems().isEmpty()) {
+      problems.add("cannot read the PV that was passed to plan: " + volume.problems().get(0));
+    }
+    return problems.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", problems));
   }
 
   private void advance(Instant now) {

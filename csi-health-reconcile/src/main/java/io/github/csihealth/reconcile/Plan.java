@@ -88,7 +88,10 @@ public record Plan(
      */
     UNKNOWN_STATUS,
 
-    /** The PVC and the PersistentVolume are not bound to each other, or not yet. */
+    /**
+     * The PVC and the PersistentVolume are not bound to each other, or not yet. This is also the
+     * reason if either object could not be read; {@link Plan#problem} then says why.
+     */
     NOT_BOUND,
 
     /**
