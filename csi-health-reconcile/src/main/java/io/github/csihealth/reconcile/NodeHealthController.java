@@ -106,7 +106,8 @@ public final class NodeHealthController extends HealthController {
 
   /**
    * Records a pod that was added or updated. It replaces an earlier one with the same namespace and
-   * name. Pods of other nodes are ignored.
+   * name. Pods of other nodes are ignored. An object of another kind is ignored too, and the first
+   * one is logged.
    *
    * @param pod the pod as the API server returned it; a typed client may drop the health fields
    * @throws IllegalArgumentException if the pod has no UID or {@code resourceVersion}
@@ -114,6 +115,10 @@ public final class NodeHealthController extends HealthController {
   public synchronized void observePod(JsonNode pod) {
     requireNonNull(pod, "pod");
     requireStored(pod);
+    if (isOtherKind(pod, "Pod")) {
+      warnOfKind("observePod", "Pod", pod);
+      return;
+    }
     String uid = ObjectFields.uid(pod);
     String name = ObjectFields.namespace(pod) + "/" + ObjectFields.name(pod);
     String predecessor = uidByName.getOrDefault(name, uid);
@@ -139,7 +144,8 @@ public final class NodeHealthController extends HealthController {
   /**
    * Records the node's CSINode when it is added or updated. This is needed only with {@link
    * Builder#status}, and then before the first call of {@link #reportStorage}. The CSINodes of
-   * other nodes are ignored.
+   * other nodes are ignored. An object of another kind, such as the Node, is ignored too, and the
+   * first one is logged.
    *
    * @param csiNode the CSINode as the API server returned it
    * @throws IllegalArgumentException if the CSINode has no UID or {@code resourceVersion}
@@ -147,6 +153,10 @@ public final class NodeHealthController extends HealthController {
   public synchronized void observeCsiNode(JsonNode csiNode) {
     requireNonNull(csiNode, "csiNode");
     requireStored(csiNode);
+    if (isOtherKind(csiNode, "CSINode")) {
+      warnOfKind("observeCsiNode", "CSINode", csiNode);
+      return;
+    }
     if (context.place() == HealthPlace.STATUS && ObjectFields.name(csiNode).equals(node)) {
       storage.observe(csiNode);
     }
@@ -156,6 +166,18 @@ public final class NodeHealthController extends HealthController {
     checkArgument(
         ObjectFields.isStored(object),
         "metadata.uid or metadata.resourceVersion is missing; pass the object as the API server sent it");
+  }
+
+  /** An object without a kind is accepted, because the items of a list have none. */
+  private static boolean isOtherKind(JsonNode object, String expected) {
+    String kind = object.path("kind").asText("");
+    return !kind.isEmpty() && !kind.equals(expected);
+  }
+
+  private void warnOfKind(String method, String expected, JsonNode object) {
+    log.warnOnce(
+        method,
+        "%s ignores a %s; pass it a %s".formatted(method, object.path("kind").asText(), expected));
   }
 
   /** Returns all observed pods of this node. */

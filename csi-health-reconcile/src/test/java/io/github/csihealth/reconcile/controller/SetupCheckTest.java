@@ -3,6 +3,8 @@ package io.github.csihealth.reconcile.controller;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.PersistentVolume;
@@ -104,6 +106,45 @@ class SetupCheckTest {
         .satisfiesExactly(
             line -> assertThat(line).contains("no pod of node \"node-2\""),
             line -> assertThat(line).contains("observeCsiNode"));
+  }
+
+  @Test
+  void objectsOfAnotherKindAreIgnoredAndLoggedOnce() {
+    var node = new NodeRig();
+    node.controller = node.options.status(KubernetesVersion.V1_37).build();
+    node.createPod("web");
+    for (int i = 0; i < 2; i++) {
+      node.controller.observePod(stored("PersistentVolumeClaim", "shop", "web"));
+      node.controller.observeCsiNode(stored("Node", "", NodeRig.NODE));
+      node.controller.reportStorage("disk", StorageHealthReport.HEALTHY, node.now);
+    }
+    assertThat(node.controller.pods()).hasSize(1);
+    assertThat(node.warnings)
+        .satisfiesExactly(
+            line ->
+                assertThat(line)
+                    .contains("observePod ignores a PersistentVolumeClaim; pass it a Pod"),
+            line -> assertThat(line).contains("observeCsiNode ignores a Node; pass it a CSINode"),
+            line -> assertThat(line).contains("no storage health can be written"));
+  }
+
+  @Test
+  void anObjectWithoutAKindCausesNoWarning() {
+    var node = new NodeRig();
+    node.controller.observePod(stored("", "shop", "web").without("kind"));
+    node.controller.observeCsiNode(stored("", "", NodeRig.NODE).putNull("kind"));
+    assertThat(node.warnings).isEmpty();
+  }
+
+  private static ObjectNode stored(String kind, String namespace, String name) {
+    ObjectNode object = JsonNodeFactory.instance.objectNode().put("kind", kind);
+    object
+        .putObject("metadata")
+        .put("namespace", namespace)
+        .put("name", name)
+        .put("uid", "other")
+        .put("resourceVersion", "1");
+    return object;
   }
 
   @Test
