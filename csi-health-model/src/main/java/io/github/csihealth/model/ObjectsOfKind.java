@@ -86,8 +86,8 @@ record ObjectsOfKind(String kind) {
         .toList();
   }
 
-  private static String describe(JsonNode node) {
-    if (node.isArray() || node.has("items")) {
+  private String describe(JsonNode node) {
+    if (isList(node)) {
       String found = kindOf(node).isEmpty() ? "list" : kindOf(node);
       return "a " + found + ": read it with parseList";
     }

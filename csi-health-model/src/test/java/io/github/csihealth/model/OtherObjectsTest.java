@@ -31,7 +31,7 @@ class OtherObjectsTest {
       delimiter = '|',
       value = {
         "{'kind': 'List', 'metadata': {}, 'items': []}         | a List: read it with parseList",
-        "{'kind': 'PodList', 'metadata': {}, 'items': []}      | a PodList: read it with parseList",
+        "{'kind': 'NodeList', 'metadata': {}, 'items': []}     | a NodeList",
         "{'metadata': {}, 'items': []}                         | a list: read it with parseList",
         "[]                                                    | a list: read it with parseList",
         "{'type': 'MODIFIED', 'object': {'kind': 'Pod'}}       | an object with the field \"type\"",
@@ -61,6 +61,15 @@ class OtherObjectsTest {
     assertThat(pod.problems()).containsExactly("not a Pod, but " + found);
     assertThat(conditions(pod.volumeHealth().values().stream().map(VolumeHealthStatus::conditions)))
         .isEqualTo(1);
+  }
+
+  @Test
+  void parseListIsRecommendedOnlyForAListThatItReads() {
+    String pods = "{\"kind\": \"PodList\", \"items\": []}";
+    assertThat(Pod.parse(pods).problems())
+        .containsExactly("not a Pod, but a PodList: read it with parseList");
+    assertThat(Claim.parseList(pods).get(0).problems())
+        .containsExactly("not a PersistentVolumeClaim, but a PodList");
   }
 
   private static long conditions(Stream<? extends List<?>> lists) {
