@@ -92,9 +92,15 @@ public record CsiNode(
     if (storageHealth.containsKey(driver) || drivers.contains(driver)) {
       return storageHealth.getOrDefault(driver, StorageHealthStatus.ABSENT);
     }
+    if (drivers.contains(UNREADABLE_NAME) && !problems.isEmpty()) {
+      return unknown("UnreadableEntry", "the node's drivers cannot be read: " + problems);
+    }
+    return unknown("NoSuchDriver", "the node's drivers are " + drivers);
+  }
+
+  private static StorageHealthStatus unknown(String reason, String message) {
     return StorageHealthStatus.ABSENT.with(
-        new StorageHealthCondition(
-            StorageHealthStatusType.UNKNOWN, "NoSuchDriver", "the node's drivers are " + drivers));
+        new StorageHealthCondition(StorageHealthStatusType.UNKNOWN, reason, message));
   }
 
   private static CsiNode read(JsonPart node) {

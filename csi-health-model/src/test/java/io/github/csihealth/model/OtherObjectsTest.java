@@ -72,6 +72,24 @@ class OtherObjectsTest {
         .containsExactly("not a PersistentVolumeClaim, but a PodList");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "{'kind': 'Node'}                           | UnreadableEntry | not a CSINode, but a Node",
+        "{'spec': {'drivers': [{'name': 5}]}}       | UnreadableEntry | name: not a string",
+        "{'spec': {'drivers': [{}]}}                | NoSuchDriver    | drivers are []",
+        "{'metadata': 5, 'spec': {'drivers': []}}   | NoSuchDriver    | drivers are []"
+      })
+  void aDriverIsCalledMissingOnlyIfTheDriversAreReadable(
+      String json, String reason, String message) {
+    StorageHealthStatus health = CsiNode.parse(json.replace('\'', '"')).storageHealthOf("disk");
+    assertThat(health.state()).isEqualTo(HealthState.UNKNOWN);
+    assertThat(health.conditions().get(0).reason()).isEqualTo(reason);
+    assertThat(health.conditions().get(0).message()).contains(message);
+  }
+
   private static long conditions(Stream<? extends List<?>> lists) {
     return lists.mapToLong(Collection::size).sum();
   }
