@@ -75,7 +75,7 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
           && !accessModes.contains(AccessMode.UNKNOWN)
           && volumeMode != VolumeMode.UNKNOWN
           && includes(volume, accessModes, volumeMode)
-          && condition.mayAffect(volume.accessModes(), volume.volumeMode());
+          && condition.mayAffect(volume);
     }
 
     private static boolean includes(

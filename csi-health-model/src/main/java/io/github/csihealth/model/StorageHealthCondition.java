@@ -126,7 +126,30 @@ public record StorageHealthCondition(
         status, reason, message, mode, volumeMode, lastTransitionTime, statusText);
   }
 
-  /** Whether this applies to a volume with these modes. An unrecognized mode may apply to any. */
+  /**
+   * Returns whether this condition may concern a PersistentVolume (PV), judging by their modes.
+   * That is the case if the PV has the condition's {@link #accessMode} among its access modes, and
+   * has its {@link #volumeMode}. If a mode of the condition is null or {@code UNKNOWN}, it matches
+   * every PV.
+   *
+   * <pre>{@code
+   * boolean isAffected =
+   *     csiNode.storageHealthOf(volume.driver()).conditions().stream()
+   *         .anyMatch(condition -> condition.isKnown() && condition.mayAffect(volume));
+   * }</pre>
+   *
+   * <p>Only the modes are compared. A condition knows neither its driver nor its node, so take it
+   * from the PV's driver, on a node that uses the PV or is about to. The status is ignored too: use
+   * {@link #isKnown} to leave out unknown health, such as that of a driver that is not registered
+   * on the node. For all volumes of a pod, {@link PodStorageHealth#of} also matches the driver and
+   * the node.
+   */
+  public boolean mayAffect(PersistentVolume volume) {
+    requireNonNull(volume, "volume");
+    return mayAffect(volume.accessModes(), volume.volumeMode());
+  }
+
+  /** Whether this may concern a volume with these modes. An inline volume has modes, but no PV. */
   boolean mayAffect(Set<AccessMode> accessModes, VolumeMode mode) {
     return (accessMode == null
             || accessMode == AccessMode.UNKNOWN

@@ -12,8 +12,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConditionTest {
   private static final Instant TIME = Instant.parse("2026-03-01T10:00:00Z");
@@ -92,6 +95,30 @@ class ConditionTest {
     assertThat(Stream.of(STORAGE_UNREACHABLE, STORAGE_DEGRADED, StorageHealthStatusType.UNKNOWN))
         .map(StorageHealthStatusType::severity)
         .containsExactly(INACCESSIBLE, DEGRADED, UNKNOWN);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "               ,           , true",
+    "READ_WRITE_ONCE,           , true",
+    "READ_ONLY_MANY , BLOCK     , true",
+    "               , BLOCK     , true",
+    "UNKNOWN        , UNKNOWN   , true",
+    "READ_WRITE_MANY,           , false",
+    "READ_WRITE_MANY, BLOCK     , false",
+    "READ_WRITE_MANY, UNKNOWN   , false",
+    "               , FILESYSTEM, false",
+    "READ_WRITE_ONCE, FILESYSTEM, false",
+    "UNKNOWN        , FILESYSTEM, false"
+  })
+  void aConditionMayAffectAVolumeIfBothModesMatchWhateverItsStatus(
+      AccessMode accessMode, VolumeMode volumeMode, boolean expected) {
+    var accessModes = Set.of(AccessMode.READ_WRITE_ONCE, AccessMode.READ_ONLY_MANY);
+    var volume = new PersistentVolume("pv", "disk", "v1", "", false, accessModes, BLOCK);
+    for (StorageHealthStatusType status : StorageHealthStatusType.values()) {
+      var condition = new StorageHealthCondition(status, "R", "", accessMode, volumeMode, null);
+      assertThat(condition.mayAffect(volume)).isEqualTo(expected);
+    }
   }
 
   private static VolumeHealthCondition volume(VolumeHealthStatusType status, String text) {
