@@ -18,6 +18,13 @@ import org.jspecify.annotations.Nullable;
  * The health of a PersistentVolumeClaim (PVC), with the fields that identify the PVC and its
  * volume. Create one with {@link #parse}, and read {@link #health}.
  *
+ * <pre>{@code
+ * Claim claim = Claim.parse(claimJson); // As from kubectl get pvc data -o json.
+ * if (claim.health().state() == HealthState.UNHEALTHY) {
+ *   System.out.println(claim.name() + ": " + claim.health().conditions());
+ * }
+ * }</pre>
+ *
  * <p>Parsing throws only for text that is not JSON. Health that cannot be read is {@linkplain
  * HealthState#UNKNOWN unknown}, never healthy, and {@link #problems} names the field.
  *

@@ -19,6 +19,13 @@ import org.jspecify.annotations.Nullable;
  * The CSI drivers of a node and the health of their storage backends, as its CSINode object stores
  * them. Create one with {@link #parse}.
  *
+ * <pre>{@code
+ * CsiNode node = CsiNode.parse(csiNodeJson); // As from kubectl get csinode node-1 -o json.
+ * for (String driver : node.drivers()) {
+ *   System.out.println(driver + ": " + node.storageHealthOf(driver).state());
+ * }
+ * }</pre>
+ *
  * @param name the name of the node
  * @param drivers the names of the drivers that are registered on the node
  * @param storageHealth the stored health of the storage backends, by driver name. A healthy one may

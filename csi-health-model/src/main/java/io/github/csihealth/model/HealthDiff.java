@@ -11,6 +11,18 @@ import java.util.List;
  * Health#diff} returns it. Conditions are matched by {@linkplain HealthCondition key}, so one with
  * a new status or reason is both removed and added. Each list is sorted, most severe first.
  *
+ * <pre>{@code
+ * var slow = new VolumeHealthCondition(VolumeHealthStatusType.DEGRADED, "Slow", "");
+ * var lost = new VolumeHealthCondition(VolumeHealthStatusType.DATA_LOSS, "DiskLost", "");
+ * HealthDiff<VolumeHealthCondition> diff =
+ *     VolumeHealthReport.of(slow).diff(VolumeHealthReport.of(lost));
+ * System.out.println(diff.added()); // [DataLoss/DiskLost]
+ * System.out.println(diff.removed()); // [Degraded/Slow]
+ * }</pre>
+ *
+ * <p>A removed condition is no recovery if the later health is an {@linkplain
+ * HealthReport#isUnknown unknown report}; see {@link Health#diff}.
+ *
  * @param <C> the type of the conditions
  * @param added the conditions that only the later health has
  * @param removed the conditions that only the earlier health has

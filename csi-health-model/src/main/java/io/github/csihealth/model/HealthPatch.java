@@ -15,6 +15,17 @@ import org.jspecify.annotations.Nullable;
  * A JSON merge patch that stores or clears health, and leaves all other fields unchanged. Send
  * {@link #body} to {@link #path} in a PATCH request with the {@link #contentType}.
  *
+ * <pre>{@code
+ * Claim claim = Claim.parse(claimJson);
+ * VolumeHealthStatus stored = claim.healthIn(HealthPlace.STATUS);
+ * VolumeHealthStatus next =
+ *     HealthReconciler.reconcile(stored, report, now, KubernetesVersion.V1_37);
+ * if (!next.equals(stored)) {
+ *   HealthPatch patch = HealthPatch.ofClaim(claim, next, KubernetesVersion.V1_37);
+ *   sendPatch(patch.path(), patch.contentType(), patch.body()); // With your Kubernetes client.
+ * }
+ * }</pre>
+ *
  * <p>Use this class only if you store health entirely by yourself. It does not check that a
  * PersistentVolumeClaim (PVC) is bound to your volume, retry, or notice that a disabled {@code
  * CSIVolumeHealth} feature gate drops the health from a successful patch. For PVCs, {@code

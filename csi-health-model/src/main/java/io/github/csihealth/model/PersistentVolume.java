@@ -18,6 +18,14 @@ import org.jspecify.annotations.Nullable;
  * The fields of a PersistentVolume (PV) that link a CSI driver's volume to its
  * PersistentVolumeClaim (PVC). A PV stores no health itself. Create one with {@link #parse}.
  *
+ * <pre>{@code
+ * PersistentVolume volume = PersistentVolume.parse(volumeJson);
+ * Claim claim = Claim.parse(claimJson);
+ * if (volume.isBoundTo(claim)) {
+ *   System.out.println(volume.volumeHandle() + ": " + claim.health().state());
+ * }
+ * }</pre>
+ *
  * @param driver the name of the CSI driver; empty if the PV has no {@code spec.csi}. For in-tree
  *     PVs, see {@link #fromMigratedTree}
  * @param volumeHandle the driver's ID of the volume, from {@code spec.csi.volumeHandle}. Reports

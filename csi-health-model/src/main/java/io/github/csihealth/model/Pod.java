@@ -16,6 +16,13 @@ import org.jspecify.annotations.Nullable;
  * #parse}. To include the health on its PersistentVolumeClaims (PVCs) and its node's CSINode, pass
  * it to {@link PodStorageHealth#of}.
  *
+ * <pre>{@code
+ * Pod pod = Pod.parse(podJson); // As from kubectl get pod web -o json.
+ * for (Pod.Volume volume : pod.volumes()) {
+ *   System.out.println(volume.name() + ": " + pod.volumeHealthOf(volume.name()).state());
+ * }
+ * }</pre>
+ *
  * @param volumeHealth the health in the pod's status, by the volume's name in the pod. A healthy
  *     volume may have no entry, so look one up with {@link #volumeHealthOf}
  * @param problems the fields that could not be parsed, each with its JSON path

@@ -23,6 +23,17 @@ import org.jspecify.annotations.Nullable;
  * One problem of a storage backend, as a node sees it. Its key is its status, its reason and both
  * modes: a report or a status holds one condition per key.
  *
+ * <pre>{@code
+ * var condition =
+ *     new StorageHealthCondition(
+ *         StorageHealthStatusType.STORAGE_DEGRADED, "PathLost", "1 of 2 paths is down");
+ * System.out.println(condition); // StorageDegraded/PathLost: 1 of 2 paths is down
+ * StorageHealthReport report = StorageHealthReport.of(condition);
+ * }</pre>
+ *
+ * <p>A condition can be limited to the volumes with an access mode or a volume mode. To check
+ * whether it concerns a volume, use {@link #mayAffect(PersistentVolume)}.
+ *
  * @param status the severity
  * @param reason a short CamelCase name for the cause, such as {@code PathLost}
  * @param message human-readable details. Null becomes empty, so you can pass an exception's message

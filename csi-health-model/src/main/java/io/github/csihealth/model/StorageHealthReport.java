@@ -9,9 +9,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The health of a storage backend as a driver reports it now. Use {@link #HEALTHY}, {@link
- * #of(StorageHealthCondition...) of} with the conditions that you found, or {@link #UNKNOWN} if the
- * check failed.
+ * The health of a storage backend as a driver reports it now.
+ *
+ * <pre>{@code
+ * StorageHealthReport report =
+ *     StorageHealthReport.of(
+ *         new StorageHealthCondition(
+ *             StorageHealthStatusType.STORAGE_DEGRADED, "PathLost", "1 of 2 paths is down"));
+ * System.out.println(report.state()); // UNHEALTHY
+ * System.out.println(StorageHealthReport.UNKNOWN.isHealthy()); // false
+ * }</pre>
+ *
+ * <p>Use {@link #HEALTHY}, {@link #of(StorageHealthCondition...) of} with the conditions that you
+ * found, or {@link #UNKNOWN} if the check failed.
  *
  * <p>A report is immutable. It is repaired at creation by the same rules as a {@link
  * VolumeHealthReport}, so that the API server accepts it, and {@link #problems()} lists the

@@ -12,6 +12,14 @@ import org.jspecify.annotations.Nullable;
  * One problem of a volume. Its key is its status and reason: a report or a status holds one
  * condition per key.
  *
+ * <pre>{@code
+ * var condition =
+ *     new VolumeHealthCondition(
+ *         VolumeHealthStatusType.DEGRADED, "ReplicaDown", "1 of 3 replicas is down");
+ * System.out.println(condition); // Degraded/ReplicaDown: 1 of 3 replicas is down
+ * VolumeHealthReport report = VolumeHealthReport.of(condition);
+ * }</pre>
+ *
  * @param status the severity
  * @param reason a short CamelCase name for the cause, such as {@code ReplicaDown}. Keep it stable
  *     while the problem lasts, because a new reason counts as a transition

@@ -9,10 +9,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The health of a volume as a driver reports it now. Use {@link #HEALTHY}, {@link
- * #of(VolumeHealthCondition...) of} with the conditions that you found, or {@link #UNKNOWN} if the
- * check failed. Unless it is unknown, a report replaces all stored conditions, so include every
- * current problem.
+ * The health of a volume as a driver reports it now.
+ *
+ * <pre>{@code
+ * VolumeHealthReport report =
+ *     VolumeHealthReport.of(
+ *         new VolumeHealthCondition(
+ *             VolumeHealthStatusType.DEGRADED, "ReplicaDown", "1 of 3 replicas is down"));
+ * System.out.println(report.state()); // UNHEALTHY
+ * System.out.println(VolumeHealthReport.UNKNOWN.isHealthy()); // false
+ * }</pre>
+ *
+ * <p>Use {@link #HEALTHY}, {@link #of(VolumeHealthCondition...) of} with the conditions that you
+ * found, or {@link #UNKNOWN} if the check failed. Unless it is unknown, a report replaces all
+ * stored conditions, so include every current problem.
  *
  * <p>A report is immutable. The API server rejects a whole status for one invalid condition, so a
  * report is repaired at creation, and {@link #problems()} lists the repairs:

@@ -19,6 +19,13 @@ import org.jspecify.annotations.Nullable;
  * PersistentVolumeClaim (PVC), or the entry for one volume in the status of a pod. Read it from
  * {@link Claim#health} or {@link Pod#volumeHealth}.
  *
+ * <pre>{@code
+ * VolumeHealthStatus health = Claim.parse(claimJson).health();
+ * if (health.has(VolumeHealthStatusType.INACCESSIBLE)) {
+ *   System.out.println(health.conditions() + ", last transition: " + health.lastTransitionTime());
+ * }
+ * }</pre>
+ *
  * <p>To compute the next status after a {@link VolumeHealthReport}, use {@code
  * HealthReconciler.reconcile} in {@code csi-health-reconcile}. The methods here that return a
  * modified copy neither validate conditions nor update the transition time.
