@@ -25,7 +25,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A report is immutable. It is repaired at creation by the same rules as a {@link
  * VolumeHealthReport}, so that the API server accepts it, and {@link #problems()} lists the
- * repairs.
+ * repairs. For example, an {@linkplain StorageHealthCondition invalid reason} is rewritten, and a
+ * message is truncated to the 1,024 bytes that Kubernetes stores.
+ *
+ * <p>When a CSI driver sends a report with {@code HealthService} or {@code HealthResponses}, each
+ * message and reason is truncated further, to CSI's limit of <b>128 bytes</b>. {@link #problems()}
+ * does not list that.
+ *
+ * <p>{@link #equals} also compares the {@link #problems()}, so a repaired report does not equal one
+ * that was created from the repaired conditions. To ignore repairs, compare {@link #conditions()}
+ * and {@link #isUnknown()}.
  */
 public final class StorageHealthReport extends HealthReport<StorageHealthCondition> {
 

@@ -20,6 +20,15 @@ import org.jspecify.annotations.Nullable;
  * VolumeHealthReport report = VolumeHealthReport.of(condition);
  * }</pre>
  *
+ * <p>A valid reason starts with a letter, has only ASCII letters, digits, "_", "," and ":", does
+ * not end with "," or ":", and has at most 256 characters. The constructor accepts any reason, but
+ * a {@link VolumeHealthReport} rewrites an invalid one and appends a hash: "not valid" becomes
+ * {@code notValid_769bd23d}.
+ *
+ * <p>A message has two limits. A report truncates it to the 1,024 bytes of UTF-8 that Kubernetes
+ * stores. When a CSI driver sends it with {@code HealthService} or {@code HealthResponses}, it is
+ * truncated to CSI's limit of <b>128 bytes</b>, and so is the reason. Put the important part first.
+ *
  * @param status the severity
  * @param reason a short CamelCase name for the cause, such as {@code ReplicaDown}. Keep it stable
  *     while the problem lasts, because a new reason counts as a transition

@@ -30,10 +30,19 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Of conditions with the same status and reason, the one with the bytewise smallest message
  *       is kept.
- *   <li>An invalid reason is rewritten.
- *   <li>A message is truncated to 1,024 bytes.
+ *   <li>An invalid reason, such as one with a space, is rewritten. {@link VolumeHealthCondition}
+ *       says which reasons are valid.
+ *   <li>A message is truncated to the 1,024 bytes that Kubernetes stores.
  *   <li>Of more than 16 conditions, the most severe are kept.
  * </ul>
+ *
+ * <p>When a CSI driver sends a report with {@code HealthService} or {@code HealthResponses}, each
+ * message and reason is truncated further, to CSI's limit of <b>128 bytes</b>. {@link #problems()}
+ * does not list that.
+ *
+ * <p>{@link #equals} also compares the {@link #problems()}, so a repaired report does not equal one
+ * that was created from the repaired conditions. To ignore repairs, compare {@link #conditions()}
+ * and {@link #isUnknown()}.
  */
 public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition> {
 
