@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * #path} in a PATCH request with the {@link #contentType}. Then report the outcome with {@link
  * #completed(int, Map, String) completed} or {@link #failed failed}. Until you do, but for at most
  * 30 seconds, the writer plans no other patch for this PVC.
+ *
+ * <p>This class is thread-safe. Any thread may read the patch and report its outcome, such as the
+ * callback thread of an asynchronous client. Report only one outcome for each patch.
  */
 public final class ClaimWrite {
 

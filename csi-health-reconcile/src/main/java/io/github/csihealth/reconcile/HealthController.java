@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #nextWakeUp}. To send them concurrently, take each from {@link #next}, and report its
  * outcome with {@link #completed} or {@link #failed}. {@code Dispatcher} in {@code
  * csi-health-runtime} can send them for you.
+ *
+ * <p>Both controllers are thread-safe and start no thread. Any thread may take a request, and
+ * another may report its outcome. {@link #sendDue} holds no lock while it calls your sender. The
+ * log callback runs on the calling thread while the controller is locked, so it must not block.
  */
 public abstract sealed class HealthController permits ClaimHealthController, NodeHealthController {
   private static final Duration MAX_SEND_TIME = Duration.ofSeconds(10);
