@@ -26,7 +26,7 @@ public final class HttpEndpoint {
   private static final String NO_DELAY = "sun.net.httpserver.nodelay";
 
   static {
-    // The JDK's server reads this once. Without it most answers take 40 ms.
+    // The JDK's server reads this once. Without it, most responses wait for a delayed ACK.
     if (System.getProperty(NO_DELAY) == null) {
       System.setProperty(NO_DELAY, "true");
     }
