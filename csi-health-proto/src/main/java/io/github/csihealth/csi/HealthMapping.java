@@ -39,10 +39,10 @@ import org.jspecify.annotations.Nullable;
  * fails: an unrecognized value becomes {@code UNKNOWN}, which never counts as healthy. The number
  * of a newer driver's status is kept as the {@code statusText}, such as {@code "4"}.
  *
- * <p>This is a low-level class that neither validates requests nor redacts secrets. To read health,
- * prefer {@link HealthPoller} or {@link NodeHealthPoller}. In a driver, prefer {@link
- * io.github.csihealth.csi.driver.HealthService} or {@link
- * io.github.csihealth.csi.driver.HealthResponses}.
+ * <p>This is a low-level class that neither validates requests nor redacts secrets, and does not
+ * log when it truncates a text. To read health, prefer {@link HealthPoller} or {@link
+ * NodeHealthPoller}. In a driver, prefer {@link io.github.csihealth.csi.driver.HealthService} or
+ * {@link io.github.csihealth.csi.driver.HealthResponses}.
  */
 @Alpha("the health messages are alpha in CSI v1.14")
 @CheckReturnValue
@@ -208,7 +208,8 @@ public final class HealthMapping {
 
   /**
    * Converts a {@code VolumeHealth} message to the legacy {@code VolumeCondition}, which drivers
-   * reported before CSI v1.13.
+   * reported before CSI v1.13. Its one message joins the reasons and messages of all entries, and
+   * is truncated to CSI's limit of 128 bytes. This method does not log that.
    *
    * @return fields to merge into the unknown fields of a {@code NodeGetVolumeStats} response, or of
    *     the {@code VolumeStatus} in a {@code ListVolumes} or {@code ControllerGetVolume} response
@@ -220,8 +221,9 @@ public final class HealthMapping {
   /**
    * Converts a report on a driver's storage backends to a {@code NodeGetStorageHealth} response.
    * The response has at most 16 entries, the worst ones, because kubelet v1.37 would drop a longer
-   * response entirely. If one check failed and another found a fault, the last entry has status 0
-   * and the reason {@code HealthUnknown}.
+   * response entirely. Reasons and messages are truncated to CSI's limit of 128 bytes. If one check
+   * failed and another found a fault, the last entry has status 0 and the reason {@code
+   * HealthUnknown}.
    *
    * @throws StatusRuntimeException {@code INTERNAL} if the health is entirely unknown, because a
    *     response without conditions would mean healthy

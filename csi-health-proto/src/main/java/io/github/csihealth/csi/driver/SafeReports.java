@@ -6,11 +6,13 @@ import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.github.csihealth.csi.RedactedText;
+import io.github.csihealth.csi.internal.mapping.EntryFields;
 import io.github.csihealth.csi.internal.mapping.PartialReports;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthReport;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -64,10 +66,10 @@ final class SafeReports {
   }
 
   VolumeHealthReport volume(String volumeId, VolumeHealthReport report) {
-    if (!report.equals(VolumeHealthReport.UNKNOWN)) {
-      log(volumeId, repairs(report, VolumeHealthReport.UNKNOWN));
-    }
     var conditions = safe(report.conditions(), report.problems());
+    if (!report.equals(VolumeHealthReport.UNKNOWN)) {
+      log(volumeId, repairs(report, VolumeHealthReport.UNKNOWN), conditions);
+    }
     if (conditions.equals(report.conditions())) {
       return report; // Its unknown conditions are not sent.
     }
@@ -77,10 +79,10 @@ final class SafeReports {
   }
 
   StorageHealthReport storage(StorageHealthReport report) {
-    if (!report.equals(StorageHealthReport.UNKNOWN)) {
-      log("", repairs(report, StorageHealthReport.UNKNOWN));
-    }
     var conditions = safe(report.conditions(), report.problems());
+    if (!report.equals(StorageHealthReport.UNKNOWN)) {
+      log("", repairs(report, StorageHealthReport.UNKNOWN), conditions);
+    }
     if (conditions.equals(report.conditions())) {
       return report;
     }
@@ -96,7 +98,32 @@ final class SafeReports {
         .toList();
   }
 
-  private void log(String volumeId, List<String> problems) {
+  /**
+   * Describes the texts that are too long for CSI. A description omits the message and its length,
+   * so that a message that changes with each call is still one problem.
+   */
+  private static List<String> truncations(List<? extends HealthCondition<?>> conditions) {
+    String truncated = " truncated to CSI's limit of " + EntryFields.MAX_STRING_BYTES + " bytes: ";
+    var truncations = new ArrayList<String>();
+    for (HealthCondition<?> condition : conditions) {
+      if (!EntryFields.fits(condition.reason())) {
+        truncations.add("reason" + truncated + condition.reason());
+      }
+      if (!EntryFields.fits(condition.message())) {
+        truncations.add("message" + truncated + condition.reason());
+      }
+    }
+    return truncations;
+  }
+
+  /**
+   * Logs the repairs of a report, and the texts that its response will truncate.
+   *
+   * @param sent the conditions after redaction, which changes the length of their texts
+   */
+  private void log(String volumeId, List<String> repairs, List<? extends HealthCondition<?>> sent) {
+    var problems = new ArrayList<>(repairs);
+    problems.addAll(truncations(sent));
     if (problems.isEmpty()) {
       log.remove(volumeId);
       return;

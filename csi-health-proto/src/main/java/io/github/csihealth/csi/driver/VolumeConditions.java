@@ -6,8 +6,11 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Ticker;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
+import com.google.protobuf.UnknownFieldSet;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.internal.causes.Causes;
+import io.github.csihealth.csi.internal.mapping.EntryFields;
+import io.github.csihealth.csi.internal.mapping.LegacyCondition;
 import io.github.csihealth.csi.v1.ControllerGetCapabilitiesResponse;
 import io.github.csihealth.csi.v1.ControllerGetVolumeResponse;
 import io.github.csihealth.csi.v1.ControllerGrpc;
@@ -34,12 +37,14 @@ import org.jspecify.annotations.Nullable;
  * @param volumes the source for one volume; null if there is none
  * @param listedVolumes the same, on the threads that all ListVolumes calls share
  * @param list the source for all unhealthy volumes; null if there is none
+ * @param log logs the messages that are truncated
  */
 record VolumeConditions(
     boolean areOffered,
     @Nullable SourceCalls<Optional<VolumeFindings>> volumes,
     @Nullable SourceCalls<Optional<VolumeFindings>> listedVolumes,
-    @Nullable SharedScan list) {
+    @Nullable SharedScan list,
+    ProblemLog log) {
 
   private static final MethodDescriptor<ListVolumesRequest, ListVolumesResponse> LIST_VOLUMES =
       ControllerGrpc.getListVolumesMethod();
@@ -53,17 +58,26 @@ record VolumeConditions(
 
   private static final int MAX_LIST_THREADS = 128;
 
+  private static final String TRUNCATED =
+      "the message of the VolumeCondition, which joins all reasons and messages, was truncated to CSI's limit of "
+          + EntryFields.MAX_STRING_BYTES
+          + " bytes";
+
+  static VolumeConditions notOffered() {
+    return new VolumeConditions(false, null, null, null, new ProblemLog("volumeConditions"));
+  }
+
   VolumeConditions offered() {
-    return new VolumeConditions(true, volumes, listedVolumes, list);
+    return new VolumeConditions(true, volumes, listedVolumes, list, log);
   }
 
   VolumeConditions withVolumes(SourceCalls<Optional<VolumeFindings>> source) {
-    return new VolumeConditions(areOffered, source, source.limitedTo(MAX_LIST_THREADS), list);
+    return new VolumeConditions(areOffered, source, source.limitedTo(MAX_LIST_THREADS), list, log);
   }
 
   VolumeConditions withList(SourceCalls<ImmutableMap<String, VolumeHealthReport>> source) {
     return new VolumeConditions(
-        areOffered, volumes, listedVolumes, new SharedScan(source, Ticker.systemTicker()));
+        areOffered, volumes, listedVolumes, new SharedScan(source, Ticker.systemTicker()), log);
   }
 
   ServerServiceDefinition addTo(ServerServiceDefinition driver) {
@@ -114,10 +128,11 @@ record VolumeConditions(
             .map(
                 entry -> {
                   var known = entry.toBuilder();
+                  String volumeId = entry.getVolume().getVolumeId();
                   return health
-                      .apply(entry.getVolume().getVolumeId())
+                      .apply(volumeId)
                       .exceptionally(VolumeConditions::unknown)
-                      .thenApply(HealthMapping::toVolumeCondition)
+                      .thenApply(found -> toCondition(volumeId, found))
                       .thenAccept(known.getStatusBuilder()::mergeUnknownFields)
                       .thenApply(merged -> known.build());
                 })
@@ -133,11 +148,22 @@ record VolumeConditions(
 
   private CompletableFuture<ControllerGetVolumeResponse> addTo(ControllerGetVolumeResponse answer) {
     var known = answer.toBuilder();
-    return get(volumes, answer.getVolume().getVolumeId())
+    String volumeId = answer.getVolume().getVolumeId();
+    return get(volumes, volumeId)
         .exceptionally(VolumeConditions::unknown)
-        .thenApply(HealthMapping::toVolumeCondition)
+        .thenApply(found -> toCondition(volumeId, found))
         .thenAccept(known.getStatusBuilder()::mergeUnknownFields)
         .thenApply(merged -> known.build());
+  }
+
+  /** Converts health to a {@code VolumeCondition}, and logs if that truncates its message. */
+  private UnknownFieldSet toCondition(String volumeId, VolumeHealth health) {
+    if (EntryFields.fits(LegacyCondition.fullMessage(health))) {
+      log.remove(volumeId);
+    } else {
+      log.add(volumeId, TRUNCATED, TRUNCATED);
+    }
+    return HealthMapping.toVolumeCondition(health);
   }
 
   /**

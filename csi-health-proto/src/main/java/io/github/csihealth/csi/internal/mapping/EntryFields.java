@@ -13,7 +13,8 @@ import java.nio.CharBuffer;
 /** Converts the status, reason and message of a condition to and from their form in CSI. */
 public final class EntryFields {
 
-  private static final int MAX_STRING_BYTES = 128;
+  /** The size limit of a CSI string. */
+  public static final int MAX_STRING_BYTES = 128;
 
   private EntryFields() {}
 
@@ -33,6 +34,11 @@ public final class EntryFields {
       case DEGRADED -> VolumeHealthErrorType.DEGRADED;
       case UNKNOWN -> VolumeHealthErrorType.UNKNOWN_VOLUME_HEALTH_TYPE;
     };
+  }
+
+  /** Returns whether a text fits into a CSI string without truncation. */
+  public static boolean fits(String text) {
+    return text.getBytes(UTF_8).length <= MAX_STRING_BYTES;
   }
 
   /**

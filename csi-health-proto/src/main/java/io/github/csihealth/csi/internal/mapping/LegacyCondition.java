@@ -32,21 +32,25 @@ public final class LegacyCondition {
   /** Returns the fields to merge into the unknown fields of the enclosing message. */
   public static UnknownFieldSet write(VolumeHealth health) {
     boolean isAbnormal = health.getHealthStatusesCount() > 0;
-    String message =
-        health.getHealthStatusesList().stream()
-            .map(
-                entry ->
-                    entry.getReason()
-                        + (entry.getMessage().isEmpty() ? "" : ": " + entry.getMessage()))
-            .collect(joining("; "));
     var condition =
         UnknownFieldSet.newBuilder()
             .mergeVarintField(ABNORMAL, isAbnormal ? 1 : 0)
-            .mergeLengthDelimitedField(
-                MESSAGE, EntryFields.shortMessage(isAbnormal ? message : "healthy"));
+            .mergeLengthDelimitedField(MESSAGE, EntryFields.shortMessage(fullMessage(health)));
     return UnknownFieldSet.newBuilder()
         .mergeLengthDelimitedField(VOLUME_CONDITION, condition.build().toByteString())
         .build();
+  }
+
+  /** Returns the condition's message before truncation: the texts of all entries, joined. */
+  public static String fullMessage(VolumeHealth health) {
+    if (health.getHealthStatusesCount() == 0) {
+      return "healthy";
+    }
+    return health.getHealthStatusesList().stream()
+        .map(
+            entry ->
+                entry.getReason() + (entry.getMessage().isEmpty() ? "" : ": " + entry.getMessage()))
+        .collect(joining("; "));
   }
 
   /**
