@@ -14,6 +14,7 @@ import io.github.csihealth.csi.v1.ControllerGetCapabilitiesResponse;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerServiceCapability;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.csi.v1.IdentityGrpc;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.NodeGrpc;
@@ -128,7 +129,25 @@ class AddedHealthTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> onlyNode.addTo(new OldController().bindService()))
         .withMessage(
-            "no source of health belongs to the service csi.v1.Controller. HealthService is immutable, so call addTo() on the result of volumes(), nodeVolumes() or storage()");
+            "no source of health belongs to the service csi.v1.Controller. This HealthService has sources only for csi.v1.Node. Pass that service, or use the HealthService that volumes() returns");
+  }
+
+  @Test
+  void theAdviceForAMissingSourceFitsItsCause() {
+    HealthService empty = HealthService.on(Runnable::run);
+    HealthService onlyController = empty.volumes(request -> Optional.empty());
+    var node = new NodeGrpc.NodeImplBase() {}.bindService();
+    var identity = new IdentityGrpc.IdentityImplBase() {}.bindService();
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> empty.addTo(node))
+        .withMessageContaining("has no sources. It is immutable");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> onlyController.addTo(node))
+        .withMessageContainingAll("only for csi.v1.Controller", "nodeVolumes() or storage()");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> onlyController.addTo(identity))
+        .withMessageEndingWith("Only csi.v1.Controller and csi.v1.Node have health RPCs");
   }
 
   @Test
