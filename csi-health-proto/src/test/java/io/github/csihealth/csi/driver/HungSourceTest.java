@@ -113,7 +113,8 @@ class HungSourceTest {
 
     assertThat(backoffs).startsWith(1L, 2L, 4L, 8L, 16L, 32L, 64L, 64L).endsWith(64L);
     assertThatThrownBy(get("vol-1")::get)
-        .hasMessageContainingAll("RESOURCE_EXHAUSTED", "limit of 16 threads", "Restart the driver");
+        .hasMessageContainingAll(
+            "RESOURCE_EXHAUSTED", "limit of 16 threads", "If they hang, restart the driver");
     assertThat(get("vol-2").get()).isEqualTo("in time");
 
     hangs.get(0).countDown();

@@ -88,7 +88,11 @@ public final class FakeMonitor {
 
   private FakeMonitor set(String namespace, String name, Optional<VolumeHealthReport> report) {
     Claim claim = server.claim(namespace, name);
-    checkArgument(claim.isBound(), "PVC %s/%s is not Bound; call bindNewClaims()", namespace, name);
+    checkArgument(
+        claim.isBound(),
+        "PVC %s/%s is not Bound. bindNewClaims() binds each new PVC, and bindNewClaimsToLocalVolumes() binds it once a pod uses it",
+        namespace,
+        name);
     reports.put(claim.volumeName(), report);
     server.exclusively(this::poll);
     return this;

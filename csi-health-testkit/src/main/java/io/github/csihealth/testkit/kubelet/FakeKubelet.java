@@ -159,7 +159,9 @@ public final class FakeKubelet {
       driverName = calls.driverName().or(() -> driverName);
       if (driverName.isEmpty()) {
         problems.add(
-            new Problem("", "the driver reports no name, so the kubelet does not poll it"));
+            new Problem(
+                "",
+                "GetPluginInfo failed or returned no name, so the kubelet does not poll the driver"));
         return List.copyOf(problems);
       }
       csiNode.registerAgain(driverName.get());
@@ -182,7 +184,9 @@ public final class FakeKubelet {
   public synchronized void deregisterDriver() {
     String name =
         driverName.orElseThrow(
-            () -> new IllegalStateException("no driver is registered: call poll() first"));
+            () ->
+                new IllegalStateException(
+                    "no driver is registered. A poll() registers the driver if GetPluginInfo returns its name"));
     try {
       csiNode.deregister(name);
     } catch (RefusedException e) {

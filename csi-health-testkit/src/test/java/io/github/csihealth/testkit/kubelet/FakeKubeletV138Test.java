@@ -134,7 +134,8 @@ class FakeKubeletV138Test {
 
   @Test
   void deregistrationRemovesTheDriverAndItsHealth() {
-    assertThatThrownBy(kubelet::deregisterDriver).hasMessageContaining("call poll() first");
+    assertThatThrownBy(kubelet::deregisterDriver)
+        .hasMessageContaining("A poll() registers the driver");
     server.create(
         """
         {"kind": "CSINode", "metadata": {"name": "node-a"},

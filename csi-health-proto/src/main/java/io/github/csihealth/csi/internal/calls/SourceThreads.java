@@ -80,7 +80,7 @@ public final class SourceThreads {
   private static StatusException limitReached(String limit) {
     return Status.RESOURCE_EXHAUSTED
         .withDescription(
-            "earlier health checks still hang, and have reached the limit of %s. Restart the driver, and give its calls to the backend a timeout"
+            "the health checks that are still running have reached the limit of %s. If they hang, restart the driver, and give its calls to the backend a timeout"
                 .formatted(limit))
         .asException();
   }
