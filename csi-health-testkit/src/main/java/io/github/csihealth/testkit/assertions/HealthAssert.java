@@ -34,6 +34,7 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
     super(actual, HealthAssert.class);
     this.reader = reader;
     this.statusOf = statusOf;
+    info.useRepresentation(new HealthRepresentation(info.representation()));
   }
 
   /**

@@ -19,6 +19,7 @@ public final class HealthConditionAssert<S, C extends HealthCondition<C>>
   HealthConditionAssert(C actual, Function<C, S> statusOf) {
     super(actual, HealthConditionAssert.class);
     this.statusOf = statusOf;
+    info.useRepresentation(new HealthRepresentation(info.representation()));
   }
 
   /** Verifies that the condition has the given status. */

@@ -22,6 +22,7 @@ public final class HealthGroupAssert<A, S, C extends HealthCondition<C>>
     super(actual, HealthGroupAssert.class);
     this.reader = reader;
     this.statusOf = statusOf;
+    info.useRepresentation(new HealthRepresentation(info.representation()));
   }
 
   /**

@@ -15,6 +15,7 @@ import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.HealthState;
@@ -49,6 +50,47 @@ class HealthAssertionsTest {
   private static final VolumeHealthStatus STATUS = new VolumeHealthStatus(List.of(LOST), START);
   private static final VolumeHealthReport REPORT = VolumeHealthReport.of(LOST);
   private static final VolumeHealth HEALTHY = VolumeHealth.newBuilder().setVolumeId("v").build();
+
+  @Test
+  void inheritedAssertionsShowTheTimeOfAStorageCondition() {
+    var reported = new StorageHealthCondition(STORAGE_DEGRADED, "PathLost", "1 of 2");
+    var stored = reported.since(START);
+    var status = new StorageHealthStatus(List.of(stored), false, null);
+    var node = new CsiNode("node", Set.of("disk"), Map.of("disk", status), List.of());
+    String time = "PathLost since " + START;
+
+    fails(() -> assertThat(stored).isEqualTo(reported), time);
+    fails(() -> assertThat(reported).isIn(List.of(stored)), time);
+    fails(
+        () -> assertThat(status).returns(List.of(reported), StorageHealthStatus::conditions), time);
+    fails(() -> assertThat(node).returns(reported, unused -> stored), time);
+  }
+
+  @Test
+  void failuresDistinguishConditionsWithSimilarTexts() {
+    var access =
+        new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "", AccessMode.UNKNOWN, null, null);
+    var volume =
+        new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "", null, VolumeMode.UNKNOWN, null);
+    fails(
+        () -> assertThat(StorageHealthReport.of(access)).hasExactlyConditions(List.of(volume)),
+        "missing: StorageDegraded/Slow volumeMode=Unknown",
+        "unexpected: StorageDegraded/Slow accessMode=Unknown");
+    fails(
+        () -> assertThat(LOST.with("Slow: disk", "")).isEqualTo(LOST.with("Slow", "disk")),
+        "Inaccessible/\"Slow: disk\"",
+        "Inaccessible/Slow: disk");
+  }
+
+  @Test
+  void failuresShowTheConditionsOfUnknownReports() {
+    // The problems of a report quote only the start of a long message.
+    String start = "m".repeat(600);
+    var one = VolumeHealthReport.of(new VolumeHealthCondition(UNKNOWN, "Odd", start + "one"));
+    var other = VolumeHealthReport.of(new VolumeHealthCondition(UNKNOWN, "Odd", start + "two"));
+
+    fails(() -> assertThat(one).isEqualTo(other), "mone", "mtwo");
+  }
 
   @Test
   void failuresShowWhatIsExpectedAndWhatIsStored() {
