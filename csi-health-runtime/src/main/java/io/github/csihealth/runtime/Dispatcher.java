@@ -28,6 +28,11 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>It handles responses in batches, which takes far less CPU than waking up for each one.
+ *
+ * <p>This class is thread-safe, but can be started only once. It calls the controller on its own
+ * thread while your threads pass input, and sends requests concurrently, so the controller and the
+ * client must be thread-safe too. {@link #close} waits for the dispatcher's threads, so do not call
+ * it from code that they run.
  */
 public final class Dispatcher implements AutoCloseable {
   private final Supervisor supervisor = Supervisor.of(Dispatcher.class);

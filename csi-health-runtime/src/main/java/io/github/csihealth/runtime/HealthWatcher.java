@@ -307,6 +307,10 @@ public class HealthWatcher implements AutoCloseable {
    * or when its storage health changes. The listener runs on the watcher's thread, so it should
    * only schedule work. Exceptions that it throws are logged.
    *
+   * <p>The watcher is already running, and does not replay earlier changes to a new listener. So
+   * after you add the listener, reconcile everything once, or you can miss a fault that began
+   * before.
+   *
    * @throws IllegalStateException if the watcher was built {@link Builder#withoutPods}
    */
   public void onChange(Consumer<Pod> listener) {
@@ -319,6 +323,8 @@ public class HealthWatcher implements AutoCloseable {
    * that you can reconcile the owner. For the pods of a Deployment, the owner is the ReplicaSet.
    * The listener runs on the watcher's thread, so it should only schedule work.
    *
+   * <p>Earlier changes are not replayed, so reconcile each owner once after you add the listener.
+   *
    * @throws IllegalStateException if the watcher was built {@link Builder#withoutPods}
    */
   public void onOwnerChange(Consumer<PodOwner> listener) {
@@ -330,6 +336,8 @@ public class HealthWatcher implements AutoCloseable {
    * Registers a listener that is called when any watched PVC is added or changed, after the watcher
    * has updated its cache. The listener runs on the thread of the PVC watch, so it should only
    * schedule work.
+   *
+   * <p>Existing PVCs are not replayed, so reconcile each PVC once after you add the listener.
    */
   public void onClaimChange(Consumer<Claim> listener) {
     claimListeners.add(listener);

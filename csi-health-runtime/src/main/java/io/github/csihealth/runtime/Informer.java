@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * nothing, not even a bookmark, for 70 seconds, because a load balancer may have dropped the
  * connection silently. After three failures in a row, other than throttling, it lists once more
  * when the API server is back, because etcd may have been restored from a backup.
+ *
+ * <p>Any thread may call {@link #isWatched}, {@link #liveness} and {@link #close}, at any time.
+ * Call {@link #list}, {@link #checkWatch} and {@link #start} from one thread at a time, and {@code
+ * start} only once and last. The builder is not thread-safe.
  */
 public final class Informer implements AutoCloseable {
 

@@ -5,6 +5,9 @@ package io.github.csihealth.csi.driver;
  * source may block, and must be thread-safe, because it is called concurrently for different
  * requests.
  *
+ * <p>Keep each message within 128 bytes, because the service truncates a longer one. {@link
+ * HealthService#volumes} has the rules for reasons and messages.
+ *
  * @param <T> the type of the result, such as {@code Optional<VolumeHealthReport>} for one volume
  */
 @FunctionalInterface

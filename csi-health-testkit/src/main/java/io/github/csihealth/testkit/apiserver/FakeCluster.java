@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * that thread or before the next request; call {@link #sync} to run everything immediately. The
  * requests of the controllers bypass injected faults and do not appear in {@link
  * InMemoryApiServer#requests()}.
+ *
+ * <p>This class is thread-safe, so a test may call it while the operator runs. The controllers hold
+ * the server's lock, and never run concurrently with each other.
  */
 public final class FakeCluster implements AutoCloseable {
   /** The CSI driver of the PersistentVolumes that {@link #bindNewClaims} creates. */

@@ -31,6 +31,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>A report applies to the volume that the PVC is bound to at the time of the call, so a PVC that
  * is recreated with a new volume is healthy. Each method stores its effect before it returns,
  * unless the monitor has been {@linkplain #kill killed}.
+ *
+ * <p>This class is thread-safe, so a test may call it while the operator and the cluster run.
  */
 public final class FakeMonitor {
   private static final VolumeHealthReport NODE_LOST =

@@ -31,6 +31,12 @@ import org.jspecify.annotations.Nullable;
  * The simulated services to which {@link ControllerContract#start} connects your controller: a
  * Kubernetes v1.37 API server, a clock, and a source of health. The source is either a CSI driver,
  * or {@link #vendorHealth} for a controller that polls a vendor API.
+ *
+ * <p>These services fail as real ones do; {@link #apiServerUrl} and {@link #driverChannel} list the
+ * faults. Each fault also occurs as an outage that hits several PersistentVolumeClaims (PVCs). An
+ * outage begins before the controller starts or later, it happens once or lasts for 20 polls, and
+ * reports may change meanwhile. A stepped controller on the simulated {@link #clock} meets every
+ * combination. Other controllers meet the hardest ones, for about 1.5 seconds each.
  */
 public final class ContractEnvironment {
   private static final int MAX_REJECTIONS = 5;
@@ -64,7 +70,18 @@ public final class ContractEnvironment {
 
   /**
    * Returns the URL of the API server, such as {@code http://127.0.0.1:40123}. It needs no
-   * credentials.
+   * credentials. The tests confront the controller with these situations:
+   *
+   * <ul>
+   *   <li>PersistentVolumes (PVs) are static or provisioned. Some have no {@code spec.csi} or no
+   *       PVC, or share a volume.
+   *   <li>PVCs are bound late, are recreated, or share a name across namespaces. They may be
+   *       Terminating or being expanded while they are in use.
+   *   <li>Watches end, expire and send bookmarks. Lists have short and empty pages.
+   *   <li>Reads fail, and can get a 503.
+   *   <li>Writes can get a 403, 409, 429 or 500, or lose their response, and the feature gate can
+   *       be disabled.
+   * </ul>
    */
   public String apiServerUrl() {
     return server.url();
@@ -96,7 +113,22 @@ public final class ContractEnvironment {
     return backend.driver.endpoint();
   }
 
-  /** Returns a gRPC channel to the CSI driver. */
+  /**
+   * Returns a gRPC channel to the CSI driver. The driver offers per-volume calls whenever it offers
+   * lists, as CSI requires. However the controller connects to it, the driver behaves like this:
+   *
+   * <ul>
+   *   <li>Volumes have each status among the {@linkplain ContractOptions#conditions possible
+   *       conditions}, and go through each change from one status to another.
+   *   <li>Pages shift, so that lists skip or repeat some of several unhealthy volumes, and may
+   *       break off. Meanwhile Get works, fails or is unimplemented.
+   *   <li>RPCs fail or hang, and page tokens expire. An RPC with a deadline fails at once instead
+   *       of hanging, so a long deadline costs no time.
+   * </ul>
+   *
+   * <p>The controller may {@linkplain ContractRule#ONE_ABSENCE_IS_NO_RECOVERY confirm a recovery}
+   * with a per-volume call, or with a second list in a row that omits the volume.
+   */
   public Channel driverChannel() {
     return backend.driver.channel();
   }
@@ -118,6 +150,15 @@ public final class ContractEnvironment {
   /**
    * Returns the clock for your controller. It is simulated for a {@linkplain
    * ControllerUnderTest#stepped stepped} controller, and follows the system clock for all others.
+   *
+   * <p>On the simulated clock, 10 seconds pass between polls. As long as only the reports change, a
+   * controller without an informer must store each one {@linkplain
+   * ContractRule#REPORTS_ARE_NOT_DELAYED in time}: within six minutes or ten of its own polls,
+   * whichever is longer.
+   *
+   * <p>After a fault or another disturbance, the time between polls grows to 11 minutes, and up to
+   * a day during an outage. A controller may back off for up to two hours after an outage, but must
+   * then store the latest reports.
    */
   public Clock clock() {
     InstantSource source =

@@ -101,6 +101,10 @@ public final class ContractOptions {
   /**
    * Sets how long the controller may take to react, in real time. A controller that is not stepped
    * gets four times as long to start.
+   *
+   * <p>In real time, a controller has three timeouts to resume after an outage. The test then waits
+   * for up to two more minutes before it fails. If the controller resumes that late, as with a
+   * circuit breaker, the test is skipped.
    */
   public ContractOptions timeout(Duration limit) {
     checkArgument(MILLISECONDS.convert(limit) > 0, "the timeout must be positive, not %s", limit);
@@ -108,7 +112,10 @@ public final class ContractOptions {
     return this;
   }
 
-  /** Sets the number of random histories, which are sequences of reports and failures. */
+  /**
+   * Sets the number of random histories, which are sequences of reports and failures. A {@link
+   * ControllerContract} runs them once no rule is violated.
+   */
   public ContractOptions histories(int count) {
     checkArgument(count > 0, "histories must be positive, not %s", count);
     histories = count;

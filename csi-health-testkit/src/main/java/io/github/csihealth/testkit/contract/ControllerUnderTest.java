@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A stepped controller may have informers, if their caches lag by less than a second.
  *
- * <p>Configure a controller that is not stepped to poll about every 50 milliseconds.
+ * <p>Configure a controller that is not stepped to poll about every 50 milliseconds. It runs in
+ * real time, so the {@linkplain ContractOptions#timeout(Duration) timeout} limits how long it may
+ * take to react.
  */
 public final class ControllerUnderTest {
   private static final Duration TIME_TO_STOP = Duration.ofSeconds(20);
@@ -63,7 +65,7 @@ public final class ControllerUnderTest {
 
   /**
    * Wraps a controller that only works when the contract calls it. If the controller reads {@link
-   * ContractEnvironment#clock}, time is simulated.
+   * ContractEnvironment#clock}, time is simulated, and that method says how fast it passes.
    *
    * @param poll polls once and sends the requests that are due. It may throw if an RPC or a request
    *     fails

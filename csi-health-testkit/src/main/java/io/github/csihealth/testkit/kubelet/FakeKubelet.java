@@ -42,7 +42,8 @@ import java.util.function.Function;
  * object exists already, register the driver in it yourself.
  *
  * <p>It has no background threads. Call {@link #poll} once for each minute that passes in your
- * test.
+ * test. This class is thread-safe: {@code poll} and {@link #deregisterDriver} run on the calling
+ * thread, and concurrent calls wait for each other.
  */
 @Alpha("the kubelet of v1.37 does this only behind the alpha feature gate CSIVolumeHealth")
 @CheckReturnValue
