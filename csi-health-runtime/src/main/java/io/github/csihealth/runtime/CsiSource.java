@@ -38,8 +38,8 @@ import java.util.function.UnaryOperator;
  * }</pre>
  *
  * <p>The monitor lists health or polls each volume, depending on the driver's capabilities; see
- * {@link HealthPoller}. A replica whose driver does not respond for one lease duration gives up its
- * leadership.
+ * {@link HealthPoller}. While lists fail, it polls each volume instead, so health stays up to date.
+ * A replica whose driver does not respond for one lease duration gives up its leadership.
  */
 @CheckReturnValue
 public final class CsiSource {

@@ -32,7 +32,8 @@ import java.util.function.Supplier;
  *
  * <ol>
  *   <li>Once the replacement is safe and no known obstacle would keep it from finishing, set the
- *       reclaim policy of the PersistentVolume (PV) to {@code Retain}.
+ *       reclaim policy of the PersistentVolume (PV) to {@code Retain}. One such obstacle is a
+ *       failed dry run of an eviction.
  *   <li>Wait 5 to 30 seconds, normally 30, to see that no other controller sets the policy back to
  *       {@code Delete}, which would destroy the old volume.
  *   <li>Check everything again, and delete the PVC.

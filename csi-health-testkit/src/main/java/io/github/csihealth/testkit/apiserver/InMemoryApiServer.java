@@ -104,7 +104,8 @@ import java.util.stream.Stream;
  * <h2>Differences from a real API server</h2>
  *
  * <ul>
- *   <li>There is no authentication. No controllers run unless you add a {@link FakeCluster}.
+ *   <li>There is no authentication or RBAC. A SelfSubjectAccessReview gets HTTP 404, so a monitor
+ *       skips its check of permissions. No controllers run unless you add a {@link FakeCluster}.
  *   <li>It validates health, metadata, Events and Leases, and the required and immutable fields of
  *       PersistentVolumeClaims (PVCs), PersistentVolumes and StatefulSets. Other content is stored
  *       as sent, without defaults.

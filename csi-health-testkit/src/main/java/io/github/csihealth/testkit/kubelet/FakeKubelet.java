@@ -34,6 +34,7 @@ import java.util.function.Function;
  *
  * <p>By default, the kubelet uses the system {@linkplain #withClock clock}, gives each RPC a
  * {@linkplain #withTimeout timeout} of two minutes, and sends no {@linkplain #withPaths paths}.
+ * Without paths, {@code MountHealth} has nothing to check, and reports every volume as healthy.
  *
  * <p>The kubelet polls the driver's volumes in all pods on its node that have not terminated. It
  * runs no containers and mounts nothing, but assumes that the volumes are mounted. Unlike a real
