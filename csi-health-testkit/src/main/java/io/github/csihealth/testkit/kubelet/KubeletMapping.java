@@ -121,12 +121,17 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
     if (condition.isKnown()) {
       return true;
     }
+    // HealthService sends this marker on purpose.
+    boolean isFailedCheck = status == 0 && condition.reason().equals("HealthUnknown");
     problems.accept(
-        "%s %s, since Kubernetes does not know the status %d: use one that csi.proto names"
+        "%s %s, since Kubernetes does not know the status %d: %s"
             .formatted(
                 condition.reason(),
                 version == V1_37 ? "is dropped" : "becomes " + storedAs,
-                status));
+                status,
+                isFailedCheck
+                    ? "this entry says that one of the driver's checks has failed"
+                    : "use one that csi.proto names"));
     return version != V1_37;
   }
 
