@@ -54,7 +54,10 @@ public enum MountFault {
   DEVICE_UNREADABLE(INACCESSIBLE, "BlockDeviceUnreadable"),
   /** The path does not exist, so the health is unknown. */
   PATH_NOT_FOUND(UNKNOWN, "PathNotFound"),
-  /** A check could not run, for example for lack of permission, so the health is unknown. */
+  /**
+   * A check could not run, for example for lack of permission, so the health is unknown. That may
+   * also be the driver's own check, which {@link MountHealth#and} adds.
+   */
   CHECK_FAILED(UNKNOWN, "MountCheckFailed"),
   /**
    * The server or FUSE daemon denies access that it allowed before, as after a client eviction.
