@@ -1,6 +1,8 @@
 package io.github.csihealth.model;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An access mode of a PersistentVolume, which says how it may be mounted. Later versions may add
@@ -46,5 +48,15 @@ public enum AccessMode {
    */
   public static AccessMode parse(String value) {
     return EnumValues.parse(value, values(), AccessMode::value, "access mode");
+  }
+
+  /** Reads the mode in a field: null if it is absent, and {@link #UNKNOWN} if unrecognized. */
+  static @Nullable AccessMode read(JsonPart json, String field) {
+    return json.has(field) ? json.constant(field, values(), AccessMode::value, UNKNOWN) : null;
+  }
+
+  /** Reads the list of modes in a field. An unrecognized mode is {@link #UNKNOWN}. */
+  static Set<AccessMode> readAll(JsonPart json, String field) {
+    return json.constants(field, values(), AccessMode::value, UNKNOWN);
   }
 }

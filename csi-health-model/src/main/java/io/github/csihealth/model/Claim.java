@@ -227,12 +227,10 @@ public record Claim(
         claim.problems(),
         health,
         nodeHealth,
-        annotations.texts(),
+        annotations.textsByField(),
         mayBeCopied ? metadata.time("creationTimestamp") : null,
         metadata.objects("ownerReferences").stream()
-            .filter(
-                owner ->
-                    owner.text("kind").equals("Pod") && owner.part("controller").node().asBoolean())
+            .filter(owner -> owner.text("kind").equals("Pod") && owner.isTrue("controller"))
             .map(owner -> owner.text("uid"))
             .findFirst()
             .orElse(""));

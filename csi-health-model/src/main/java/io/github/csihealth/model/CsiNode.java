@@ -126,7 +126,7 @@ public record CsiNode(
       drivers.addAll(health.keySet());
     }
     if (health.containsKey(UNREADABLE_NAME)) {
-      var unknown = StorageHealthStatus.read(node.unreadable());
+      var unknown = StorageHealthStatus.read(node.asUnreadable());
       drivers.forEach(
           driver -> health.merge(driver, unknown, (own, any) -> own.isHealthy() ? any : own));
     }

@@ -52,12 +52,12 @@ public final class HealthAnnotation {
       return Optional.empty();
     }
     if (metadata.hasUnreadableText("uid") || annotations.hasUnreadableText(CLAIM_UID)) {
-      return Optional.of(VolumeHealthStatus.read(annotations.unreadable()));
+      return Optional.of(VolumeHealthStatus.read(annotations.asUnreadable()));
     }
     if (!annotations.text(CLAIM_UID).equals(metadata.text("uid"))) {
-      annotations.part(HEALTH).problem("belongs to another PVC, of which this one is a copy");
+      annotations.part(HEALTH).addProblem("belongs to another PVC, of which this one is a copy");
       return Optional.empty();
     }
-    return Optional.of(VolumeHealthStatus.read(annotations.embedded(HEALTH)));
+    return Optional.of(VolumeHealthStatus.read(annotations.embeddedObject(HEALTH)));
   }
 }

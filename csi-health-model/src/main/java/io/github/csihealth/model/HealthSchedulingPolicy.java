@@ -55,17 +55,14 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
 
     private static Rule read(JsonPart json) {
       int problems = json.problems().size();
-      json.expectOnly("status", "accessModes", "volumeMode");
-      var status =
-          json.constant("status", StorageHealthStatusType.values(), StorageHealthStatusType::value);
-      var accessModes = json.constants("accessModes", AccessMode.values(), AccessMode::value);
-      var volumeMode = json.constant("volumeMode", VolumeMode.values(), VolumeMode::value);
+      json.addUnknownFieldProblems("status", "accessModes", "volumeMode");
+      var status = StorageHealthStatusType.read(json, "status");
+      var accessModes = AccessMode.readAll(json, "accessModes");
+      var volumeMode = VolumeMode.read(json, "volumeMode");
       // What was not understood may have made the rule narrower.
       boolean isUnderstood = json.problems().size() == problems;
       return new Rule(
-          status != null && isUnderstood ? status : StorageHealthStatusType.UNKNOWN,
-          accessModes,
-          volumeMode);
+          isUnderstood ? status : StorageHealthStatusType.UNKNOWN, accessModes, volumeMode);
     }
 
     private boolean matches(StorageHealthCondition condition, PersistentVolume volume) {
@@ -103,7 +100,7 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
     requireNonNull(csiDriverJson, "csiDriverJson");
     JsonPart driver = new ObjectsOfKind("CSIDriver").only(JsonText.readJsonOrYaml(csiDriverJson));
     JsonPart policy = driver.object("spec").object("healthSchedulingPolicy");
-    policy.expectOnly("rules");
+    policy.addUnknownFieldProblems("rules");
     return new HealthSchedulingPolicy(
         driver.object("metadata").text("name"),
         policy.objects("rules").stream().map(Rule::read).toList(),

@@ -13,7 +13,6 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -21,259 +20,278 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a Kubernetes object. Reading never fails: a value of another type than expected is
- * added to the problems with its path, and is unreadable. All that could be in it reads as absent,
- * except for lists: they read as one unreadable item, so that no health is missed.
+ * A value in the JSON of a Kubernetes object, with getters that never throw.
+ *
+ * <p>A value is <em>absent</em> if it is missing or null. A value of an unexpected type is
+ * <em>unreadable</em>, and the getter that finds it records a problem with the value's path.
+ *
+ * <p>Inside an unreadable value, strings read as empty and times as null, without further problems.
+ * A list reads as one unreadable item, so that damaged health becomes unknown instead of healthy.
+ *
+ * @param path the JSON path of the value, such as {@code spec.volumes[0]}; empty for the root
+ * @param sharedProblems the mutable problems of the whole object. All of its parts share them, and
+ *     their getters add to them, so the order of the reads is the order of the problems
  */
-record JsonPart(JsonNode node, String path, JsonProblems found) {
+record JsonPart(JsonNode node, String path, JsonProblems sharedProblems) {
 
+  /** Stands in for an unreadable value. It is a POJO node, because parsed JSON never has one. */
   private static final JsonNode UNREADABLE = new POJONode("");
 
-  /** A problem is for people. The text that it is about may have any length. */
+  /** Problems are truncated to this length, because they quote values of any length. */
   private static final int MAX_PROBLEM_LENGTH = 200;
 
-  private static final Set<String> HEALTHY = Set.of("Healthy", "StorageHealthy");
+  /** Go's zero time, which Kubernetes' Go types can write for a time that is not set. */
+  private static final Instant UNSET_TIME = Instant.parse("0001-01-01T00:00:00Z");
 
-  /** How the Go types write a time that is not set. */
-  private static final Instant GO_ZERO = Instant.parse("0001-01-01T00:00:00Z");
-
-  private static final Pattern WHOLE_SECONDS =
+  private static final Pattern WHOLE_SECONDS_IN_UTC =
       Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ");
+
+  /** Returns the root part of an object, which has no problems yet. */
+  static JsonPart root(JsonNode node) {
+    return new JsonPart(node, /* path= */ "", new JsonProblems());
+  }
+
+  /** Returns the JSON path of a field of the value at {@code parentPath}. */
+  static String childPath(String parentPath, String field) {
+    return parentPath.isEmpty() ? field : parentPath + "." + field;
+  }
 
   /** Returns a view of the problems of the whole object, which grows as more of it is read. */
   List<String> problems() {
-    return found.asList();
+    return sharedProblems.asList();
   }
 
+  /** Returns whether a field has a value other than null. An unreadable part has no fields. */
   boolean has(String field) {
     return node.hasNonNull(field);
   }
 
-  /** Whether there is a value, be it readable or not. */
+  /** Returns whether this part has a value, even an unreadable one. */
   boolean isPresent() {
     return !node.isMissingNode() && !node.isNull();
   }
 
+  private boolean isUnreadable() {
+    return node.isPojo();
+  }
+
+  /** Returns an unreadable part at the same path, without recording a problem. */
+  JsonPart asUnreadable() {
+    return new JsonPart(UNREADABLE, path, sharedProblems);
+  }
+
+  /** Returns the value in a field, of any type. If this part is unreadable, so is the result. */
   JsonPart part(String field) {
-    return new JsonPart(isUnreadable() ? node : node.path(field), path(path, field), found);
+    JsonNode value = isUnreadable() ? node : node.path(field);
+    return new JsonPart(value, childPath(path, field), sharedProblems);
   }
 
-  static String path(String path, String field) {
-    return path.isEmpty() ? field : path + "." + field;
-  }
-
-  boolean isUnreadable() {
-    return node.isPojo(); // No JSON reads as one.
-  }
-
-  JsonPart unreadable() {
-    return new JsonPart(UNREADABLE, path, found);
-  }
-
-  /** The object in a field; an empty one if there is none. */
+  /** Returns the object in a field. An absent object reads like one without fields. */
   JsonPart object(String field) {
     return part(field).asObject();
   }
 
   private JsonPart asObject() {
-    return expect(node.isObject(), "an object") || !isPresent() ? this : unreadable();
+    if (node.isObject() || !isPresent()) {
+      return this;
+    }
+    addWrongTypeProblem("an object");
+    return asUnreadable();
   }
 
-  /** The text in a field; empty if there is none. */
-  String text(String field) {
-    JsonPart part = part(field);
-    return part.expect(part.node.isTextual(), "a string") ? part.node.textValue() : "";
-  }
-
-  /** Whether a field has a value that {@link #text} cannot read. */
-  boolean hasUnreadableText(String field) {
-    JsonPart part = part(field);
-    return part.isPresent() && !part.node.isTextual();
-  }
-
-  /** The texts in all fields, by name. */
-  Map<String, String> texts() {
-    var texts = ImmutableMap.<String, String>builder();
-    node.fieldNames().forEachRemaining(name -> texts.put(name, text(name)));
-    return texts.buildOrThrow();
-  }
-
-  /** The object whose JSON is the text in a field. */
-  JsonPart embedded(String field) {
+  /** Returns the object whose JSON is the string in a field, as in an annotation. */
+  JsonPart embeddedObject(String field) {
     JsonPart part = part(field);
     if (isUnreadable()) {
       return part;
     }
     String json = text(field);
     if (hasUnreadableText(field)) {
-      return part.unreadable();
+      return part.asUnreadable();
     }
     try {
-      return new JsonPart(JsonText.read(json), part.path, found).asObject();
+      return new JsonPart(JsonText.read(json), part.path, sharedProblems).asObject();
     } catch (IllegalArgumentException e) {
-      part.problem(String.valueOf(e.getMessage()));
-      return part.unreadable();
+      part.addProblem(String.valueOf(e.getMessage()));
+      return part.asUnreadable();
     }
   }
 
-  /** The enum constant that a field names: null without the field, the last one if unknown. */
-  <E> @Nullable E constant(String field, E[] constants, Function<E, String> name) {
-    return has(field) ? part(field).constant(constants, name) : null;
+  /** Returns whether a field is true. This records no problem for a value of another type. */
+  boolean isTrue(String field) {
+    return part(field).node.asBoolean();
   }
 
-  /** The enum constants that the list in a field names, the last one for those unknown. */
-  <E> Set<E> constants(String field, E[] constants, Function<E, String> name) {
+  /** Returns the string in a field, or an empty string if it is absent or unreadable. */
+  String text(String field) {
+    JsonPart part = part(field);
+    if (part.node.isTextual()) {
+      return part.node.textValue();
+    }
+    part.addWrongTypeProblem("a string");
+    return "";
+  }
+
+  /** Returns the same string as {@link #text}, but records no problem. */
+  String peekText(String field) {
+    return Strings.nullToEmpty(node.path(field).textValue());
+  }
+
+  /** Returns whether a field has a value that {@link #text} cannot read. */
+  boolean hasUnreadableText(String field) {
+    JsonPart part = part(field);
+    return part.isPresent() && !part.node.isTextual();
+  }
+
+  /** Returns the strings in all fields of this object, by field name. */
+  Map<String, String> textsByField() {
+    var texts = ImmutableMap.<String, String>builder();
+    node.fieldNames().forEachRemaining(name -> texts.put(name, text(name)));
+    return texts.buildOrThrow();
+  }
+
+  /**
+   * Returns the enum constant that a field names.
+   *
+   * @param fallback the result if the field is absent, or names none of the constants
+   */
+  <E> E constant(String field, E[] constants, Function<E, String> nameOf, E fallback) {
+    return has(field) ? part(field).asConstant(constants, nameOf, fallback) : fallback;
+  }
+
+  /**
+   * Returns the enum constants that the list in a field names.
+   *
+   * @param fallback the constant for an item that names none of the constants
+   */
+  <E> Set<E> constants(String field, E[] constants, Function<E, String> nameOf, E fallback) {
     return items(field).stream()
-        .map(item -> item.constant(constants, name))
+        .map(item -> item.asConstant(constants, nameOf, fallback))
         .collect(Collectors.toSet());
   }
 
-  private <E> E constant(E[] constants, Function<E, String> name) {
+  private <E> E asConstant(E[] constants, Function<E, String> nameOf, E fallback) {
     for (E constant : constants) {
-      if (name.apply(constant).equals(node.textValue())) {
+      if (nameOf.apply(constant).equals(node.textValue())) {
         return constant;
       }
     }
-    unknownValue();
-    return constants[constants.length - 1];
+    addUnknownValueProblem();
+    return fallback;
   }
 
-  /** The time in a field; null if there is none. */
+  /** Returns the time in a field, or null if it is not set or is unreadable. */
   @Nullable Instant time(String field) {
-    Instant time = timeOrGoZero(field);
-    return GO_ZERO.equals(time) ? null : time;
+    Instant time = readTime(field);
+    return UNSET_TIME.equals(time) ? null : time;
   }
 
-  /** Whether a field has a value that {@link #time} cannot read, which is added to the problems. */
-  boolean hasUnreadableTime(String field) {
-    return timeOrGoZero(field) == null;
+  /** Reads a field as {@link #time} does, with its problem, and returns whether that failed. */
+  boolean failsToReadTime(String field) {
+    return readTime(field) == null;
   }
 
-  /** The time in a field; {@link #GO_ZERO} if it is not set, and null if it cannot be read. */
-  private @Nullable Instant timeOrGoZero(String field) {
+  /** Returns the time in a field, {@link #UNSET_TIME} if it is not set, or null if unreadable. */
+  private @Nullable Instant readTime(String field) {
     String text = text(field);
     if (text.isEmpty()) {
-      return hasUnreadableText(field) ? null : GO_ZERO;
+      return hasUnreadableText(field) ? null : UNSET_TIME;
     }
     try {
       return parseTime(text);
     } catch (DateTimeException e) {
-      part(field).problem("\"" + text + "\" is not an RFC 3339 time");
+      part(field).addProblem("\"" + text + "\" is not an RFC 3339 time");
       return null;
     }
   }
 
-  /** Kubernetes writes whole seconds in UTC, which take a fraction of the general parser's time. */
+  /**
+   * Parses an RFC 3339 time. The form that Kubernetes writes, such as {@code 2026-03-01T10:00:00Z},
+   * is parsed by position, which is much faster than the general parser.
+   */
   private static Instant parseTime(String text) {
-    if (!WHOLE_SECONDS.matcher(text).matches()) {
+    if (!WHOLE_SECONDS_IN_UTC.matcher(text).matches()) {
       return OffsetDateTime.parse(text).toInstant();
     }
-    return LocalDateTime.of(
-            Integer.parseInt(text, 0, 4, 10),
-            Integer.parseInt(text, 5, 7, 10),
-            Integer.parseInt(text, 8, 10, 10),
-            Integer.parseInt(text, 11, 13, 10),
-            Integer.parseInt(text, 14, 16, 10),
-            Integer.parseInt(text, 17, 19, 10))
-        .toInstant(ZoneOffset.UTC);
+    int year = parseDigits(text, 0, 4);
+    int month = parseDigits(text, 5, 7);
+    int day = parseDigits(text, 8, 10);
+    int hour = parseDigits(text, 11, 13);
+    int minute = parseDigits(text, 14, 16);
+    int second = parseDigits(text, 17, 19);
+    return LocalDateTime.of(year, month, day, hour, minute, second).toInstant(ZoneOffset.UTC);
   }
 
-  /** The items of the list in a field. A value that is not a list counts as its only item. */
+  private static int parseDigits(String text, int start, int end) {
+    return Integer.parseInt(text, start, end, /* radix= */ 10);
+  }
+
+  /** Returns the items of the list in a field. A value of another type reads as a list of one. */
   private List<JsonPart> items(String field) {
     JsonPart list = part(field);
     var items = new ArrayList<JsonPart>();
-    if (list.expect(list.node.isArray(), "a list")) {
+    if (list.node.isArray()) {
       for (JsonNode item : list.node) {
-        items.add(new JsonPart(item, list.path + "[" + items.size() + "]", found));
+        items.add(new JsonPart(item, list.path + "[" + items.size() + "]", sharedProblems));
       }
     } else if (list.isPresent()) {
+      list.addWrongTypeProblem("a list");
       items.add(list);
     }
     return items;
   }
 
-  /** The items of the list in a field, each of which should be an object. */
+  /** Returns the objects in the list in a field. An item of another type is unreadable. */
   List<JsonPart> objects(String field) {
     return items(field).stream().map(JsonPart::asObject).toList();
   }
 
   /**
-   * The entries of a list whose key is {@code name}. Another object in place of the list is
-   * unreadable, unless it is one such entry.
+   * Returns the entries of a list that Kubernetes keys by {@code name}. An object in place of the
+   * list reads as its only entry, which is unreadable unless it has a name.
    */
   List<JsonPart> namedEntries(String field) {
-    List<JsonPart> entries = objects(field);
+    List<JsonPart> entries = objects(field); // Records the problem if the value is not a list.
     JsonPart list = part(field);
-    return list.node.isObject() && !list.has("name") ? List.of(list.unreadable()) : entries;
-  }
-
-  /** The conditions of a health object, without the one by which Kubernetes v1.38 says healthy. */
-  List<JsonPart> conditions() {
-    return allConditions().stream().filter(item -> !item.saysHealthy()).toList();
-  }
-
-  /** The condition that says healthy. Call this only if there are no others. */
-  Optional<JsonPart> healthyCondition() {
-    return allConditions().stream().filter(JsonPart::saysHealthy).findFirst();
-  }
-
-  /**
-   * The KEP names the list "conditions", and has none in a CSINode, whose entries are conditions.
-   */
-  private List<JsonPart> allConditions() {
-    if (has("healthConditions")) {
-      return objects("healthConditions");
+    if (list.node.isObject() && !list.has("name")) {
+      return List.of(list.asUnreadable());
     }
-    if (has("conditions") || statusText().isEmpty()) {
-      return objects("conditions");
-    }
-    return List.of(this);
+    return entries;
   }
 
-  boolean hasConditionList() {
-    return has("healthConditions") || has("conditions");
-  }
-
-  private boolean saysHealthy() {
-    return HEALTHY.contains(statusText());
-  }
-
-  /** The status of a condition; empty if it is not a string. */
-  String statusText() {
-    return Strings.nullToEmpty(node.path("status").textValue());
-  }
-
-  /** The strings in the list in a field. */
+  /** Returns the items of the list in a field, each converted to a string. */
   List<String> strings(String field) {
     return items(field).stream().map(item -> item.node.asText()).toList();
   }
 
-  /** Any other field is a problem. */
-  void expectOnly(String... fields) {
+  /** Records a problem for each field of this object other than the known ones. */
+  void addUnknownFieldProblems(String... knownFields) {
     node.fieldNames()
         .forEachRemaining(
             name -> {
-              if (!List.of(fields).contains(name)) {
-                part(name).problem("unknown field");
+              if (!List.of(knownFields).contains(name)) {
+                part(name).addProblem("unknown field");
               }
             });
   }
 
-  private boolean expect(boolean met, String type) {
-    if (!met && isPresent() && !isUnreadable()) {
-      problem("not " + type);
+  /** Records that this value has the wrong type, unless it is absent or already unreadable. */
+  private void addWrongTypeProblem(String expectedType) {
+    if (isPresent() && !isUnreadable()) {
+      addProblem("not " + expectedType);
     }
-    return met;
   }
 
-  void unknownValue() {
+  /** Records that this value is not recognized, unless it is already unreadable. */
+  void addUnknownValueProblem() {
     if (!isUnreadable()) {
-      problem("unknown value " + node);
+      addProblem("unknown value " + node);
     }
   }
 
-  void problem(String problem) {
-    String shown = Ascii.truncate(problem, MAX_PROBLEM_LENGTH, "...");
-    found.add(path.isEmpty() ? shown : path + ": " + shown);
+  /** Records a problem at the path of this part. */
+  void addProblem(String problem) {
+    String truncated = Ascii.truncate(problem, MAX_PROBLEM_LENGTH, "...");
+    sharedProblems.add(path.isEmpty() ? truncated : path + ": " + truncated);
   }
 }

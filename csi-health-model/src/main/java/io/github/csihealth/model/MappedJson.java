@@ -42,7 +42,7 @@ final class MappedJson {
    * @param list the field with the conditions or findings
    */
   static JsonPart asStatus(JsonPart json, String list) {
-    return isStatus(json.node(), list) ? json : json.unreadable();
+    return isStatus(json.node(), list) ? json : json.asUnreadable();
   }
 
   private static boolean isStatus(JsonNode json, String list) {
@@ -76,7 +76,7 @@ final class MappedJson {
   }
 
   private static JsonPart read(Map<String, Object> json, UnaryOperator<String> status) {
-    return new JsonPart(node("", json, status), "", new JsonProblems());
+    return JsonPart.root(node("", json, status));
   }
 
   private static JsonNode node(String field, @Nullable Object value, UnaryOperator<String> status) {

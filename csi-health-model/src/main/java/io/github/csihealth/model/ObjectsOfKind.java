@@ -38,7 +38,7 @@ record ObjectsOfKind(String kind) {
   }
 
   private void addItems(JsonNode list, String path, List<JsonPart> objects) {
-    String items = list.isArray() ? path : JsonPart.path(path, "items");
+    String items = list.isArray() ? path : JsonPart.childPath(path, "items");
     int i = 0;
     for (JsonNode item : list.isArray() ? list : list.get("items")) {
       String place = items + "[" + i++ + "]";
@@ -66,8 +66,8 @@ record ObjectsOfKind(String kind) {
     if (isThisKind(node)) {
       return part;
     }
-    part.problem("not a " + kind + ", but " + describe(node));
-    return part.unreadable();
+    part.addProblem("not a " + kind + ", but " + describe(node));
+    return part.asUnreadable();
   }
 
   /** Typed clients leave out the kind, and so does the API server in lists. */

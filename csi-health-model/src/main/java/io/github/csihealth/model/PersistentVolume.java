@@ -169,14 +169,14 @@ public record PersistentVolume(
     JsonPart metadata = volume.object("metadata");
     JsonPart spec = volume.object("spec");
     JsonPart csi = spec.object("csi");
-    VolumeMode mode = spec.constant("volumeMode", VolumeMode.values(), VolumeMode::value);
+    VolumeMode mode = VolumeMode.read(spec, "volumeMode");
     return new PersistentVolume(
         metadata.text("name"),
         csi.text("driver"),
         csi.text("volumeHandle"),
         spec.object("claimRef").text("uid"),
         volume.object("status").text("phase").equals("Bound"),
-        spec.constants("accessModes", AccessMode.values(), AccessMode::value),
+        AccessMode.readAll(spec, "accessModes"),
         mode == null ? VolumeMode.FILESYSTEM : mode,
         volume.problems());
   }

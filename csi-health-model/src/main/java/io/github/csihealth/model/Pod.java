@@ -225,7 +225,7 @@ public record Pod(
     // Health without a readable name may be that of any volume.
     VolumeHealthStatus nameless = annotated.remove("");
     if (nameless != null && !nameless.isHealthy()) {
-      var unknown = VolumeHealthStatus.read(pod.unreadable());
+      var unknown = VolumeHealthStatus.read(pod.asUnreadable());
       volumes.forEach(
           volume ->
               annotated.merge(volume.name, unknown, (own, any) -> own.isHealthy() ? any : own));
@@ -239,7 +239,7 @@ public record Pod(
         spec.text("nodeName"),
         volumes,
         annotated,
-        metadata.object("labels").texts(),
+        metadata.object("labels").textsByField(),
         status.text("phase").equals("Running") && hasMountedVolumes(pod));
   }
 
@@ -261,7 +261,7 @@ public record Pod(
     String sandbox =
         status.objects("conditions").stream()
             .filter(condition -> condition.text("type").equals("PodReadyToStartContainers"))
-            .map(JsonPart::statusText)
+            .map(condition -> condition.peekText("status"))
             .findFirst()
             .orElse("");
     if (pod.object("metadata").has("deletionTimestamp") || sandbox.equals("False")) {

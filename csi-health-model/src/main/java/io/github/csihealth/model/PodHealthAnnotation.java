@@ -85,14 +85,14 @@ public final class PodHealthAnnotation {
     if (!annotations.part(NAME).isPresent()) {
       return Map.of();
     }
-    JsonPart json = annotations.embedded(NAME);
+    JsonPart json = annotations.embeddedObject(NAME);
     String podUid = metadata.text("uid");
     String ownerUid = json.text("podUid");
     if (metadata.hasUnreadableText("uid") || json.hasUnreadableText("podUid")) {
-      return Map.of("", VolumeHealthStatus.read(json.unreadable()));
+      return Map.of("", VolumeHealthStatus.read(json.asUnreadable()));
     }
     if (podUid.isEmpty() || !ownerUid.equals(podUid)) {
-      json.problem("does not name the UID of this pod, and is ignored");
+      json.addProblem("does not name the UID of this pod, and is ignored");
       return Map.of();
     }
     var health = new LinkedHashMap<String, VolumeHealthStatus>();

@@ -137,17 +137,14 @@ public record PodStorageHealth(
     }
 
     private static Finding read(JsonPart json) {
-      Source source =
-          Objects.requireNonNullElse(
-              json.constant("source", Source.values(), Source::name), Source.NONE);
-      var severity =
-          json.constant("severity", VolumeHealthStatusType.values(), VolumeHealthStatusType::value);
+      Source source = json.constant("source", Source.values(), Source::name, Source.NONE);
+      var severity = VolumeHealthStatusType.read(json, "severity");
       JsonPart condition = json.object("condition");
       return new Finding(
           json.text("volume"),
           json.text("claimName"),
           source,
-          severity == null ? VolumeHealthStatusType.UNKNOWN : severity,
+          severity,
           source == Source.NODE_STORAGE
               ? StorageHealthCondition.read(condition)
               : VolumeHealthCondition.read(condition),
@@ -306,7 +303,7 @@ public record PodStorageHealth(
     return new PodStorageHealth(
         json.text("podUid"),
         json.objects("findings").stream().map(Finding::read).toList(),
-        json.part("reportedHealthy").node().asBoolean(),
+        json.isTrue("reportedHealthy"),
         json.time("healthySince"));
   }
 

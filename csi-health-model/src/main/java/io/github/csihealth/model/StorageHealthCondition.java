@@ -119,16 +119,14 @@ public record StorageHealthCondition(
   }
 
   static StorageHealthCondition read(JsonPart json) {
-    var status =
-        json.constant("status", StorageHealthStatusType.values(), StorageHealthStatusType::value);
     return new StorageHealthCondition(
-        status == null ? StorageHealthStatusType.UNKNOWN : status,
+        StorageHealthStatusType.read(json, "status"),
         json.text("reason"),
         json.text("message"),
-        json.constant("accessMode", AccessMode.values(), AccessMode::value),
-        json.constant("volumeMode", VolumeMode.values(), VolumeMode::value),
+        AccessMode.read(json, "accessMode"),
+        VolumeMode.read(json, "volumeMode"),
         json.time("lastTransitionTime"),
-        json.statusText());
+        json.peekText("status"));
   }
 
   /** Reads a condition once for each of its {@code accessModes}, which only the KEP's form has. */
@@ -137,8 +135,7 @@ public record StorageHealthCondition(
     if (json.node().path("accessModes").isEmpty()) {
       return Stream.of(condition);
     }
-    return json.constants("accessModes", AccessMode.values(), AccessMode::value).stream()
-        .map(condition::withAccessMode);
+    return AccessMode.readAll(json, "accessModes").stream().map(condition::withAccessMode);
   }
 
   private StorageHealthCondition withAccessMode(AccessMode mode) {

@@ -113,7 +113,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static StorageHealthReport fromJackson(Map<String, Object> json) {
     JsonPart report = MappedJson.storage(json);
-    if (!report.hasConditionList()) {
+    if (!HealthJson.hasConditionList(report)) {
       return UNKNOWN; // Any object may have a field named status.
     }
     var status = StorageHealthStatus.read(report);

@@ -63,4 +63,9 @@ public enum StorageHealthStatusType {
     requireNonNull(other, "other");
     return compareTo(other) < 0;
   }
+
+  /** Reads the status in a field. An absent or unrecognized status is {@link #UNKNOWN}. */
+  static StorageHealthStatusType read(JsonPart json, String field) {
+    return json.constant(field, values(), StorageHealthStatusType::value, UNKNOWN);
+  }
 }

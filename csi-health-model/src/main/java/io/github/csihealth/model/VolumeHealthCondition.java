@@ -73,13 +73,11 @@ public record VolumeHealthCondition(
   }
 
   static VolumeHealthCondition read(JsonPart json) {
-    var status =
-        json.constant("status", VolumeHealthStatusType.values(), VolumeHealthStatusType::value);
     return new VolumeHealthCondition(
-        status == null ? VolumeHealthStatusType.UNKNOWN : status,
+        VolumeHealthStatusType.read(json, "status"),
         json.text("reason"),
         json.text("message"),
-        json.statusText());
+        json.peekText("status"));
   }
 
   @Override

@@ -138,7 +138,7 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static VolumeHealthReport fromJackson(Map<String, Object> json) {
     JsonPart report = MappedJson.volume(json);
-    if (!report.hasConditionList()) {
+    if (!HealthJson.hasConditionList(report)) {
       return UNKNOWN; // Any object may have a field named status.
     }
     var status = VolumeHealthStatus.read(report);

@@ -77,13 +77,16 @@ public record VolumeHealthStatus(
   }
 
   static VolumeHealthStatus read(JsonPart json) {
-    var conditions = json.conditions().stream().map(VolumeHealthCondition::read).toList();
+    var conditions =
+        HealthJson.conditionsExceptHealthy(json).stream().map(VolumeHealthCondition::read).toList();
     Instant time = json.time("lastTransitionTime");
     var status =
         new VolumeHealthStatus(
-            conditions, time, conditions.isEmpty() && json.healthyCondition().isPresent());
+            conditions,
+            time,
+            conditions.isEmpty() && HealthJson.healthyCondition(json).isPresent());
     if (status.conditions.size() < conditions.size()) {
-      json.problem("a status and reason occur twice; the first condition counts");
+      json.addProblem("a status and reason occur twice; the first condition counts");
     }
     return status.equals(ABSENT) ? ABSENT : status;
   }

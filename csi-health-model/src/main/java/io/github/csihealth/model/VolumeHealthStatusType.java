@@ -55,4 +55,9 @@ public enum VolumeHealthStatusType {
     requireNonNull(other, "other");
     return compareTo(other) < 0;
   }
+
+  /** Reads the status in a field. An absent or unrecognized status is {@link #UNKNOWN}. */
+  static VolumeHealthStatusType read(JsonPart json, String field) {
+    return json.constant(field, values(), VolumeHealthStatusType::value, UNKNOWN);
+  }
 }

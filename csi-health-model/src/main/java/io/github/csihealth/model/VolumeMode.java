@@ -1,6 +1,7 @@
 package io.github.csihealth.model;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The volume mode of a PersistentVolume, which says whether it is used as a file system or as a
@@ -38,5 +39,10 @@ public enum VolumeMode {
    */
   public static VolumeMode parse(String value) {
     return EnumValues.parse(value, values(), VolumeMode::value, "volume mode");
+  }
+
+  /** Reads the mode in a field: null if it is absent, and {@link #UNKNOWN} if unrecognized. */
+  static @Nullable VolumeMode read(JsonPart json, String field) {
+    return json.has(field) ? json.constant(field, values(), VolumeMode::value, UNKNOWN) : null;
   }
 }
