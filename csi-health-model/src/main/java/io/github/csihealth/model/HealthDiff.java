@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The difference between the conditions of an earlier and a later {@link Health}, as {@link
@@ -40,17 +41,21 @@ public record HealthDiff<C extends HealthCondition<C>>(
     changed = ImmutableList.copyOf(changed);
   }
 
+  /** Compares two lists of {@link SortedConditions}. */
   static <C extends HealthCondition<C>> HealthDiff<C> between(List<C> before, List<C> after) {
-    return new HealthDiff<>(
-        after.stream().filter(condition -> MapList.get(before, condition).isEmpty()).toList(),
-        before.stream().filter(condition -> MapList.get(after, condition).isEmpty()).toList(),
-        after.stream()
-            .filter(
-                condition ->
-                    MapList.get(before, condition)
-                        .filter(old -> !old.message().equals(condition.message()))
-                        .isPresent())
-            .toList());
+    List<C> added = after.stream().filter(condition -> !hasKey(before, condition)).toList();
+    List<C> removed = before.stream().filter(condition -> !hasKey(after, condition)).toList();
+    List<C> changed = after.stream().filter(condition -> hasNewMessage(condition, before)).toList();
+    return new HealthDiff<>(added, removed, changed);
+  }
+
+  private static <C extends HealthCondition<C>> boolean hasKey(List<C> conditions, C key) {
+    return SortedConditions.find(conditions, key).isPresent();
+  }
+
+  private static <C extends HealthCondition<C>> boolean hasNewMessage(C condition, List<C> before) {
+    Optional<C> earlier = SortedConditions.find(before, condition);
+    return earlier.isPresent() && !earlier.get().message().equals(condition.message());
   }
 
   /** Returns whether no condition was added, removed or changed. */

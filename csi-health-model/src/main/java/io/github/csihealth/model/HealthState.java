@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import java.util.List;
+
 /**
  * A summary of the health of a volume or a storage backend. The constants are ordered from worst to
  * best.
@@ -18,5 +20,14 @@ public enum HealthState {
   NOT_REPORTED,
 
   /** The volume or backend was explicitly reported as healthy. */
-  REPORTED_HEALTHY
+  REPORTED_HEALTHY;
+
+  /** Returns the state of a status with these conditions. */
+  static HealthState of(List<? extends HealthCondition<?>> conditions, boolean isReportedHealthy) {
+    if (conditions.isEmpty()) {
+      return isReportedHealthy ? REPORTED_HEALTHY : NOT_REPORTED;
+    }
+    boolean hasAdverseCondition = conditions.stream().anyMatch(condition -> condition.isKnown());
+    return hasAdverseCondition ? UNHEALTHY : UNKNOWN;
+  }
 }

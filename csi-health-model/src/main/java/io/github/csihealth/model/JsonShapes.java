@@ -7,15 +7,22 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON that users' mappers write, and that schema generators see. It needs only the annotations
- * that Jackson 2 and 3 share. Times are strings, because a default Jackson 2 mapper rejects an
- * Instant. Empty lists are written, so that a merge patch clears the stored ones.
+ * The JSON forms of the public values. Each value returns one of these records from its {@code
+ * shape} method, which has two uses:
+ *
+ * <ul>
+ *   <li>Users' mappers serialize the record, and schema generators inspect it. It therefore has
+ *       only the annotations that Jackson 2 and 3 share. Times are strings, because a default
+ *       Jackson 2 mapper rejects an Instant. Empty lists are written, so that a merge patch clears
+ *       the stored ones.
+ *   <li>This library builds its own patches and {@code toJson} results without a mapper, with the
+ *       {@code appendTo} methods.
+ * </ul>
  */
 final class JsonShapes {
 
@@ -31,10 +38,9 @@ final class JsonShapes {
 
     static final VolumeCondition HEALTHY = new VolumeCondition("Healthy", "VolumeHealthy", "");
 
-    @CanIgnoreReturnValue
-    ObjectNode write(ArrayNode list) {
-      ObjectNode json = list.addObject().put("status", status).put("reason", reason);
-      return message.isEmpty() ? json : json.put("message", message);
+    /** Appends this condition to a JSON list. */
+    void appendTo(ArrayNode list) {
+      putCommonFields(list.addObject(), status, reason, message);
     }
   }
 
@@ -47,11 +53,33 @@ final class JsonShapes {
       @JsonProperty(TIME) @JsonInclude(NON_EMPTY) @Nullable String lastTransitionTime) {
 
     static StorageCondition healthy(@Nullable Instant since) {
-      return new StorageCondition("StorageHealthy", "StorageHealthy", "", null, null, text(since));
+      return new StorageCondition(
+          "StorageHealthy",
+          "StorageHealthy",
+          /* message= */ "",
+          /* accessMode= */ null,
+          /* volumeMode= */ null,
+          timeText(since));
     }
 
-    void write(ArrayNode list) {
-      ObjectNode json = new VolumeCondition(status, reason, message).write(list);
+    /** Returns a storage condition that serializes to the same JSON as the volume condition. */
+    static StorageCondition from(VolumeCondition condition) {
+      return new StorageCondition(
+          condition.status(),
+          condition.reason(),
+          condition.message(),
+          /* accessMode= */ null,
+          /* volumeMode= */ null,
+          /* lastTransitionTime= */ null);
+    }
+
+    /**
+     * Appends this condition to a JSON list. Null modes are omitted, but a null time is written, as
+     * Kubernetes' Go types do.
+     */
+    void appendTo(ArrayNode list) {
+      ObjectNode json = list.addObject();
+      putCommonFields(json, status, reason, message);
       if (accessMode != null) {
         json.put("accessMode", accessMode);
       }
@@ -83,7 +111,10 @@ final class JsonShapes {
       @JsonProperty("reportedHealthy") boolean reportedHealthy,
       @JsonProperty("healthySince") @JsonInclude(ALWAYS) String healthySince) {}
 
-  /** The fields of a storage condition include those of a volume condition. */
+  /**
+   * A finding. Its condition is a {@link StorageCondition} even for a volume, because that record
+   * has the fields of both kinds.
+   */
   record Finding(
       @JsonProperty("volume") String volume,
       @JsonProperty("claimName") String claimName,
@@ -93,7 +124,15 @@ final class JsonShapes {
       @JsonProperty("since") @JsonInclude(NON_EMPTY) @Nullable String since,
       @JsonProperty("lastChecked") @JsonInclude(NON_EMPTY) @Nullable String lastChecked) {}
 
-  static @Nullable String text(@Nullable Instant time) {
+  static @Nullable String timeText(@Nullable Instant time) {
     return time == null ? null : time.toString();
+  }
+
+  private static void putCommonFields(
+      ObjectNode condition, String status, String reason, String message) {
+    condition.put("status", status).put("reason", reason);
+    if (!message.isEmpty()) {
+      condition.put("message", message);
+    }
   }
 }

@@ -168,8 +168,8 @@ public record PodStorageHealth(
                   null,
                   null,
                   null),
-          JsonShapes.text(since),
-          JsonShapes.text(lastChecked));
+          JsonShapes.timeText(since),
+          JsonShapes.timeText(lastChecked));
     }
 
     /**

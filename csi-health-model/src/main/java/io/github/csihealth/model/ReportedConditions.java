@@ -10,58 +10,70 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Turns what a driver reports into a list that the API server accepts. */
+/** Repairs the conditions that a driver reports, so that the API server accepts them. */
 final class ReportedConditions {
 
+  // The limits that the API server enforces.
   private static final int MAX_CONDITIONS = 16;
   private static final int MAX_REASON_BYTES = 256;
   private static final int MAX_MESSAGE_BYTES = 1024;
 
   private static final Pattern VALID_REASON =
       Pattern.compile("[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?");
+
+  /** Matches a run of invalid characters. Group 1 is any lower-case letter that follows. */
   private static final Pattern INVALID_IN_REASON = Pattern.compile("[^A-Za-z0-9_,:]+([a-z]?)");
+
   private static final Pattern BEFORE_FIRST_LETTER = Pattern.compile("^[^A-Za-z]+");
   private static final int HASH_DIGITS = 8;
+
+  /** Leaves room in a repaired reason for an underscore and the hash. */
+  private static final int MAX_STEM_LENGTH = MAX_REASON_BYTES - 1 - HASH_DIGITS;
 
   private static final String UNRECOGNIZED = "unknown status or mode, not written: ";
   private static final String UNDETERMINED = "health could not be determined: ";
 
   private ReportedConditions() {}
 
-  /** The valid conditions, the worst first. Whatever is changed or left out is a problem. */
-  static <C extends HealthCondition<C>> ImmutableList<C> valid(
+  /**
+   * Returns the known conditions in a valid form, most severe first.
+   *
+   * @param problems receives a description of each condition that was changed or omitted
+   */
+  static <C extends HealthCondition<C>> ImmutableList<C> repairKnown(
       List<C> reported, List<String> problems) {
     var valid = new TreeSet<C>();
-    for (C condition : sorted(reported)) {
+    for (C condition : sortedByKeyAndMessage(reported)) {
       if (!condition.isKnown()) {
-        problems.add(unknownProblem(condition.toString()));
+        problems.add(describeUnknown(condition.toString()));
         continue;
       }
-      C next = withValidTexts(condition);
-      if (!next.reason().equals(condition.reason())) {
-        problems.add("invalid reason, written as " + next.reason() + ": " + condition);
+      C repaired = withValidTexts(condition);
+      if (!repaired.reason().equals(condition.reason())) {
+        problems.add("invalid reason, written as " + repaired.reason() + ": " + condition);
       }
-      if (!next.message().equals(condition.message())) {
-        problems.add(messageRepair(condition.message()) + ": " + next);
+      if (!repaired.message().equals(condition.message())) {
+        problems.add(describeMessageRepair(condition.message()) + ": " + repaired);
       }
-      if (!valid.add(next)) {
+      if (!valid.add(repaired)) {
         problems.add("reported more than once: " + condition);
       }
     }
-    return worst(valid, problems);
+    return mostSevere(valid, problems);
   }
 
   /**
    * Describes an unknown condition. The status {@code Unknown} stands for a failed check, and
    * Kubernetes v1.38 stores it. Anything else is a value that this library does not recognize.
    *
-   * @param condition the text of the condition, which is all that a stored problem has
+   * @param condition the condition's {@code toString}. This takes text because {@link
+   *     #readProblems} has no condition object
    */
-  private static String unknownProblem(String condition) {
+  private static String describeUnknown(String condition) {
     boolean isUndetermined =
         condition.startsWith(VolumeHealthStatusType.UNKNOWN.value() + "/")
             || condition.startsWith(StorageHealthStatusType.UNKNOWN.value() + "/");
@@ -76,7 +88,7 @@ final class ReportedConditions {
     var problems = new ArrayList<String>();
     for (String problem : report.strings("problems")) {
       if (problem.startsWith(UNRECOGNIZED)) {
-        problems.add(unknownProblem(problem.substring(UNRECOGNIZED.length())));
+        problems.add(describeUnknown(problem.substring(UNRECOGNIZED.length())));
       } else {
         problems.add(problem);
       }
@@ -84,10 +96,10 @@ final class ReportedConditions {
     return problems;
   }
 
-  /** The unknown ones among the conditions, within the same limits. */
-  static <C extends HealthCondition<C>> ImmutableList<C> unknown(Iterable<C> reported) {
+  /** Returns the unknown conditions, repaired and limited as by {@link #repairKnown}. */
+  static <C extends HealthCondition<C>> ImmutableList<C> repairUnknown(Iterable<C> reported) {
     var unknown = new TreeSet<C>();
-    sorted(reported).stream()
+    sortedByKeyAndMessage(reported).stream()
         .filter(condition -> !condition.isKnown())
         .forEach(condition -> unknown.add(withValidTexts(condition)));
     return ImmutableList.copyOf(Iterables.limit(unknown, MAX_CONDITIONS));
@@ -97,21 +109,30 @@ final class ReportedConditions {
     return condition.with(validReason(condition.reason()), validMessage(condition.message()));
   }
 
-  /** The conditions of two valid lists together, the worst first. */
+  /**
+   * Returns the conditions of two repaired lists, most severe first.
+   *
+   * @param problems receives an entry if there are too many conditions to keep all
+   */
   static <C extends HealthCondition<C>> ImmutableList<C> union(
       List<C> one, List<C> other, List<String> problems) {
-    return worst(new TreeSet<>(sorted(Iterables.concat(one, other))), problems);
+    return mostSevere(new TreeSet<>(sortedByKeyAndMessage(Iterables.concat(one, other))), problems);
   }
 
-  /** Of equal conditions, the one with the smallest message comes first, whoever reports it. */
-  static <C extends HealthCondition<C>> ImmutableList<C> sorted(Iterable<C> conditions) {
+  /**
+   * Sorts by key, and then by the bytes of the message. The duplicate that is kept, which is the
+   * first, therefore does not depend on the order in which the driver reported them.
+   */
+  static <C extends HealthCondition<C>> ImmutableList<C> sortedByKeyAndMessage(
+      Iterable<C> conditions) {
     return ImmutableList.sortedCopyOf(
         Comparator.<C>naturalOrder()
             .thenComparing(HealthCondition::message, ReportedConditions::compareBytes),
         conditions);
   }
 
-  private static <C> ImmutableList<C> worst(Set<C> conditions, List<String> problems) {
+  /** Returns as many of the conditions as fit, and adds a problem if that is not all of them. */
+  private static <C> ImmutableList<C> mostSevere(SortedSet<C> conditions, List<String> problems) {
     if (conditions.size() > MAX_CONDITIONS) {
       problems.add(
           "only the worst %d of %d are written".formatted(MAX_CONDITIONS, conditions.size()));
@@ -119,7 +140,10 @@ final class ReportedConditions {
     return ImmutableList.copyOf(Iterables.limit(conditions, MAX_CONDITIONS));
   }
 
-  /** The reason itself, or a valid one made from it alone: distinct reasons stay distinct. */
+  /**
+   * Returns a valid reason unchanged. An invalid one is rewritten in camel case, and gets a hash of
+   * the original, so that distinct reasons stay distinct.
+   */
   private static String validReason(String reason) {
     if (reason.length() <= MAX_REASON_BYTES && VALID_REASON.matcher(reason).matches()) {
       return reason;
@@ -129,30 +153,33 @@ final class ReportedConditions {
             .matcher(reason)
             .replaceAll(invalid -> invalid.group(1).toUpperCase(Locale.ROOT));
     String stem = BEFORE_FIRST_LETTER.matcher(camelCase).replaceFirst("");
-    int end = Math.min(stem.length(), MAX_REASON_BYTES - 1 - HASH_DIGITS);
+    int end = Math.min(stem.length(), MAX_STEM_LENGTH);
     String hash = Hashing.sha256().hashString(reason, UTF_8).toString().substring(0, HASH_DIGITS);
     return (stem.isEmpty() ? "Unspecified" : stem.substring(0, end)) + "_" + hash;
   }
 
-  /** As much of the message as fits, cut between code points. */
+  /**
+   * Truncates the message to the limit, between two code points. Encoding it also replaces each
+   * unpaired surrogate with "?".
+   */
   private static String validMessage(String message) {
     byte[] bytes = message.getBytes(UTF_8);
     int end = Math.min(bytes.length, MAX_MESSAGE_BYTES);
-    while (end < bytes.length && isContinuation(bytes[end])) {
+    while (end < bytes.length && isUtf8ContinuationByte(bytes[end])) {
       end--;
     }
     return new String(bytes, 0, end, UTF_8);
   }
 
   /** Describes why {@link #validMessage} has changed this message. */
-  private static String messageRepair(String message) {
+  private static String describeMessageRepair(String message) {
     if (message.getBytes(UTF_8).length > MAX_MESSAGE_BYTES) {
       return "message truncated to " + MAX_MESSAGE_BYTES + " bytes of valid UTF-8";
     }
     return "unpaired surrogate in the message, written as \"?\"";
   }
 
-  private static boolean isContinuation(byte b) {
+  private static boolean isUtf8ContinuationByte(byte b) {
     return (b & 0xC0) == 0x80;
   }
 

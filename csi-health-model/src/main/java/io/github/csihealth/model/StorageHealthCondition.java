@@ -66,7 +66,7 @@ public record StorageHealthCondition(
     String statusText)
     implements HealthCondition<StorageHealthCondition> {
 
-  private static final Comparator<StorageHealthCondition> BY_SEVERITY =
+  private static final Comparator<StorageHealthCondition> BY_KEY =
       comparing(StorageHealthCondition::status)
           .thenComparing(StorageHealthCondition::reason)
           .thenComparing(StorageHealthCondition::statusText)
@@ -105,17 +105,23 @@ public record StorageHealthCondition(
     this(
         status,
         reason,
-        Strings.nullToEmpty(message),
+        message,
         accessMode,
         volumeMode,
         lastTransitionTime,
-        "");
+        /* statusText= */ null);
   }
 
   /** Creates a condition for a report. It affects all volumes, and has no transition time. */
   public StorageHealthCondition(
       StorageHealthStatusType status, String reason, @Nullable String message) {
-    this(status, reason, message, null, null, null);
+    this(
+        status,
+        reason,
+        message,
+        /* accessMode= */ null,
+        /* volumeMode= */ null,
+        /* lastTransitionTime= */ null);
   }
 
   static StorageHealthCondition read(JsonPart json) {
@@ -129,7 +135,10 @@ public record StorageHealthCondition(
         json.peekText("status"));
   }
 
-  /** Reads a condition once for each of its {@code accessModes}, which only the KEP's form has. */
+  /**
+   * Reads a condition. In the form of KEP-1432, it can have a list of {@code accessModes}, and then
+   * gives one condition for each mode.
+   */
   static Stream<StorageHealthCondition> readPerAccessMode(JsonPart json) {
     StorageHealthCondition condition = read(json);
     if (json.node().path("accessModes").isEmpty()) {
@@ -166,12 +175,13 @@ public record StorageHealthCondition(
     return mayAffect(volume.accessModes(), volume.volumeMode());
   }
 
-  /** Whether this may concern a volume with these modes. An inline volume has modes, but no PV. */
+  /** Returns whether this condition may concern a volume with these modes, even without a PV. */
   boolean mayAffect(Set<AccessMode> accessModes, VolumeMode mode) {
-    return (accessMode == null
-            || accessMode == AccessMode.UNKNOWN
-            || accessModes.contains(accessMode))
-        && (volumeMode == null || volumeMode == VolumeMode.UNKNOWN || volumeMode == mode);
+    boolean matchesAccessMode =
+        accessMode == null || accessMode == AccessMode.UNKNOWN || accessModes.contains(accessMode);
+    boolean matchesVolumeMode =
+        volumeMode == null || volumeMode == VolumeMode.UNKNOWN || volumeMode == mode;
+    return matchesAccessMode && matchesVolumeMode;
   }
 
   @Override
@@ -196,7 +206,7 @@ public record StorageHealthCondition(
   @Override
   public int compareTo(StorageHealthCondition other) {
     requireNonNull(other, "other");
-    return BY_SEVERITY.compare(this, other);
+    return BY_KEY.compare(this, other);
   }
 
   @Override
@@ -257,6 +267,6 @@ public record StorageHealthCondition(
         message,
         accessMode == null ? null : accessMode.value(),
         volumeMode == null ? null : volumeMode.value(),
-        JsonShapes.text(lastTransitionTime));
+        JsonShapes.timeText(lastTransitionTime));
   }
 }

@@ -52,8 +52,8 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
     super(conditions);
   }
 
-  private StorageHealthReport(List<StorageHealthCondition> all, List<String> problems) {
-    super(all, problems);
+  private StorageHealthReport(List<StorageHealthCondition> allConditions, List<String> problems) {
+    super(allConditions, problems);
   }
 
   /**
@@ -86,10 +86,11 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
    */
   public static StorageHealthReport combine(List<StorageHealthReport> checks) {
     requireNonNull(checks, "checks");
-    return checks.isEmpty()
-        ? UNKNOWN
-        : HealthReport.<StorageHealthCondition, StorageHealthReport>combine(
-            checks, StorageHealthReport::new);
+    if (checks.isEmpty()) {
+      return UNKNOWN;
+    }
+    return HealthReport.<StorageHealthCondition, StorageHealthReport>combine(
+        checks, StorageHealthReport::new);
   }
 
   /**
@@ -98,34 +99,45 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
    * earlier conditions.
    */
   public StorageHealthReport after(@Nullable StorageHealthReport earlier) {
-    return isUnknown() && earlier != null
-        ? combine(List.of(of(addedTo(earlier.conditions())), of(unknownConditions())))
-        : this;
+    if (!isUnknown() || earlier == null) {
+      return this;
+    }
+    StorageHealthReport known = of(addedTo(earlier.conditions()));
+    StorageHealthReport unknown = of(unknownConditions());
+    return combine(List.of(known, unknown));
   }
 
   /**
    * Returns whether any of the {@link #conditions} or {@link #unknownConditions} has this status.
    */
   public boolean has(@Nullable StorageHealthStatusType status) {
-    return all().stream().anyMatch(condition -> condition.status() == status);
+    return allConditions().stream().anyMatch(condition -> condition.status() == status);
   }
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static StorageHealthReport fromJackson(Map<String, Object> json) {
     JsonPart report = MappedJson.storage(json);
     if (!HealthJson.hasConditionList(report)) {
-      return UNKNOWN; // Any object may have a field named status.
+      // This is not a report. Its field "status", if it has one, must not read as a condition.
+      return UNKNOWN;
     }
     var status = StorageHealthStatus.read(report);
-    // The problem of UNKNOWN was worded differently when earlier releases stored it.
-    return status.state() == HealthState.NOT_REPORTED || status.conditions().equals(UNKNOWN.all())
-        ? UNKNOWN
-        : new StorageHealthReport(status.conditions(), ReportedConditions.readProblems(report));
+    if (status.state() == HealthState.NOT_REPORTED) {
+      // The list is empty, although even a healthy report is serialized with one condition.
+      return UNKNOWN;
+    }
+    if (status.conditions().equals(UNKNOWN.allConditions())) {
+      return UNKNOWN; // Ignore the stored problem, which earlier releases worded differently.
+    }
+    return new StorageHealthReport(status.conditions(), ReportedConditions.readProblems(report));
   }
 
+  /** Serializes the conditions as a status does, with StorageHealthy if there are none. */
   @JsonValue
   JsonShapes.StorageReport shape() {
-    return new JsonShapes.StorageReport(
-        new StorageHealthStatus(all(), true, null).shape().healthConditions(), problems());
+    var asStatus =
+        new StorageHealthStatus(
+            allConditions(), /* isReportedHealthy= */ isHealthy(), /* healthySince= */ null);
+    return new JsonShapes.StorageReport(asStatus.shape().healthConditions(), problems());
   }
 }

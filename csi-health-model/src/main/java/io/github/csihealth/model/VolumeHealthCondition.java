@@ -59,7 +59,7 @@ public record VolumeHealthCondition(
   /** Creates a condition whose {@link #statusText} is the standard name of its status. */
   public VolumeHealthCondition(
       VolumeHealthStatusType status, String reason, @Nullable String message) {
-    this(status, reason, Strings.nullToEmpty(message), "");
+    this(status, reason, message, /* statusText= */ null);
   }
 
   /**
@@ -93,9 +93,11 @@ public record VolumeHealthCondition(
   @Override
   public int compareTo(VolumeHealthCondition other) {
     requireNonNull(other, "other");
-    int bySeverity = status.compareTo(other.status);
-    int byReason = bySeverity == 0 ? reason.compareTo(other.reason) : bySeverity;
-    return byReason == 0 ? statusText.compareTo(other.statusText) : byReason;
+    if (status != other.status) {
+      return status.compareTo(other.status);
+    }
+    int byReason = reason.compareTo(other.reason);
+    return byReason != 0 ? byReason : statusText.compareTo(other.statusText);
   }
 
   @Override

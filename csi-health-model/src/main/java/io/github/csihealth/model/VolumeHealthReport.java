@@ -60,8 +60,8 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
     super(conditions);
   }
 
-  private VolumeHealthReport(List<VolumeHealthCondition> all, List<String> problems) {
-    super(all, problems);
+  private VolumeHealthReport(List<VolumeHealthCondition> allConditions, List<String> problems) {
+    super(allConditions, problems);
   }
 
   private VolumeHealthReport(VolumeHealthReport one, VolumeHealthReport other) {
@@ -111,10 +111,11 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
    */
   public static VolumeHealthReport combine(List<VolumeHealthReport> checks) {
     requireNonNull(checks, "checks");
-    return checks.isEmpty()
-        ? UNKNOWN
-        : HealthReport.<VolumeHealthCondition, VolumeHealthReport>combine(
-            checks, VolumeHealthReport::new);
+    if (checks.isEmpty()) {
+      return UNKNOWN;
+    }
+    return HealthReport.<VolumeHealthCondition, VolumeHealthReport>combine(
+        checks, VolumeHealthReport::new);
   }
 
   /**
@@ -123,33 +124,42 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
    * earlier conditions.
    */
   public VolumeHealthReport after(@Nullable VolumeHealthReport earlier) {
-    return isUnknown() && earlier != null
-        ? combine(List.of(of(addedTo(earlier.conditions())), of(unknownConditions())))
-        : this;
+    if (!isUnknown() || earlier == null) {
+      return this;
+    }
+    VolumeHealthReport known = of(addedTo(earlier.conditions()));
+    VolumeHealthReport unknown = of(unknownConditions());
+    return combine(List.of(known, unknown));
   }
 
   /**
    * Returns whether any of the {@link #conditions} or {@link #unknownConditions} has this status.
    */
   public boolean has(@Nullable VolumeHealthStatusType status) {
-    return all().stream().anyMatch(condition -> condition.status() == status);
+    return allConditions().stream().anyMatch(condition -> condition.status() == status);
   }
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static VolumeHealthReport fromJackson(Map<String, Object> json) {
     JsonPart report = MappedJson.volume(json);
     if (!HealthJson.hasConditionList(report)) {
-      return UNKNOWN; // Any object may have a field named status.
+      // This is not a report. Its field "status", if it has one, must not read as a condition.
+      return UNKNOWN;
     }
     var status = VolumeHealthStatus.read(report);
-    return status.state() == HealthState.NOT_REPORTED
-        ? UNKNOWN
-        : new VolumeHealthReport(status.conditions(), ReportedConditions.readProblems(report));
+    if (status.state() == HealthState.NOT_REPORTED) {
+      // The list is empty, although even a healthy report is serialized with one condition.
+      return UNKNOWN;
+    }
+    return new VolumeHealthReport(status.conditions(), ReportedConditions.readProblems(report));
   }
 
+  /** Serializes the conditions as a status does, with the condition Healthy if there are none. */
   @JsonValue
   JsonShapes.VolumeReport shape() {
-    return new JsonShapes.VolumeReport(
-        new VolumeHealthStatus(all(), null, true).shape().healthConditions(), problems());
+    var asStatus =
+        new VolumeHealthStatus(
+            allConditions(), /* lastTransitionTime= */ null, /* isReportedHealthy= */ isHealthy());
+    return new JsonShapes.VolumeReport(asStatus.shape().healthConditions(), problems());
   }
 }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Comparators;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,9 +51,15 @@ public record VolumeHealthStatus(
    */
   public static final VolumeHealthStatus ABSENT = new VolumeHealthStatus(List.of(), null);
 
+  /** The status for health that cannot be read: one unknown condition, without a reason. */
+  static final VolumeHealthStatus UNREADABLE =
+      ABSENT.with(
+          new VolumeHealthCondition(
+              VolumeHealthStatusType.UNKNOWN, /* reason= */ "", /* message= */ ""));
+
   public VolumeHealthStatus {
     requireNonNull(conditions, "conditions");
-    conditions = MapList.of(conditions);
+    conditions = SortedConditions.of(conditions);
     isReportedHealthy &= conditions.isEmpty();
     lastTransitionTime =
         lastTransitionTime == null ? null : lastTransitionTime.truncatedTo(ChronoUnit.SECONDS);
@@ -64,7 +71,7 @@ public record VolumeHealthStatus(
    */
   public VolumeHealthStatus(
       List<VolumeHealthCondition> conditions, @Nullable Instant lastTransitionTime) {
-    this(conditions, lastTransitionTime, false);
+    this(conditions, lastTransitionTime, /* isReportedHealthy= */ false);
   }
 
   /**
@@ -73,40 +80,54 @@ public record VolumeHealthStatus(
    * @param since when the volume became healthy; null if that is not known
    */
   public static VolumeHealthStatus reportedHealthy(@Nullable Instant since) {
-    return new VolumeHealthStatus(List.of(), since, true);
+    return new VolumeHealthStatus(List.of(), since, /* isReportedHealthy= */ true);
   }
 
   static VolumeHealthStatus read(JsonPart json) {
     var conditions =
         HealthJson.conditionsExceptHealthy(json).stream().map(VolumeHealthCondition::read).toList();
     Instant time = json.time("lastTransitionTime");
-    var status =
-        new VolumeHealthStatus(
-            conditions,
-            time,
-            conditions.isEmpty() && HealthJson.healthyCondition(json).isPresent());
-    if (status.conditions.size() < conditions.size()) {
+    boolean isReportedHealthy =
+        conditions.isEmpty() && HealthJson.healthyCondition(json).isPresent();
+    var status = new VolumeHealthStatus(conditions, time, isReportedHealthy);
+    boolean hadDuplicates = status.conditions.size() < conditions.size();
+    if (hadDuplicates) {
       json.addProblem("a status and reason occur twice; the first condition counts");
     }
+    // Share the constant, so that the many volumes without health take no memory for it.
     return status.equals(ABSENT) ? ABSENT : status;
+  }
+
+  /** Reads the entries of a {@code volumeHealth} list into a mutable map, by volume name. */
+  static Map<String, VolumeHealthStatus> readByName(List<JsonPart> entries) {
+    var health = new LinkedHashMap<String, VolumeHealthStatus>();
+    for (JsonPart entry : entries) {
+      health.merge(entry.text("name"), read(entry), VolumeHealthStatus::union);
+    }
+    return health;
   }
 
   /** Combines two entries for one volume, so that neither hides a condition of the other. */
   static VolumeHealthStatus union(VolumeHealthStatus first, VolumeHealthStatus second) {
-    if (first.isHealthy() || second.isHealthy()) {
-      return first.isHealthy() ? second : first;
+    if (first.isHealthy()) {
+      return second;
     }
-    // The later time, so that no condition looks older than it is.
+    if (second.isHealthy()) {
+      return first;
+    }
+    // Use the later time, or none if either is missing, so that no condition looks older than it
+    // is.
     Instant since = null;
     if (first.lastTransitionTime != null && second.lastTransitionTime != null) {
       since = Comparators.max(first.lastTransitionTime, second.lastTransitionTime);
     }
-    return new VolumeHealthStatus(MapList.union(second.conditions, first.conditions), since);
+    return new VolumeHealthStatus(
+        SortedConditions.union(second.conditions, first.conditions), since);
   }
 
   @Override
   public HealthState state() {
-    return MapList.state(conditions, isReportedHealthy);
+    return HealthState.of(conditions, isReportedHealthy);
   }
 
   /** Returns whether any condition has this status. */
@@ -131,7 +152,7 @@ public record VolumeHealthStatus(
    */
   public VolumeHealthStatus with(VolumeHealthCondition condition) {
     requireNonNull(condition, "condition");
-    return new VolumeHealthStatus(MapList.with(conditions, condition), lastTransitionTime);
+    return new VolumeHealthStatus(SortedConditions.with(conditions, condition), lastTransitionTime);
   }
 
   /**
@@ -140,10 +161,12 @@ public record VolumeHealthStatus(
    */
   public VolumeHealthStatus without(
       @Nullable VolumeHealthStatusType status, @Nullable String reason) {
-    return get(status, reason)
-        .map(
-            found -> new VolumeHealthStatus(MapList.without(conditions, found), lastTransitionTime))
-        .orElse(this);
+    Optional<VolumeHealthCondition> found = get(status, reason);
+    if (found.isEmpty()) {
+      return this;
+    }
+    return new VolumeHealthStatus(
+        SortedConditions.without(conditions, found.get()), lastTransitionTime);
   }
 
   /**
@@ -152,7 +175,9 @@ public record VolumeHealthStatus(
    */
   public VolumeHealthStatus withoutMessages() {
     return new VolumeHealthStatus(
-        conditions.stream().map(condition -> condition.with(condition.reason(), "")).toList(),
+        conditions.stream()
+            .map(condition -> condition.with(condition.reason(), /* message= */ ""))
+            .toList(),
         lastTransitionTime,
         isReportedHealthy);
   }
@@ -192,19 +217,25 @@ public record VolumeHealthStatus(
     return toTree(volumeName, version).toString();
   }
 
+  /** Returns this volume's entry in the status of a pod. */
   ObjectNode toTree(String volumeName, KubernetesVersion version) {
     ObjectNode entry = JsonNodeFactory.instance.objectNode().put("name", volumeName);
-    return version == KubernetesVersion.V1_37
-        ? entry.setAll(new VolumeHealthStatus(conditions, lastTransitionTime).toTree())
-        : entry.set("healthStatus", toTree());
+    if (version != KubernetesVersion.V1_37) {
+      return entry.set("healthStatus", toTree());
+    }
+    // Kubernetes v1.37 has the fields in the entry itself, and cannot store the condition Healthy.
+    var withoutHealthyCondition =
+        new VolumeHealthStatus(conditions, lastTransitionTime, /* isReportedHealthy= */ false);
+    return entry.setAll(withoutHealthyCondition.toTree());
   }
 
+  /** Returns the value of a {@code healthStatus} field. An empty list of conditions is omitted. */
   ObjectNode toTree() {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    var shape = shape();
-    shape
-        .healthConditions()
-        .forEach(condition -> condition.write(json.withArray("healthConditions")));
+    JsonShapes.VolumeStatus shape = shape();
+    for (JsonShapes.VolumeCondition condition : shape.healthConditions()) {
+      condition.appendTo(json.withArray("healthConditions"));
+    }
     return json.put("lastTransitionTime", shape.lastTransitionTime());
   }
 
@@ -212,7 +243,8 @@ public record VolumeHealthStatus(
   static VolumeHealthStatus fromJackson(Map<String, Object> json) {
     JsonPart status = MappedJson.volume(json);
     if (status.has("healthStatus") && !status.has("healthConditions")) {
-      status = status.object("healthStatus"); // It is a PVC's status, or a pod's entry on v1.38.
+      // The JSON wraps the health, as a PVC's status does, and a pod's entry on v1.38.
+      status = status.object("healthStatus");
     }
     return read(MappedJson.asStatus(status, "healthConditions"));
   }
@@ -223,6 +255,6 @@ public record VolumeHealthStatus(
         isReportedHealthy
             ? List.of(JsonShapes.VolumeCondition.HEALTHY)
             : conditions.stream().map(VolumeHealthCondition::shape).toList(),
-        JsonShapes.text(lastTransitionTime));
+        JsonShapes.timeText(lastTransitionTime));
   }
 }
