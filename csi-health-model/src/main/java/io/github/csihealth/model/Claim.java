@@ -178,7 +178,7 @@ public record Claim(
    */
   public static Claim fromTree(JsonNode json) {
     requireNonNull(json, "json");
-    return read(OBJECTS.only(json));
+    return read(OBJECTS.single(json));
   }
 
   /**

@@ -73,7 +73,7 @@ public record CsiNode(
    */
   public static CsiNode fromTree(JsonNode json) {
     requireNonNull(json, "json");
-    return read(OBJECTS.only(json));
+    return read(OBJECTS.single(json));
   }
 
   /**

@@ -152,7 +152,7 @@ public record HealthPatch(String path, String body) {
   }
 
   private static JsonPart read(String kind, String json) {
-    JsonPart object = new ObjectsOfKind(kind).only(JsonText.read(json));
+    JsonPart object = new ObjectsOfKind(kind).single(JsonText.read(json));
     checkArgument(object.problems().isEmpty(), "%s", String.join("; ", object.problems()));
     checkArgument(
         !object.object("metadata").text("resourceVersion").isEmpty(),

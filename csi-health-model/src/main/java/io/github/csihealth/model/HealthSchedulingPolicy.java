@@ -98,7 +98,7 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
    */
   public static HealthSchedulingPolicy parse(String csiDriverJson) {
     requireNonNull(csiDriverJson, "csiDriverJson");
-    JsonPart driver = new ObjectsOfKind("CSIDriver").only(JsonText.readJsonOrYaml(csiDriverJson));
+    JsonPart driver = new ObjectsOfKind("CSIDriver").single(JsonText.readJsonOrYaml(csiDriverJson));
     JsonPart policy = driver.object("spec").object("healthSchedulingPolicy");
     policy.addUnknownFieldProblems("rules");
     return new HealthSchedulingPolicy(

@@ -7,57 +7,68 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds the objects of one kind in JSON. Anything else that stands in their place is a problem, and
- * unreadable.
+ * Finds the Kubernetes objects of one kind in JSON. Other JSON in place of such an object gives an
+ * unreadable {@link JsonPart}, with a problem that describes what was found.
  *
  * @param kind such as {@code PersistentVolumeClaim}
  */
 record ObjectsOfKind(String kind) {
 
-  /** The fields of an object that holds health. */
-  private static final Set<String> FIELDS =
+  /** The top-level fields that the objects of this package can have. */
+  private static final Set<String> STANDARD_FIELDS =
       Set.of("apiVersion", "kind", "metadata", "spec", "status");
 
-  /** The object that the JSON should be. */
-  JsonPart only(JsonNode root) {
-    return object(root, "");
+  /** The kind of JSON that names none. Typed clients omit it, as does the API server in lists. */
+  private static final String NO_KIND = "";
+
+  private static final String ROOT_PATH = "";
+
+  /** Reads JSON that should be a single object of this kind. */
+  JsonPart single(JsonNode root) {
+    return object(root, ROOT_PATH);
   }
 
   /**
-   * The objects in a list of any form. Named objects of other kinds are left out. What is no list
-   * counts as its only item.
+   * Reads the objects in a JSON array or a Kubernetes list, and in any lists within it. Items that
+   * have a name and another kind are skipped. JSON that is not a list is read as a list of one.
    */
   List<JsonPart> all(JsonNode root) {
     var objects = new ArrayList<JsonPart>();
     if (isList(root)) {
-      addItems(root, "", objects);
+      addItems(root, ROOT_PATH, objects);
     } else {
-      objects.add(only(root));
+      objects.add(single(root));
     }
     return objects;
   }
 
   private void addItems(JsonNode list, String path, List<JsonPart> objects) {
-    String items = list.isArray() ? path : JsonPart.childPath(path, "items");
-    int i = 0;
-    for (JsonNode item : list.isArray() ? list : list.get("items")) {
-      String place = items + "[" + i++ + "]";
+    JsonNode items = list.isArray() ? list : list.get("items");
+    String itemsPath = list.isArray() ? path : JsonPart.childPath(path, "items");
+    for (int i = 0; i < items.size(); i++) {
+      JsonNode item = items.get(i);
+      String itemPath = itemsPath + "[" + i + "]";
       if (isList(item)) {
-        addItems(item, place, objects);
-      } else if (!isNamedOther(item)) {
-        objects.add(object(item, place));
+        addItems(item, itemPath, objects);
+      } else if (!isNamedObjectOfOtherKind(item)) {
+        objects.add(object(item, itemPath));
       }
     }
   }
 
   private boolean isList(JsonNode node) {
-    return node.isArray()
-        || (Set.of("", "List", kind + "List").contains(kindOf(node))
-            && (node.path("items").isArray() || node.path("items").isNull()));
+    if (node.isArray()) {
+      return true;
+    }
+    boolean hasListKind = Set.of(NO_KIND, "List", kind + "List").contains(kindOf(node));
+    JsonNode items = node.path("items");
+    return hasListKind
+        && (items.isArray() || items.isNull()); // Go can write an empty list as null.
   }
 
-  private boolean isNamedOther(JsonNode item) {
-    return !Set.of("", kind).contains(kindOf(item))
+  /** Returns whether to skip the item. An error response has no name, so it is never skipped. */
+  private boolean isNamedObjectOfOtherKind(JsonNode item) {
+    return !Set.of(NO_KIND, kind).contains(kindOf(item))
         && !item.path("metadata").path("name").asText().isEmpty();
   }
 
@@ -70,32 +81,40 @@ record ObjectsOfKind(String kind) {
     return part.asUnreadable();
   }
 
-  /** Typed clients leave out the kind, and so does the API server in lists. */
+  /** Returns whether the object names this kind, or names none and has only standard fields. */
   private boolean isThisKind(JsonNode node) {
-    return node.isObject()
-        && (kindOf(node).isEmpty() ? otherFields(node).isEmpty() : kindOf(node).equals(kind));
+    if (!node.isObject()) {
+      return false;
+    }
+    if (kindOf(node).equals(NO_KIND)) {
+      return nonstandardFields(node).isEmpty();
+    }
+    return kindOf(node).equals(kind);
   }
 
   private static String kindOf(JsonNode node) {
-    return node.hasNonNull("kind") ? node.get("kind").asText() : "";
+    return node.hasNonNull("kind") ? node.get("kind").asText() : NO_KIND;
   }
 
-  private static List<String> otherFields(JsonNode node) {
+  private static List<String> nonstandardFields(JsonNode node) {
     return ImmutableList.copyOf(node.fieldNames()).stream()
-        .filter(name -> !FIELDS.contains(name))
+        .filter(name -> !STANDARD_FIELDS.contains(name))
         .toList();
   }
 
+  /** Describes JSON that is not an object of this kind. */
   private String describe(JsonNode node) {
+    String foundKind = kindOf(node);
     if (isList(node)) {
-      String found = kindOf(node).isEmpty() ? "list" : kindOf(node);
-      return "a " + found + ": read it with parseList";
+      String listKind = foundKind.equals(NO_KIND) ? "list" : foundKind;
+      return "a " + listKind + ": read it with parseList";
     }
     if (!node.isObject()) {
       return node.toString();
     }
-    return kindOf(node).isEmpty()
-        ? "an object with the field \"" + otherFields(node).get(0) + "\""
-        : "a " + kindOf(node);
+    if (foundKind.equals(NO_KIND)) {
+      return "an object with the field \"" + nonstandardFields(node).get(0) + "\"";
+    }
+    return "a " + foundKind;
   }
 }

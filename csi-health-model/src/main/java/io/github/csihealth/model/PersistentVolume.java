@@ -108,7 +108,7 @@ public record PersistentVolume(
    */
   public static PersistentVolume fromTree(JsonNode json) {
     requireNonNull(json, "json");
-    return read(OBJECTS.only(json));
+    return read(OBJECTS.single(json));
   }
 
   /**

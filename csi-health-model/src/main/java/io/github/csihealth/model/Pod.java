@@ -151,7 +151,7 @@ public record Pod(
    */
   public static Pod fromTree(JsonNode json) {
     requireNonNull(json, "json");
-    return read(OBJECTS.only(json));
+    return read(OBJECTS.single(json));
   }
 
   /**
@@ -252,7 +252,7 @@ public record Pod(
    */
   public static boolean hasMountedVolumes(JsonNode json) {
     requireNonNull(json, "json");
-    return hasMountedVolumes(OBJECTS.only(json));
+    return hasMountedVolumes(OBJECTS.single(json));
   }
 
   /** The kubelet creates the sandbox once all volumes are mounted. */
