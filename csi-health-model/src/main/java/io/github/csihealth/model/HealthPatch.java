@@ -72,13 +72,13 @@ public record HealthPatch(String path, String body) {
     requireNonNull(claim, "claim");
     requireNonNull(health, "health");
     requireNonNull(version, "version");
+    checkStorable(health, version);
     var patch = JsonNodeFactory.instance.objectNode();
     patch.putObject("metadata").put("uid", claim.uid());
-    patch
-        .putObject("status")
-        .set("healthStatus", isStored(health, version) ? health.toTree() : patch.nullNode());
+    JsonNode healthStatus = isStoredAsAbsent(health, version) ? patch.nullNode() : health.toTree();
+    patch.putObject("status").set("healthStatus", healthStatus);
     return new HealthPatch(
-        path(claim.namespace(), "persistentvolumeclaims", claim.name()), patch.toString());
+        statusPath(claim.namespace(), "persistentvolumeclaims", claim.name()), patch.toString());
   }
 
   /**
@@ -97,15 +97,15 @@ public record HealthPatch(String path, String body) {
     requireNonNull(volumeName, "volumeName");
     requireNonNull(health, "health");
     requireNonNull(version, "version");
-    JsonPart pod = read("Pod", podJson);
+    JsonPart pod = parseObject("Pod", podJson);
+    checkStorable(health, version);
     JsonPart metadata = pod.object("metadata");
+    String listField = version == KubernetesVersion.V1_37 ? "volumeHealth" : "volumeStatuses";
+    ObjectNode newHealth =
+        isStoredAsAbsent(health, version) ? null : health.toTree(volumeName, version);
     return new HealthPatch(
-        path(metadata.text("namespace"), "pods", metadata.text("name")),
-        withEntry(
-            pod,
-            version == KubernetesVersion.V1_37 ? "volumeHealth" : "volumeStatuses",
-            volumeName,
-            isStored(health, version) ? health.toTree(volumeName, version) : null));
+        statusPath(metadata.text("namespace"), "pods", metadata.text("name")),
+        listPatchBody(pod, listField, volumeName, newHealth));
   }
 
   /**
@@ -124,34 +124,40 @@ public record HealthPatch(String path, String body) {
     requireNonNull(driver, "driver");
     requireNonNull(health, "health");
     requireNonNull(version, "version");
-    JsonPart node = read("CSINode", csiNodeJson);
+    JsonPart node = parseObject("CSINode", csiNodeJson);
+    checkStorable(health, version);
+    ObjectNode newHealth = isStoredAsAbsent(health, version) ? null : health.toTree(driver);
     return new HealthPatch(
         "/apis/storage.k8s.io/v1/csinodes/" + node.object("metadata").text("name") + "/status",
-        withEntry(
-            node,
-            "storageHealth",
-            driver,
-            isStored(health, version) ? health.toTree(driver) : null));
+        listPatchBody(node, "storageHealth", driver, newHealth));
   }
 
-  static String path(String namespace, String resource, String name) {
+  /** Returns the path of the status subresource of a namespaced object in the core API group. */
+  static String statusPath(String namespace, String resource, String name) {
     return "/api/v1/namespaces/" + namespace + "/" + resource + "/" + name + "/status";
   }
 
-  private static boolean isStored(Health<?> health, KubernetesVersion version) {
-    if (version != KubernetesVersion.V1_37) {
-      return health.state() != HealthState.NOT_REPORTED;
+  private static void checkStorable(Health<?> health, KubernetesVersion version) {
+    if (version == KubernetesVersion.V1_37) {
+      for (HealthCondition<?> condition : health.conditions()) {
+        checkArgument(
+            condition.isKnown(),
+            "Kubernetes v1.37 rejects the unknown condition %s; keep the stored health instead",
+            condition);
+      }
     }
-    for (HealthCondition<?> condition : health.conditions()) {
-      checkArgument(
-          condition.isKnown(),
-          "Kubernetes v1.37 rejects the unknown condition %s; keep the stored health instead",
-          condition);
-    }
-    return !health.isHealthy();
   }
 
-  private static JsonPart read(String kind, String json) {
+  /** Returns whether this version represents the health by storing nothing. */
+  private static boolean isStoredAsAbsent(Health<?> health, KubernetesVersion version) {
+    if (version == KubernetesVersion.V1_37) {
+      return health.isHealthy();
+    }
+    return health.state() == HealthState.NOT_REPORTED;
+  }
+
+  /** Parses the object to patch, and checks that it has this kind and a resourceVersion. */
+  private static JsonPart parseObject(String kind, String json) {
     JsonPart object = new ObjectsOfKind(kind).single(JsonText.read(json));
     checkArgument(object.problems().isEmpty(), "%s", String.join("; ", object.problems()));
     checkArgument(
@@ -161,30 +167,34 @@ public record HealthPatch(String path, String body) {
     return object;
   }
 
-  private static String withEntry(
-      JsonPart object, String list, String name, @Nullable ObjectNode health) {
+  /**
+   * Returns the body of a patch that changes the health in one entry of a list in the object's
+   * status. The other entries are repeated, and so are the other fields of that entry.
+   *
+   * @param newHealth the health fields for the entry with this name, or null to clear its health
+   */
+  private static String listPatchBody(
+      JsonPart object, String listField, String name, @Nullable ObjectNode newHealth) {
     var patch = JsonNodeFactory.instance.objectNode();
-    patch
-        .putObject("metadata")
-        .put("resourceVersion", object.object("metadata").text("resourceVersion"));
+    String resourceVersion = object.object("metadata").text("resourceVersion");
+    patch.putObject("metadata").put("resourceVersion", resourceVersion);
+
     var entries = new LinkedHashMap<String, JsonNode>();
-    object
-        .object("status")
-        .part(list)
-        .node()
-        .forEach(entry -> entries.put(entry.path("name").asText(), entry));
+    for (JsonNode stored : object.object("status").part(listField).node()) {
+      entries.put(stored.path("name").asText(), stored);
+    }
     ObjectNode entry = entries.get(name) instanceof ObjectNode stored ? stored : patch.objectNode();
     entry.remove(List.of("healthStatus", "healthConditions", "lastTransitionTime"));
-    if (health != null) {
-      entries.put(name, entry.setAll(health));
-    } else if (entry.size() <= 1) { // Only its name is left.
+    if (newHealth != null) {
+      entry.setAll(newHealth);
+      entries.put(name, entry);
+    } else if (entry.size() <= 1) { // At most the entry's name is left.
       entries.remove(name);
     }
-    patch
-        .putObject("status")
-        .set(
-            list,
-            entries.isEmpty() ? patch.nullNode() : patch.arrayNode().addAll(entries.values()));
+
+    JsonNode list =
+        entries.isEmpty() ? patch.nullNode() : patch.arrayNode().addAll(entries.values());
+    patch.putObject("status").set(listField, list);
     return patch.toString();
   }
 }

@@ -65,7 +65,7 @@ public final class PodHealthAnnotation {
         .put("uid", pod.uid())
         .putObject("annotations")
         .put(NAME, stored.isEmpty() ? null : json(pod.uid(), stored));
-    return new HealthPatch(HealthPatch.path(pod.namespace(), "pods", pod.name()), patch.toString());
+    return new HealthPatch(HealthPatch.statusPath(pod.namespace(), "pods", pod.name()), patch.toString());
   }
 
   private static String json(String podUid, Map<String, VolumeHealthStatus> health) {
