@@ -61,7 +61,10 @@ public record Claim(
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("PersistentVolumeClaim");
 
-  /** The API server drops the status of a new object, but Velero can write it back. */
+  /**
+   * The label of an object that Velero restored. Such a PVC may have the health of the original,
+   * because Velero can restore the status too.
+   */
   private static final String RESTORE_LABEL = "velero.io/restore-name";
 
   /** Creates a PVC. A null string becomes empty. To read a PVC from JSON, use {@link #parse}. */
@@ -122,8 +125,8 @@ public record Claim(
         healthByPlace,
         nodeHealth,
         annotations,
-        null,
-        "");
+        /* healthNotBefore= */ null,
+        /* ownerPodUid= */ "");
   }
 
   /**
@@ -148,11 +151,13 @@ public record Claim(
         isBound,
         health,
         problems,
-        VolumeHealthStatus.ABSENT.equals(requireNonNull(health, "health"))
-            ? Map.of()
-            : Map.of(HealthPlace.STATUS, health),
-        Map.of(),
-        Map.of());
+        onlyInStatus(requireNonNull(health, "health")),
+        /* nodeHealth= */ Map.of(),
+        /* annotations= */ Map.of());
+  }
+
+  private static Map<HealthPlace, VolumeHealthStatus> onlyInStatus(VolumeHealthStatus health) {
+    return VolumeHealthStatus.ABSENT.equals(health) ? Map.of() : Map.of(HealthPlace.STATUS, health);
   }
 
   /**
@@ -198,42 +203,69 @@ public record Claim(
     JsonPart status = claim.object("status");
     String uid = metadata.text("uid");
 
-    var health = new EnumMap<HealthPlace, VolumeHealthStatus>(HealthPlace.class);
-    JsonPart stored = status.object("healthStatus");
-    if (stored.isPresent()) {
-      health.put(HealthPlace.STATUS, VolumeHealthStatus.read(stored));
-    }
-    HealthAnnotation.read(metadata).ifPresent(ours -> health.put(HealthPlace.ANNOTATION, ours));
-    ForeignAnnotations.vsphere(annotations)
-        .ifPresent(theirs -> health.put(HealthPlace.VSPHERE, theirs));
-    if (health.size() > 1) {
-      // A status without conditions, such as {}, says nothing, and must not hide an annotation.
-      health.computeIfPresent(
-          HealthPlace.STATUS, (place, own) -> own.state() == HealthState.NOT_REPORTED ? null : own);
-    }
-    Map<String, VolumeHealthStatus> nodeHealth = ForeignAnnotations.csiAddons(annotations);
+    Map<HealthPlace, VolumeHealthStatus> healthByPlace =
+        readHealthByPlace(status, metadata, annotations);
+    Map<String, VolumeHealthStatus> nodeHealth = ForeignAnnotations.csiAddonsHealth(annotations);
     boolean mayBeCopied =
-        health.containsKey(HealthPlace.VSPHERE)
+        healthByPlace.containsKey(HealthPlace.VSPHERE)
             || !nodeHealth.isEmpty()
             || metadata.part("labels").has(RESTORE_LABEL);
+
+    String namespace = metadata.text("namespace");
+    String name = metadata.text("name");
+    String resourceVersion = metadata.text("resourceVersion");
+    String volumeName = claim.object("spec").text("volumeName");
+    boolean isBound = status.text("phase").equals("Bound");
+    Map<String, String> annotationTexts = annotations.textsByField();
+    Instant healthNotBefore = mayBeCopied ? metadata.time("creationTimestamp") : null;
+    String ownerPodUid = readOwnerPodUid(metadata);
     return new Claim(
-        metadata.text("namespace"),
-        metadata.text("name"),
+        namespace,
+        name,
         uid,
-        metadata.text("resourceVersion"),
-        claim.object("spec").text("volumeName"),
-        status.text("phase").equals("Bound"),
-        Iterables.getFirst(health.values(), VolumeHealthStatus.ABSENT),
+        resourceVersion,
+        volumeName,
+        isBound,
+        Iterables.getFirst(healthByPlace.values(), VolumeHealthStatus.ABSENT),
         claim.problems(),
-        health,
+        healthByPlace,
         nodeHealth,
-        annotations.textsByField(),
-        mayBeCopied ? metadata.time("creationTimestamp") : null,
-        metadata.objects("ownerReferences").stream()
-            .filter(owner -> owner.text("kind").equals("Pod") && owner.isTrue("controller"))
-            .map(owner -> owner.text("uid"))
-            .findFirst()
-            .orElse(""));
+        annotationTexts,
+        healthNotBefore,
+        ownerPodUid);
+  }
+
+  /** Reads the health in each place that has any, in order of precedence. */
+  private static Map<HealthPlace, VolumeHealthStatus> readHealthByPlace(
+      JsonPart status, JsonPart metadata, JsonPart annotations) {
+    var health = new EnumMap<HealthPlace, VolumeHealthStatus>(HealthPlace.class);
+    JsonPart healthStatus = status.object("healthStatus");
+    VolumeHealthStatus inStatus = VolumeHealthStatus.ABSENT;
+    if (healthStatus.isPresent()) {
+      inStatus = VolumeHealthStatus.read(healthStatus);
+      health.put(HealthPlace.STATUS, inStatus);
+    }
+    HealthAnnotation.read(metadata).ifPresent(found -> health.put(HealthPlace.ANNOTATION, found));
+    ForeignAnnotations.vsphereHealth(annotations)
+        .ifPresent(found -> health.put(HealthPlace.VSPHERE, found));
+
+    // A status without conditions, such as {}, must not hide the health in an annotation.
+    boolean hasAnnotatedHealth =
+        health.containsKey(HealthPlace.ANNOTATION) || health.containsKey(HealthPlace.VSPHERE);
+    if (hasAnnotatedHealth && inStatus.state() == HealthState.NOT_REPORTED) {
+      health.remove(HealthPlace.STATUS);
+    }
+    return health;
+  }
+
+  /** Returns the UID of the pod that controls the PVC, or an empty string if no pod does. */
+  private static String readOwnerPodUid(JsonPart metadata) {
+    for (JsonPart owner : metadata.objects("ownerReferences")) {
+      if (owner.text("kind").equals("Pod") && owner.isTrue("controller")) {
+        return owner.text("uid");
+      }
+    }
+    return "";
   }
 
   /**

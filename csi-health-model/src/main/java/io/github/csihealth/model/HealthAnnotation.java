@@ -45,14 +45,17 @@ public final class HealthAnnotation {
     return annotations;
   }
 
-  /** The health in the metadata of a PVC; empty if there is none, or that of another PVC. */
+  /**
+   * Reads the annotated health from the metadata of a PVC. The result is empty if there is none, or
+   * if it was copied from another PVC. It is unknown if either UID is unreadable.
+   */
   static Optional<VolumeHealthStatus> read(JsonPart metadata) {
     JsonPart annotations = metadata.object("annotations");
     if (!annotations.part(HEALTH).isPresent()) {
       return Optional.empty();
     }
     if (metadata.hasUnreadableText("uid") || annotations.hasUnreadableText(CLAIM_UID)) {
-      return Optional.of(VolumeHealthStatus.read(annotations.asUnreadable()));
+      return Optional.of(VolumeHealthStatus.UNREADABLE);
     }
     if (!annotations.text(CLAIM_UID).equals(metadata.text("uid"))) {
       annotations.part(HEALTH).addProblem("belongs to another PVC, of which this one is a copy");
