@@ -1,6 +1,8 @@
 package io.github.csihealth.model;
 
 import static com.google.common.base.Strings.nullToEmpty;
+import static io.github.csihealth.model.UnreadableNames.UNREADABLE_NAME;
+import static io.github.csihealth.model.UnreadableNames.markUnknownIfHealthy;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -40,9 +42,6 @@ public record CsiNode(
     List<String> problems) {
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("CSINode");
-
-  /** What the name of a node or a driver is read as if it cannot be parsed. */
-  private static final String UNREADABLE_NAME = "";
 
   /** Creates a CSINode. A null string becomes empty. */
   public CsiNode(
@@ -113,46 +112,55 @@ public record CsiNode(
   private static CsiNode read(JsonPart node) {
     var drivers = new LinkedHashSet<String>();
     JsonPart spec = node.object("spec");
+    // Kubernetes v1.38 also lists registered drivers in driverRegistrations.
     for (String field : List.of("drivers", "driverRegistrations")) {
       spec.objects(field).forEach(driver -> drivers.add(driver.text("name")));
     }
     var health = new LinkedHashMap<String, StorageHealthStatus>();
-    for (JsonPart driver : node.object("status").namedEntries("storageHealth")) {
-      health.merge(
-          driver.text("name"), StorageHealthStatus.read(driver), StorageHealthStatus::union);
+    for (JsonPart entry : node.object("status").namedEntries("storageHealth")) {
+      health.merge(entry.text("name"), StorageHealthStatus.read(entry), StorageHealthStatus::union);
     }
-    // What has no readable name may be about any driver.
+    // If a driver's name is unreadable, any driver with stored health may be registered.
     if (drivers.contains(UNREADABLE_NAME)) {
       drivers.addAll(health.keySet());
     }
+    // If the name of a health entry is unreadable, the entry may be about any driver.
     if (health.containsKey(UNREADABLE_NAME)) {
-      var unknown = StorageHealthStatus.read(node.asUnreadable());
-      drivers.forEach(
-          driver -> health.merge(driver, unknown, (own, any) -> own.isHealthy() ? any : own));
+      for (String driver : drivers) {
+        markUnknownIfHealthy(health, driver, StorageHealthStatus.UNREADABLE);
+      }
     }
-    return new CsiNode(node.object("metadata").text("name"), drivers, health, node.problems());
+    String name = node.object("metadata").text("name");
+    return new CsiNode(name, drivers, health, node.problems());
   }
 
-  /** Whether the name could not be parsed, so that this may be the CSINode of any node. */
+  /** Returns whether the name could not be parsed, so that this may be the CSINode of any node. */
   boolean hasUnreadableName() {
     return name.equals(UNREADABLE_NAME) && !problems.isEmpty();
   }
 
-  /** The health of a driver's storage backend; absent unless the driver may be registered. */
-  StorageHealthStatus backendOf(String driver) {
+  /**
+   * Returns the health of a driver's storage backend. Unlike {@link #storageHealthOf}, this returns
+   * {@link StorageHealthStatus#ABSENT} for a driver that is not registered, whatever is stored.
+   */
+  StorageHealthStatus registeredBackendOf(String driver) {
     Map<String, StorageHealthStatus> backends = registeredBackends();
-    // If the list of drivers is unreadable too, the unknown health has no name.
+    // This entry exists only if both a driver and a health entry have unreadable names. Its health
+    // may be that of any driver.
     StorageHealthStatus ofAnyDriver =
         backends.getOrDefault(UNREADABLE_NAME, StorageHealthStatus.ABSENT);
     return backends.getOrDefault(driver, ofAnyDriver);
   }
 
-  /** Whether the storage backend of any registered driver has a condition. */
+  /** Returns whether the storage backend of any registered driver has a condition. */
   boolean hasBackendConditions() {
     return !registeredBackends().values().stream().allMatch(Health::isHealthy);
   }
 
-  /** By driver. Nobody updates the health of a driver that is no longer registered. */
+  /**
+   * Returns the stored health of the registered drivers, by driver name. The health of a driver
+   * that is no longer registered is omitted, because nothing updates it.
+   */
   private Map<String, StorageHealthStatus> registeredBackends() {
     return Maps.filterKeys(storageHealth, drivers::contains);
   }

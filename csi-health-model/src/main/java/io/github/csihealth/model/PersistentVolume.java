@@ -48,7 +48,7 @@ public record PersistentVolume(
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("PersistentVolume");
 
-  /** The in-tree volume sources that Kubernetes hands to a CSI driver. */
+  /** The CSI driver that serves each migrated in-tree volume source, by its field in the spec. */
   private static final ImmutableMap<String, String> DRIVER_BY_SOURCE =
       ImmutableMap.of(
           "awsElasticBlockStore", "ebs.csi.aws.com",
@@ -132,7 +132,7 @@ public record PersistentVolume(
         new PersistentVolume(
             inTree.name,
             driver,
-            "",
+            /* volumeHandle= */ "",
             inTree.claimUid,
             inTree.isBound,
             inTree.accessModes,
@@ -140,6 +140,7 @@ public record PersistentVolume(
             inTree.problems));
   }
 
+  /** Returns the CSI driver that serves an in-tree PV, or an empty string if there is none. */
   private static String migratedDriver(JsonNode json) {
     JsonNode annotations = json.path("metadata").path("annotations");
     String annotated = annotations.path("pv.kubernetes.io/migrated-to").asText("");
@@ -169,7 +170,7 @@ public record PersistentVolume(
     JsonPart metadata = volume.object("metadata");
     JsonPart spec = volume.object("spec");
     JsonPart csi = spec.object("csi");
-    VolumeMode mode = VolumeMode.read(spec, "volumeMode");
+    VolumeMode volumeMode = VolumeMode.read(spec, "volumeMode");
     return new PersistentVolume(
         metadata.text("name"),
         csi.text("driver"),
@@ -177,7 +178,7 @@ public record PersistentVolume(
         spec.object("claimRef").text("uid"),
         volume.object("status").text("phase").equals("Bound"),
         AccessMode.readAll(spec, "accessModes"),
-        mode == null ? VolumeMode.FILESYSTEM : mode,
+        volumeMode,
         volume.problems());
   }
 

@@ -1,6 +1,8 @@
 package io.github.csihealth.model;
 
 import static com.google.common.base.Strings.nullToEmpty;
+import static io.github.csihealth.model.UnreadableNames.UNREADABLE_NAME;
+import static io.github.csihealth.model.UnreadableNames.markUnknownIfHealthy;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -68,14 +70,19 @@ public record Pod(
       this.inlineDriver = nullToEmpty(inlineDriver);
     }
 
-    private static Volume read(JsonPart json, String pod) {
+    private static Volume read(JsonPart json, String podName) {
       String name = json.text("name");
       boolean isEphemeral = json.has("ephemeral");
-      return new Volume(
-          name,
-          isEphemeral ? pod + "-" + name : json.object("persistentVolumeClaim").text("claimName"),
-          isEphemeral,
-          json.object("csi").text("driver"));
+      // Kubernetes names the PVC of a generic ephemeral volume after the pod and the volume.
+      String claimName =
+          isEphemeral
+              ? podName + "-" + name
+              : json.object("persistentVolumeClaim").text("claimName");
+      return new Volume(name, claimName, isEphemeral, json.object("csi").text("driver"));
+    }
+
+    private boolean canHaveHealth() {
+      return !claimName.isEmpty() || !inlineDriver.isEmpty();
     }
   }
 
@@ -118,7 +125,16 @@ public record Pod(
       @Nullable String nodeName,
       List<Volume> volumes) {
     this(
-        namespace, name, uid, volumeHealth, problems, nodeName, volumes, Map.of(), Map.of(), false);
+        namespace,
+        name,
+        uid,
+        volumeHealth,
+        problems,
+        nodeName,
+        volumes,
+        /* annotatedHealth= */ Map.of(),
+        /* labels= */ Map.of(),
+        /* isRunning= */ false);
   }
 
   /**
@@ -131,7 +147,8 @@ public record Pod(
       @Nullable String uid,
       Map<String, VolumeHealthStatus> volumeHealth,
       List<String> problems) {
-    this(namespace, name, uid, volumeHealth, problems, "", List.of());
+    this(
+        namespace, name, uid, volumeHealth, problems, /* nodeName= */ "", /* volumes= */ List.of());
   }
 
   /**
@@ -180,13 +197,15 @@ public record Pod(
     if (stored != null && !stored.isHealthy()) {
       return stored;
     }
-    if (!volumeHealth.getOrDefault("", VolumeHealthStatus.ABSENT).isHealthy()) {
+    VolumeHealthStatus ofAnyVolume =
+        volumeHealth.getOrDefault(UNREADABLE_NAME, VolumeHealthStatus.ABSENT);
+    if (!ofAnyVolume.isHealthy()) {
       return unknown("UnreadableEntry", "the pod's status cannot be read: " + problems);
     }
     if (stored != null) {
       return stored;
     }
-    if (volumes.stream().noneMatch(volume -> volume.name.equals(volumeName))) {
+    if (volumes.stream().noneMatch(volume -> volume.name().equals(volumeName))) {
       return unknown(
           "NoSuchVolume",
           "the volumes that can have health are " + volumes.stream().map(Volume::name).toList());
@@ -202,10 +221,37 @@ public record Pod(
   private static Pod read(JsonPart pod) {
     JsonPart metadata = pod.object("metadata");
     JsonPart status = pod.object("status");
-    var health = new LinkedHashMap<String, VolumeHealthStatus>();
-    for (JsonPart volume : status.namedEntries("volumeHealth")) {
-      health.merge(volume.text("name"), VolumeHealthStatus.read(volume), VolumeHealthStatus::union);
-    }
+    Map<String, VolumeHealthStatus> volumeHealth = readStatusHealth(status);
+    JsonPart spec = pod.object("spec");
+    String name = metadata.text("name");
+    String uid = metadata.text("uid");
+    List<Volume> volumes =
+        spec.objects("volumes").stream()
+            .map(volume -> Volume.read(volume, name))
+            .filter(Volume::canHaveHealth)
+            .toList();
+    Map<String, VolumeHealthStatus> annotatedHealth = readAnnotatedHealth(metadata, volumes);
+    String namespace = metadata.text("namespace");
+    String nodeName = spec.text("nodeName");
+    Map<String, String> labels = metadata.object("labels").textsByField();
+    boolean isRunning = status.text("phase").equals("Running") && hasMountedVolumes(pod);
+    return new Pod(
+        namespace,
+        name,
+        uid,
+        volumeHealth,
+        pod.problems(),
+        nodeName,
+        volumes,
+        annotatedHealth,
+        labels,
+        isRunning);
+  }
+
+  /** Reads both {@code volumeHealth} (Kubernetes v1.37) and {@code volumeStatuses} (v1.38). */
+  private static Map<String, VolumeHealthStatus> readStatusHealth(JsonPart status) {
+    Map<String, VolumeHealthStatus> health =
+        VolumeHealthStatus.readByName(status.namedEntries("volumeHealth"));
     for (JsonPart volume : status.namedEntries("volumeStatuses")) {
       JsonPart stored = volume.object("healthStatus");
       if (stored.isPresent()) {
@@ -213,34 +259,20 @@ public record Pod(
             volume.text("name"), VolumeHealthStatus.read(stored), VolumeHealthStatus::union);
       }
     }
-    JsonPart spec = pod.object("spec");
-    String name = metadata.text("name");
-    String uid = metadata.text("uid");
-    List<Volume> volumes =
-        spec.objects("volumes").stream()
-            .map(volume -> Volume.read(volume, name))
-            .filter(volume -> !volume.claimName.isEmpty() || !volume.inlineDriver.isEmpty())
-            .toList();
-    var annotated = new LinkedHashMap<>(PodHealthAnnotation.read(metadata));
-    // Health without a readable name may be that of any volume.
-    VolumeHealthStatus nameless = annotated.remove("");
-    if (nameless != null && !nameless.isHealthy()) {
-      var unknown = VolumeHealthStatus.read(pod.asUnreadable());
-      volumes.forEach(
-          volume ->
-              annotated.merge(volume.name, unknown, (own, any) -> own.isHealthy() ? any : own));
+    return health;
+  }
+
+  private static Map<String, VolumeHealthStatus> readAnnotatedHealth(
+      JsonPart metadata, List<Volume> volumes) {
+    var health = new LinkedHashMap<>(PodHealthAnnotation.read(metadata));
+    // If the name of an entry is unreadable, its conditions may be about any volume.
+    VolumeHealthStatus ofAnyVolume = health.remove(UNREADABLE_NAME);
+    if (ofAnyVolume != null && !ofAnyVolume.isHealthy()) {
+      for (Volume volume : volumes) {
+        markUnknownIfHealthy(health, volume.name(), VolumeHealthStatus.UNREADABLE);
+      }
     }
-    return new Pod(
-        metadata.text("namespace"),
-        name,
-        uid,
-        health,
-        pod.problems(),
-        spec.text("nodeName"),
-        volumes,
-        annotated,
-        metadata.object("labels").textsByField(),
-        status.text("phase").equals("Running") && hasMountedVolumes(pod));
+    return health;
   }
 
   /**
@@ -255,25 +287,32 @@ public record Pod(
     return hasMountedVolumes(OBJECTS.single(json));
   }
 
-  /** The kubelet creates the sandbox once all volumes are mounted. */
   private static boolean hasMountedVolumes(JsonPart pod) {
     JsonPart status = pod.object("status");
-    String sandbox =
-        status.objects("conditions").stream()
-            .filter(condition -> condition.text("type").equals("PodReadyToStartContainers"))
-            .map(condition -> condition.peekText("status"))
-            .findFirst()
-            .orElse("");
-    if (pod.object("metadata").has("deletionTimestamp") || sandbox.equals("False")) {
+    // The kubelet creates the pod's sandbox, and then its containers, once all volumes are mounted.
+    String sandboxReady = conditionStatus(status, "PodReadyToStartContainers");
+    if (pod.object("metadata").has("deletionTimestamp") || sandboxReady.equals("False")) {
       return false;
     }
     return switch (status.text("phase")) {
       case "Running" -> true;
-      case "Pending" ->
-          sandbox.equals("True")
-              || status.objects("initContainerStatuses").stream()
-                  .anyMatch(container -> !container.text("containerID").isEmpty());
+      case "Pending" -> sandboxReady.equals("True") || hasCreatedInitContainer(status);
       default -> false;
     };
+  }
+
+  /** Returns the status of a pod condition, such as True, or an empty string if it is missing. */
+  private static String conditionStatus(JsonPart podStatus, String type) {
+    for (JsonPart condition : podStatus.objects("conditions")) {
+      if (condition.text("type").equals(type)) {
+        return condition.peekText("status");
+      }
+    }
+    return "";
+  }
+
+  private static boolean hasCreatedInitContainer(JsonPart podStatus) {
+    return podStatus.objects("initContainerStatuses").stream()
+        .anyMatch(container -> !container.text("containerID").isEmpty());
   }
 }

@@ -1,5 +1,6 @@
 package io.github.csihealth.model;
 
+import static io.github.csihealth.model.UnreadableNames.UNREADABLE_NAME;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -7,7 +8,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -25,8 +25,8 @@ public final class PodHealthAnnotation {
    */
   public static final String NAME = "csihealth.github.io/volume-health";
 
-  /** A quarter of what all annotations of an object may have. */
-  private static final int MAX_BYTES = 64 << 10;
+  /** A quarter of the 256 KiB that Kubernetes allows for all annotations of an object. */
+  private static final int MAX_BYTES = 64 * 1024;
 
   /** Stands in for a pod's UID when the annotation is measured. Kubernetes' UIDs are UUIDs. */
   private static final String ANY_UID = "00000000-0000-0000-0000-000000000000";
@@ -43,10 +43,12 @@ public final class PodHealthAnnotation {
     requireNonNull(health, "health");
     Map<String, VolumeHealthStatus> unhealthy =
         Maps.filterValues(health, status -> !status.isHealthy());
+    int size = toJson(ANY_UID, unhealthy).getBytes(StandardCharsets.UTF_8).length;
+    if (size <= MAX_BYTES) {
+      return ImmutableMap.copyOf(unhealthy);
+    }
     return ImmutableMap.copyOf(
-        json(ANY_UID, unhealthy).getBytes(StandardCharsets.UTF_8).length <= MAX_BYTES
-            ? unhealthy
-            : Maps.transformValues(unhealthy, VolumeHealthStatus::withoutMessages));
+        Maps.transformValues(unhealthy, VolumeHealthStatus::withoutMessages));
   }
 
   /**
@@ -64,11 +66,12 @@ public final class PodHealthAnnotation {
         .putObject("metadata")
         .put("uid", pod.uid())
         .putObject("annotations")
-        .put(NAME, stored.isEmpty() ? null : json(pod.uid(), stored));
-    return new HealthPatch(HealthPatch.statusPath(pod.namespace(), "pods", pod.name()), patch.toString());
+        .put(NAME, stored.isEmpty() ? null : toJson(pod.uid(), stored));
+    return new HealthPatch(
+        HealthPatch.statusPath(pod.namespace(), "pods", pod.name()), patch.toString());
   }
 
-  private static String json(String podUid, Map<String, VolumeHealthStatus> health) {
+  private static String toJson(String podUid, Map<String, VolumeHealthStatus> health) {
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("podUid", podUid);
     new TreeMap<>(health)
         .forEach(
@@ -78,7 +81,8 @@ public final class PodHealthAnnotation {
   }
 
   /**
-   * Reads the annotation in a pod's metadata. Health that may be any volume's has an empty name.
+   * Reads the annotation from a pod's metadata, by volume name. Health that may be about any volume
+   * has the key {@link UnreadableNames#UNREADABLE_NAME}.
    */
   static Map<String, VolumeHealthStatus> read(JsonPart metadata) {
     JsonPart annotations = metadata.object("annotations");
@@ -87,18 +91,14 @@ public final class PodHealthAnnotation {
     }
     JsonPart json = annotations.embeddedObject(NAME);
     String podUid = metadata.text("uid");
-    String ownerUid = json.text("podUid");
+    String annotatedUid = json.text("podUid");
     if (metadata.hasUnreadableText("uid") || json.hasUnreadableText("podUid")) {
-      return Map.of("", VolumeHealthStatus.read(json.asUnreadable()));
+      return Map.of(UNREADABLE_NAME, VolumeHealthStatus.UNREADABLE);
     }
-    if (podUid.isEmpty() || !ownerUid.equals(podUid)) {
+    if (podUid.isEmpty() || !annotatedUid.equals(podUid)) {
       json.addProblem("does not name the UID of this pod, and is ignored");
       return Map.of();
     }
-    var health = new LinkedHashMap<String, VolumeHealthStatus>();
-    for (JsonPart volume : json.namedEntries("volumeHealth")) {
-      health.merge(volume.text("name"), VolumeHealthStatus.read(volume), VolumeHealthStatus::union);
-    }
-    return health;
+    return VolumeHealthStatus.readByName(json.namedEntries("volumeHealth"));
   }
 }
