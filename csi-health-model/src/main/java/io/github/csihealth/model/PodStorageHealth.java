@@ -10,12 +10,15 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Multimaps;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +46,9 @@ public record PodStorageHealth(
     boolean isReportedHealthy,
     @Nullable Instant healthySince) {
 
+  /**
+   * Orders findings by severity, and then oldest first. One without a time counts as the newest.
+   */
   static final Comparator<Finding> WORST_FIRST =
       Comparator.comparing(Finding::severity)
           .thenComparing(finding -> Objects.requireNonNullElse(finding.since, Instant.MAX));
@@ -138,7 +144,7 @@ public record PodStorageHealth(
 
     private static Finding read(JsonPart json) {
       Source source = json.constant("source", Source.values(), Source::name, Source.NONE);
-      var severity = VolumeHealthStatusType.read(json, "severity");
+      VolumeHealthStatusType severity = VolumeHealthStatusType.read(json, "severity");
       JsonPart condition = json.object("condition");
       return new Finding(
           json.text("volume"),
@@ -159,17 +165,23 @@ public record PodStorageHealth(
           claimName,
           source.name(),
           severity.value(),
-          condition instanceof StorageHealthCondition storage
-              ? storage.shape()
-              : new JsonShapes.StorageCondition(
-                  ((VolumeHealthCondition) condition).statusText(),
-                  condition.reason(),
-                  condition.message(),
-                  null,
-                  null,
-                  null),
+          conditionShape(),
           JsonShapes.timeText(since),
           JsonShapes.timeText(lastChecked));
+    }
+
+    private JsonShapes.StorageCondition conditionShape() {
+      if (condition instanceof VolumeHealthCondition ofVolume) {
+        return JsonShapes.StorageCondition.from(ofVolume.shape());
+      }
+      return ((StorageHealthCondition) condition).shape();
+    }
+
+    private String statusText() {
+      if (condition instanceof VolumeHealthCondition ofVolume) {
+        return ofVolume.statusText();
+      }
+      return ((StorageHealthCondition) condition).statusText();
     }
 
     /**
@@ -180,7 +192,7 @@ public record PodStorageHealth(
       return "volume %s: %s/%s (%s%s)"
           .formatted(
               volume,
-              shape().condition().status(),
+              statusText(),
               condition.reason(),
               source,
               since == null ? "" : ", since " + since);
@@ -218,7 +230,7 @@ public record PodStorageHealth(
     requireNonNull(pod, "pod");
     requireNonNull(claims, "claims");
     requireNonNull(volumes, "volumes");
-    return new PodStorageJoin(pod, name -> claims, name -> volumes, csiNode).result();
+    return PodStorageJoin.join(pod, name -> claims, name -> volumes, csiNode);
   }
 
   /**
@@ -239,19 +251,18 @@ public record PodStorageHealth(
     var claimsByName = Multimaps.index(claims, claim -> claim.namespace() + "/" + claim.name());
     var volumesByName = Multimaps.index(volumes, PersistentVolume::name);
     var nodesByName = Multimaps.index(csiNodes, CsiNode::name);
-    // One whose name cannot be read may be that of any node that has none.
-    CsiNode unreadable =
+    // A CSINode with an unreadable name may belong to any node that has no other CSINode.
+    CsiNode ofAnyNode =
         csiNodes.stream().filter(CsiNode::hasUnreadableName).findFirst().orElse(null);
-    return pods.stream()
-        .map(
-            pod ->
-                new PodStorageJoin(
-                        pod,
-                        name -> claimsByName.get(pod.namespace() + "/" + name),
-                        volumesByName::get,
-                        nodesByName.get(pod.nodeName()).stream().findFirst().orElse(unreadable))
-                    .result())
-        .toList();
+    var results = new ArrayList<PodStorageHealth>(pods.size());
+    for (Pod pod : pods) {
+      List<CsiNode> ofPodsNode = nodesByName.get(pod.nodeName());
+      CsiNode csiNode = ofPodsNode.isEmpty() ? ofAnyNode : ofPodsNode.get(0);
+      Function<String, Collection<Claim>> claimsNamed =
+          name -> claimsByName.get(pod.namespace() + "/" + name);
+      results.add(PodStorageJoin.join(pod, claimsNamed, volumesByName::get, csiNode));
+    }
+    return Collections.unmodifiableList(results);
   }
 
   /**
@@ -267,13 +278,13 @@ public record PodStorageHealth(
    * The most severe finding decides.
    */
   public HealthState state() {
-    return worst()
-        .map(
-            finding ->
-                finding.severity == VolumeHealthStatusType.UNKNOWN
-                    ? HealthState.UNKNOWN
-                    : HealthState.UNHEALTHY)
-        .orElse(isReportedHealthy ? HealthState.REPORTED_HEALTHY : HealthState.NOT_REPORTED);
+    if (findings.isEmpty()) {
+      return isReportedHealthy ? HealthState.REPORTED_HEALTHY : HealthState.NOT_REPORTED;
+    }
+    Finding worst = findings.get(0);
+    return worst.severity() == VolumeHealthStatusType.UNKNOWN
+        ? HealthState.UNKNOWN
+        : HealthState.UNHEALTHY;
   }
 
   /** Returns whether any finding has exactly this severity. */
