@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import io.github.csihealth.model.PodStorageHealth.Finding;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -28,21 +29,35 @@ import org.jspecify.annotations.Nullable;
  * @param observedAt when the health was read
  */
 public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observedAt) {
+  /** The syntax of the reason of a {@code metav1.Condition}, with its limit of 1,024 characters. */
   private static final Pattern VALID_REASON = Pattern.compile("[A-Za-z]([\\w,:]{0,1022}\\w)?");
-  private static final int MAX_FINDINGS_IN_MESSAGE = 3;
-  private static final int MAX_FINDING_LENGTH = 400;
 
-  private record PodFinding(String pod, Finding finding) {
-    @Override
-    public String toString() {
-      HealthCondition<?> condition = finding.condition();
-      String text =
-          pod.startsWith("pvc/")
-              ? "PVC %s: %s".formatted(finding.claimName(), condition)
-              : "pod %s, volume %s: %s".formatted(pod, finding.volume(), condition);
-      return text.codePointCount(0, text.length()) <= MAX_FINDING_LENGTH
-          ? text
-          : text.substring(0, text.offsetByCodePoints(0, MAX_FINDING_LENGTH)) + "...";
+  private static final int MAX_FINDINGS_IN_MESSAGE = 3;
+  private static final int MAX_FINDING_CODE_POINTS = 400;
+
+  /**
+   * A finding with its key in {@link #pods}: a pod's name, or {@code pvc/NAME} for an unused PVC.
+   */
+  private record KeyedFinding(String key, Finding finding) {
+
+    private boolean isUnusedClaim() {
+      return key.startsWith("pvc/");
+    }
+
+    /** Returns the text of this finding in the message of a condition. */
+    String describe() {
+      if (isUnusedClaim()) {
+        return truncate("PVC %s: %s".formatted(finding.claimName(), finding.condition()));
+      }
+      return truncate(
+          "pod %s, volume %s: %s".formatted(key, finding.volume(), finding.condition()));
+    }
+
+    private static String truncate(String text) {
+      if (text.codePointCount(0, text.length()) <= MAX_FINDING_CODE_POINTS) {
+        return text;
+      }
+      return text.substring(0, text.offsetByCodePoints(0, MAX_FINDING_CODE_POINTS)) + "...";
     }
   }
 
@@ -67,7 +82,7 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
    * if there are no findings.
    */
   public Optional<Finding> worst() {
-    return findings().stream().findFirst().map(PodFinding::finding);
+    return findingsWorstFirst().stream().findFirst().map(KeyedFinding::finding);
   }
 
   /**
@@ -75,20 +90,24 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
    * latest time at which a pod's storage became healthy. The result is empty if no time is known.
    */
   public Optional<Instant> since() {
-    return worst().isPresent()
-        ? worst().map(Finding::since)
-        : pods.values().stream()
-            .flatMap(pod -> pod.since().stream())
-            .max(Comparator.naturalOrder());
+    Optional<Finding> worst = worst();
+    if (worst.isPresent()) {
+      return Optional.ofNullable(worst.get().since());
+    }
+    return pods.values().stream()
+        .flatMap(pod -> pod.since().stream())
+        .max(Comparator.naturalOrder());
   }
 
-  private List<PodFinding> findings() {
-    return pods.entrySet().stream()
-        .flatMap(
-            pod ->
-                pod.getValue().findings().stream().map(each -> new PodFinding(pod.getKey(), each)))
-        .sorted(Comparator.comparing(PodFinding::finding, PodStorageHealth.WORST_FIRST))
-        .toList();
+  private List<KeyedFinding> findingsWorstFirst() {
+    var findings = new ArrayList<KeyedFinding>();
+    for (Map.Entry<String, PodStorageHealth> pod : pods.entrySet()) {
+      for (Finding finding : pod.getValue().findings()) {
+        findings.add(new KeyedFinding(pod.getKey(), finding));
+      }
+    }
+    findings.sort(Comparator.comparing(KeyedFinding::finding, PodStorageHealth.WORST_FIRST));
+    return findings;
   }
 
   /**
@@ -112,40 +131,55 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
           case REPORTED_HEALTHY -> "True";
           case UNKNOWN, NOT_REPORTED -> "Unknown";
         };
-    Instant transition = previous == null ? since().orElse(observedAt) : observedAt;
-    String time =
-        previous != null
-                && status.equals(previous.status())
-                && !previous.lastTransitionTime().isEmpty()
-            ? previous.lastTransitionTime()
-            : transition.truncatedTo(ChronoUnit.SECONDS).toString();
-    return new StatusCondition(type, status, generation, time, reason(), message());
+    return new StatusCondition(
+        type, status, generation, transitionTime(previous, status), reason(), message());
+  }
+
+  private String transitionTime(@Nullable StatusCondition previous, String status) {
+    if (previous == null) {
+      return inWholeSeconds(since().orElse(observedAt));
+    }
+    if (status.equals(previous.status()) && !previous.lastTransitionTime().isEmpty()) {
+      return previous.lastTransitionTime();
+    }
+    return inWholeSeconds(observedAt);
+  }
+
+  private static String inWholeSeconds(Instant time) {
+    return time.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
   private String reason() {
-    return worst()
-        .map(
-            worst ->
-                VALID_REASON.matcher(worst.condition().reason()).matches()
-                    ? worst.condition().reason()
-                    : worst.severity().value())
-        .orElse(
-            state() == HealthState.REPORTED_HEALTHY
-                ? "Healthy"
-                : pods.isEmpty() ? "NoVolumes" : "NotReported");
+    Optional<Finding> worst = worst();
+    if (worst.isPresent()) {
+      Finding finding = worst.get();
+      String reason = finding.condition().reason();
+      return VALID_REASON.matcher(reason).matches() ? reason : finding.severity().value();
+    }
+    if (state() == HealthState.REPORTED_HEALTHY) {
+      return "Healthy";
+    }
+    return pods.isEmpty() ? "NoVolumes" : "NotReported";
   }
 
   private String message() {
-    List<PodFinding> findings = findings();
-    if (findings.isEmpty()) {
-      return state() == HealthState.REPORTED_HEALTHY
-          ? "All volumes are healthy"
-          : pods.isEmpty() ? "No pod has a monitored volume" : "Nothing reports on some volumes";
+    List<KeyedFinding> findings = findingsWorstFirst();
+    if (!findings.isEmpty()) {
+      return summarize(findings);
     }
-    int more = findings.size() - MAX_FINDINGS_IN_MESSAGE;
-    return findings.stream()
-        .limit(MAX_FINDINGS_IN_MESSAGE)
-        .map(PodFinding::toString)
-        .collect(joining("; ", "", more > 0 ? "; and " + more + " more" : ""));
+    if (state() == HealthState.REPORTED_HEALTHY) {
+      return "All volumes are healthy";
+    }
+    return pods.isEmpty() ? "No pod has a monitored volume" : "Nothing reports on some volumes";
+  }
+
+  private static String summarize(List<KeyedFinding> findings) {
+    String listed =
+        findings.stream()
+            .limit(MAX_FINDINGS_IN_MESSAGE)
+            .map(KeyedFinding::describe)
+            .collect(joining("; "));
+    int omitted = findings.size() - MAX_FINDINGS_IN_MESSAGE;
+    return omitted > 0 ? listed + "; and " + omitted + " more" : listed;
   }
 }
