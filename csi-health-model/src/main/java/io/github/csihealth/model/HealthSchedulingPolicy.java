@@ -54,31 +54,35 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
     }
 
     private static Rule read(JsonPart json) {
-      int problems = json.problems().size();
+      int problemsBefore = json.problems().size();
       json.addUnknownFieldProblems("status", "accessModes", "volumeMode");
-      var status = StorageHealthStatusType.read(json, "status");
-      var accessModes = AccessMode.readAll(json, "accessModes");
-      var volumeMode = VolumeMode.read(json, "volumeMode");
-      // What was not understood may have made the rule narrower.
-      boolean isUnderstood = json.problems().size() == problems;
-      return new Rule(
-          isUnderstood ? status : StorageHealthStatusType.UNKNOWN, accessModes, volumeMode);
+      StorageHealthStatusType status = StorageHealthStatusType.read(json, "status");
+      Set<AccessMode> accessModes = AccessMode.readAll(json, "accessModes");
+      VolumeMode volumeMode = VolumeMode.read(json, "volumeMode");
+      if (json.problems().size() > problemsBefore) {
+        // Make the rule match nothing, because the field with the problem may have narrowed it.
+        status = StorageHealthStatusType.UNKNOWN;
+      }
+      return new Rule(status, accessModes, volumeMode);
     }
 
     private boolean matches(StorageHealthCondition condition, PersistentVolume volume) {
-
-      return condition.isKnown()
-          && condition.status() == status
-          && !accessModes.contains(AccessMode.UNKNOWN)
-          && volumeMode != VolumeMode.UNKNOWN
-          && includes(volume, accessModes, volumeMode)
+      boolean matchesCondition = condition.isKnown() && condition.status() == status;
+      return matchesCondition
+          && hasKnownModes()
+          && appliesTo(volume)
           && condition.mayAffect(volume);
     }
 
-    private static boolean includes(
-        PersistentVolume volume, Set<AccessMode> accessModes, @Nullable VolumeMode volumeMode) {
-      return (accessModes.isEmpty() || !Collections.disjoint(accessModes, volume.accessModes()))
-          && (volumeMode == null || volumeMode == volume.volumeMode());
+    private boolean hasKnownModes() {
+      return !accessModes.contains(AccessMode.UNKNOWN) && volumeMode != VolumeMode.UNKNOWN;
+    }
+
+    private boolean appliesTo(PersistentVolume volume) {
+      boolean matchesAccessMode =
+          accessModes.isEmpty() || !Collections.disjoint(accessModes, volume.accessModes());
+      boolean matchesVolumeMode = volumeMode == null || volumeMode == volume.volumeMode();
+      return matchesAccessMode && matchesVolumeMode;
     }
   }
 
@@ -116,15 +120,14 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
   public boolean avoids(CsiNode node, PersistentVolume volume) {
     requireNonNull(node, "node");
     requireNonNull(volume, "volume");
-    return !driver.isEmpty()
-        && volume.driver().equals(driver)
-        && node.drivers().contains(driver)
-        && node
-            .storageHealth()
-            .getOrDefault(driver, StorageHealthStatus.ABSENT)
-            .conditions()
-            .stream()
-            .anyMatch(
-                condition -> rules.stream().anyMatch(rule -> rule.matches(condition, volume)));
+    if (driver.isEmpty() || !volume.driver().equals(driver) || !node.drivers().contains(driver)) {
+      return false;
+    }
+    for (StorageHealthCondition condition : node.storageHealthOf(driver).conditions()) {
+      if (rules.stream().anyMatch(rule -> rule.matches(condition, volume))) {
+        return true;
+      }
+    }
+    return false;
   }
 }
