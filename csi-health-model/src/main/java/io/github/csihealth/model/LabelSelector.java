@@ -10,7 +10,6 @@ import com.google.common.primitives.Longs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,11 +18,20 @@ import org.jspecify.annotations.Nullable;
 /** A Kubernetes label selector, such as {@code app=web,tier notin (cache),!canary}. */
 public final class LabelSelector {
   private static final Splitter VALUES = Splitter.on(',').trimResults();
-  private static final String WORD = "([^\\s=!<>(),]*+)";
-  private static final Pattern EXISTS = Pattern.compile("(!?)\\s*" + WORD);
-  private static final Pattern COMPARISON = Pattern.compile(WORD + "\\s*(==?|!=|<|>)\\s*" + WORD);
-  private static final Pattern IN = Pattern.compile(WORD + "\\s+(in|notin)\\s*\\(([^)]*)\\)");
+
+  /** A key or a value, which is validated after its term has been split. */
+  private static final String WORD = "[^\\s=!<>(),]*+";
+
+  private static final String KEY = "(?<key>" + WORD + ")";
+  private static final Pattern EXISTS = Pattern.compile("(?<not>!?)\\s*" + KEY);
+  private static final Pattern COMPARISON =
+      Pattern.compile(KEY + "\\s*(?<operator>==?|!=|<|>)\\s*(?<operand>" + WORD + ")");
+  private static final Pattern IN =
+      Pattern.compile(KEY + "\\s+(?<operator>in|notin)\\s*\\((?<operand>[^)]*)\\)");
+
+  /** A valid label value, or the part of a key after its prefix. See {@link #NAME_RULE}. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([\\w.-]{0,61}[A-Za-z0-9])?");
+
   private static final Pattern DNS_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]*[a-z0-9])?");
   private static final int MAX_PREFIX_LENGTH = 253;
   private static final String NAME_RULE =
@@ -46,7 +54,7 @@ public final class LabelSelector {
     requireNonNull(text, "text");
     List<String> terms = text.isBlank() ? List.of() : splitTerms(text);
     check(!terms.contains(""), text, "remove the comma before or after the empty term");
-    return new LabelSelector(terms.stream().map(LabelSelector::term).toList());
+    return new LabelSelector(terms.stream().map(LabelSelector::parseTerm).toList());
   }
 
   /**
@@ -74,57 +82,79 @@ public final class LabelSelector {
     return terms.stream().map(CharMatcher.whitespace()::trimFrom).toList();
   }
 
-  private static Predicate<Map<String, String>> term(String text) {
-    Matcher exists = EXISTS.matcher(text);
+  private static Predicate<Map<String, String>> parseTerm(String term) {
+    Matcher exists = EXISTS.matcher(term);
     if (exists.matches()) {
-      String key = key(exists.group(2), text);
-      return labels -> labels.containsKey(key) == exists.group(1).isEmpty();
+      String key = exists.group("key");
+      checkKey(key, term);
+      boolean mustExist = exists.group("not").isEmpty();
+      Predicate<Map<String, String>> hasKey = labels -> labels.containsKey(key);
+      return mustExist ? hasKey : hasKey.negate();
     }
-    Matcher term = (text.endsWith(")") ? IN : COMPARISON).matcher(text);
+    Pattern syntax = term.endsWith(")") ? IN : COMPARISON;
+    Matcher parts = syntax.matcher(term);
     check(
-        term.matches(),
-        text,
+        parts.matches(),
+        term,
         "use key, !key, key=value, key!=value, key>1, key<1, key in (a,b) or key notin (a,b)");
-    String key = key(term.group(1), text);
-    ImmutableSet<String> values = ImmutableSet.copyOf(VALUES.split(term.group(3)));
+    String key = parts.group("key");
+    checkKey(key, term);
+    String operand = parts.group("operand");
+    ImmutableSet<String> values = ImmutableSet.copyOf(VALUES.split(operand));
     for (String value : values) {
-      check(value.isEmpty() || NAME.matcher(value).matches(), text, "a value has " + NAME_RULE);
+      check(value.isEmpty() || NAME.matcher(value).matches(), term, "a value has " + NAME_RULE);
     }
-    String operator = term.group(2);
-    if (operator.equals("<") || operator.equals(">")) {
-      return ordering(key, operator.equals("<") ? -1 : 1, term.group(3), text);
-    }
-    boolean isNegated = Set.of("!=", "notin").contains(operator);
-    return labels -> values.contains(labels.get(key)) != isNegated;
-  }
-
-  private static Predicate<Map<String, String>> ordering(
-      String key, int sign, String value, String term) {
-    Long limit = Longs.tryParse(value);
-    check(limit != null, term, "< and > need a whole number");
-    return labels -> {
-      Long number = Longs.tryParse(labels.getOrDefault(key, ""));
-      return number != null && limit != null && Integer.signum(number.compareTo(limit)) == sign;
+    Predicate<Map<String, String>> hasValue = labels -> values.contains(labels.get(key));
+    return switch (parts.group("operator")) {
+      case "<" -> compareNumber(key, /* isLessThan= */ true, parseLimit(operand, term));
+      case ">" -> compareNumber(key, /* isLessThan= */ false, parseLimit(operand, term));
+      case "!=", "notin" -> hasValue.negate();
+      default -> hasValue; // The operator is "=", "==" or "in".
     };
   }
 
-  private static String key(String key, String term) {
+  private static long parseLimit(String operand, String term) {
+    Long limit = Longs.tryParse(operand);
+    if (limit == null) {
+      throw invalidSelector(term, "< and > need a whole number");
+    }
+    return limit;
+  }
+
+  /** Returns the test for {@code <} or {@code >}. It fails if the label is missing or no number. */
+  private static Predicate<Map<String, String>> compareNumber(
+      String key, boolean isLessThan, long limit) {
+    return labels -> {
+      Long number = Longs.tryParse(labels.getOrDefault(key, ""));
+      if (number == null) {
+        return false;
+      }
+      return isLessThan ? number < limit : number > limit;
+    };
+  }
+
+  private static void checkKey(String key, String term) {
     int slash = key.indexOf('/');
-    boolean hasValidPrefix =
-        slash < 0
-            || (slash <= MAX_PREFIX_LENGTH
-                && Splitter.on('.').splitToList(key.substring(0, slash)).stream()
-                    .allMatch(DNS_LABEL.asMatchPredicate()));
+    boolean hasValidPrefix = slash < 0 || isValidPrefix(key.substring(0, slash));
+    String name = key.substring(slash + 1);
     check(
-        hasValidPrefix && NAME.matcher(key.substring(slash + 1)).matches(),
+        hasValidPrefix && NAME.matcher(name).matches(),
         term,
         "a key has " + NAME_RULE + ", after an optional lower-case domain and a slash");
-    return key;
+  }
+
+  private static boolean isValidPrefix(String prefix) {
+    return prefix.length() <= MAX_PREFIX_LENGTH
+        && Splitter.on('.').splitToList(prefix).stream().allMatch(DNS_LABEL.asMatchPredicate());
   }
 
   private static void check(boolean isValid, String term, String advice) {
     if (!isValid) {
-      throw new IllegalArgumentException("cannot parse the selector \"" + term + "\"; " + advice);
+      throw invalidSelector(term, advice);
     }
+  }
+
+  private static IllegalArgumentException invalidSelector(String term, String advice) {
+    return new IllegalArgumentException("cannot parse the selector \"" + term + "\"; " + advice);
   }
 }
