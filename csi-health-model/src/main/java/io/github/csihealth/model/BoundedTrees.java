@@ -11,64 +11,80 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayDeque;
 
-/** Builds the trees of {@link KubernetesJson}, without recursion. Thread-safe. */
+/**
+ * Builds the JSON trees of {@link KubernetesJson}, with a limited depth and without recursion, so
+ * that no input can overflow the stack. Thread-safe.
+ */
 final class BoundedTrees extends JsonDeserializer<JsonNode> {
-  /** Jackson prints no deeper tree. */
+  /**
+   * Objects and arrays at this level are left empty, because Jackson cannot print a deeper tree.
+   */
   private static final int MAX_DEPTH = 1000;
 
-  /** The limit for the only free-form part of PVCs, PVs and pods, so that a small stack will do. */
+  /**
+   * The lower limit within a {@code fieldsV1}, which is the only free-form part of PVCs, PVs and
+   * pods. Those objects can then be copied and printed even on a thread with a small stack.
+   */
   private static final int MAX_DEPTH_OF_MANAGED_FIELDS = 100;
 
-  /** Converting a number takes quadratic time. */
+  /** A longer number is read as a string, because converting it would take quadratic time. */
   private static final int MAX_NUMBER_LENGTH = 1000;
 
-  private static final int MAX_SHARED_KEY_LENGTH = 100;
+  private static final int KEY_CACHE_SIZE = 4096;
+
+  /** Longer keys are not cached, so that the cache stays small. */
+  private static final int MAX_CACHED_KEY_LENGTH = 100;
 
   /** An object or array that is being read, and how many levels may follow below it. */
-  private record Open(JsonNode node, int levelsLeft) {}
+  private record OpenContainer(JsonNode node, int levelsLeft) {}
 
-  /** Recent keys by hash, so that cached objects share them. A race only costs a copy. */
-  private final String[] recentKeys = new String[4096];
+  /**
+   * Recent keys, indexed by hash, so that equal keys in long-lived trees share one String. The
+   * cache needs no lock: after a race, a tree merely has its own copy of a key.
+   */
+  private final String[] keyCache = new String[KEY_CACHE_SIZE];
 
   @Override
   public JsonNode deserialize(JsonParser parser, DeserializationContext context)
       throws IOException {
-    JsonNode root = scalarOrEmpty(parser, context);
-    var open = new ArrayDeque<Open>();
+    JsonNode root = readScalarOrEmptyContainer(parser, context);
+    var open = new ArrayDeque<OpenContainer>();
     if (parser.currentToken().isStructStart()) {
-      open.push(new Open(root, MAX_DEPTH - 1));
+      open.push(new OpenContainer(root, MAX_DEPTH - 1));
     }
     while (!open.isEmpty()) {
-      Open parent = open.element();
+      OpenContainer parent = open.element();
       if (parent.levelsLeft == 0) {
-        parser.skipChildren();
+        parser.skipChildren(); // The container is too deep, and stays empty.
         open.pop();
       } else if (parser.nextValue().isStructEnd()) {
         open.pop();
       } else {
-        JsonNode value = scalarOrEmpty(parser, context);
+        JsonNode value = readScalarOrEmptyContainer(parser, context);
         if (parent.node instanceof ObjectNode object) {
-          object.set(shared(parser.currentName()), value);
+          object.set(internKey(parser.currentName()), value);
         } else {
           ((ArrayNode) parent.node).add(value);
         }
         if (value.isContainerNode()) {
-          open.push(new Open(value, levelsBelow(parent, parser)));
+          open.push(new OpenContainer(value, levelsBelow(parent, parser)));
         }
       }
     }
     return root;
   }
 
-  private static int levelsBelow(Open parent, JsonParser parser) throws IOException {
+  /** Returns how many levels may follow below the container that the parser has just entered. */
+  private static int levelsBelow(OpenContainer parent, JsonParser parser) throws IOException {
     if ("fieldsV1".equals(parser.currentName())) {
       return Math.min(parent.levelsLeft - 1, MAX_DEPTH_OF_MANAGED_FIELDS);
     }
     return parent.levelsLeft - 1;
   }
 
-  private static JsonNode scalarOrEmpty(JsonParser parser, DeserializationContext context)
-      throws IOException {
+  /** Returns the node for the current token. The caller fills an object or an array. */
+  private static JsonNode readScalarOrEmptyContainer(
+      JsonParser parser, DeserializationContext context) throws IOException {
     JsonToken token = parser.currentToken();
     if (token == JsonToken.START_OBJECT) {
       return context.getNodeFactory().objectNode();
@@ -76,23 +92,24 @@ final class BoundedTrees extends JsonDeserializer<JsonNode> {
     if (token == JsonToken.START_ARRAY) {
       return context.getNodeFactory().arrayNode();
     }
-    if (token == JsonToken.VALUE_STRING
-        || (token.isNumeric() && parser.getTextLength() > MAX_NUMBER_LENGTH)) {
+    boolean isOverlongNumber = token.isNumeric() && parser.getTextLength() > MAX_NUMBER_LENGTH;
+    if (token == JsonToken.VALUE_STRING || isOverlongNumber) {
       return context.getNodeFactory().textNode(parser.getText());
     }
     return JsonNodeDeserializer.getDeserializer(JsonNode.class).deserialize(parser, context);
   }
 
-  private String shared(String key) {
-    if (key.length() > MAX_SHARED_KEY_LENGTH) {
+  /** Returns the cached String that equals the key, or else caches and returns the key itself. */
+  private String internKey(String key) {
+    if (key.length() > MAX_CACHED_KEY_LENGTH) {
       return key;
     }
-    int slot = Math.floorMod(key.hashCode(), recentKeys.length);
-    String recent = recentKeys[slot];
+    int slot = Math.floorMod(key.hashCode(), keyCache.length);
+    String recent = keyCache[slot];
     if (key.equals(recent)) {
       return recent;
     }
-    recentKeys[slot] = key;
+    keyCache[slot] = key;
     return key;
   }
 }

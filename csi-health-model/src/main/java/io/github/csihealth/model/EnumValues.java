@@ -11,20 +11,21 @@ final class EnumValues {
   private EnumValues() {}
 
   /**
-   * Returns the constant with this name. It rejects any other, so that a typo in a setting does not
-   * become {@code UNKNOWN}.
+   * Returns the constant whose name in the Kubernetes API is {@code value}.
    *
    * @param kind what the constants are, for the error message
+   * @throws IllegalArgumentException if no constant has that name, so that a typo in a setting does
+   *     not become {@code UNKNOWN}
    */
-  static <E> E parse(String value, E[] constants, Function<E, String> valueOf, String kind) {
+  static <E> E parse(String value, E[] constants, Function<E, String> apiNameOf, String kind) {
     requireNonNull(value, "value");
     for (E constant : constants) {
-      if (valueOf.apply(constant).equals(value)) {
+      if (apiNameOf.apply(constant).equals(value)) {
         return constant;
       }
     }
     throw new IllegalArgumentException(
         "unrecognized %s \"%s\": use one of %s"
-            .formatted(kind, value, Stream.of(constants).map(valueOf).toList()));
+            .formatted(kind, value, Stream.of(constants).map(apiNameOf).toList()));
   }
 }

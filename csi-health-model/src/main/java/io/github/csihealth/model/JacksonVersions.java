@@ -14,8 +14,8 @@ final class JacksonVersions {
   private JacksonVersions() {}
 
   /**
-   * Sets the limits of a parser, as far as jackson-core has them: none before 2.15, and none for
-   * keys before 2.16.
+   * Sets the limits of a parser by reflection, and skips those that jackson-core lacks. It has no
+   * limits before 2.15, and none for keys before 2.16.
    */
   static void setLimits(JsonFactoryBuilder factory, int maxDepth, int maxTokenLength) {
     try {
@@ -41,12 +41,15 @@ final class JacksonVersions {
     }
   }
 
-  /** Whether the parser rejected its input for exceeding one of those limits. */
+  /**
+   * Returns whether the parser rejected its input for exceeding a limit of {@link #setLimits}. The
+   * exception's class is compared by name, because it exists only from Jackson 2.15 on.
+   */
   static boolean isBeyondLimits(JsonProcessingException error) {
     return error.getClass().getSimpleName().equals("StreamConstraintsException");
   }
 
-  @SuppressWarnings("deprecation") // Its successor needs Jackson 2.13.
+  @SuppressWarnings("deprecation") // currentLocation() needs Jackson 2.13.
   static JsonLocation location(JsonParser parser) {
     return parser.getCurrentLocation();
   }

@@ -5,7 +5,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The problems of one object. Each is listed once, however often its field is read. */
+/**
+ * The problems found while parsing one object. Each is listed once, however often its field is
+ * read.
+ */
 final class JsonProblems {
 
   private final List<String> inOrder = new ArrayList<>();

@@ -12,31 +12,28 @@ import java.io.UncheckedIOException;
 import java.util.ServiceLoader;
 import java.util.regex.Pattern;
 
-/** Reads JSON, and YAML where people write an object by hand. */
+/** Parses JSON or YAML text into a tree, with error messages that say what is wrong and where. */
 final class JsonText {
 
   private static final ObjectMapper JSON =
       KubernetesJson.newMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
+  /** Finds a top-level Kubernetes field with an unquoted name, which suggests YAML. */
   private static final Pattern YAML_FIELD =
       Pattern.compile("(?m)^[ {-]*+(?:apiVersion|kind|metadata|spec|status):");
 
   private JsonText() {}
 
-  private static ObjectMapper mapper(JsonFactory format) {
-    return new ObjectMapper(format).enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-  }
-
   /**
    * Reads JSON.
    *
-   * @throws IllegalArgumentException if the text is none, or is deeper or has longer numbers than
-   *     the parser takes
+   * @throws IllegalArgumentException if the text is not JSON, or exceeds the limits of {@link
+   *     KubernetesJson}
    */
   static JsonNode read(String text) {
-    String content = withoutMark(text);
+    String content = withoutByteOrderMark(text);
     try {
-      return read(JSON, content);
+      return parse(JSON, content);
     } catch (IllegalArgumentException e) {
       if (!YAML_FIELD.matcher(content).find()) {
         throw e;
@@ -51,44 +48,48 @@ final class JsonText {
   /**
    * Reads JSON or YAML.
    *
-   * @throws IllegalArgumentException as above, and for YAML if the application has no parser for it
+   * @throws IllegalArgumentException if the text is neither JSON nor YAML, if it exceeds the
+   *     parser's limits, or if it is YAML and the application has no YAML parser
    */
   static JsonNode readJsonOrYaml(String text) {
-    String content = withoutMark(text);
+    String content = withoutByteOrderMark(text);
     String start = content.stripLeading();
     boolean isJson = start.isEmpty() || start.startsWith("{") || start.startsWith("[");
-    return read(isJson ? JSON : yaml(), content);
+    return parse(isJson ? JSON : newYamlMapper(), content);
   }
 
-  /** Programs of Windows begin files with a byte order mark. */
-  private static String withoutMark(String text) {
+  /** Removes a leading byte order mark, which Windows programs often write. */
+  private static String withoutByteOrderMark(String text) {
     return text.startsWith("\uFEFF") ? text.substring(1) : text;
   }
 
-  /** The application brings it, so that those who need no YAML need no library for it. */
-  private static ObjectMapper yaml() {
-    return ServiceLoader.load(JsonFactory.class, JsonText.class.getClassLoader()).stream()
-        .map(ServiceLoader.Provider::get)
-        .filter(format -> format.getFormatName().equals("YAML"))
-        .findFirst()
-        .map(JsonText::mapper)
-        .map(mapper -> mapper.enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "not JSON: to read YAML, add a dependency on"
-                        + " com.fasterxml.jackson.dataformat:jackson-dataformat-yaml"));
+  /**
+   * Returns a mapper for YAML. The parser is found with a {@link ServiceLoader}, so that only
+   * applications that read YAML need its library.
+   */
+  private static ObjectMapper newYamlMapper() {
+    for (JsonFactory format :
+        ServiceLoader.load(JsonFactory.class, JsonText.class.getClassLoader())) {
+      if (format.getFormatName().equals("YAML")) {
+        return new ObjectMapper(format)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
+      }
+    }
+    throw new IllegalArgumentException(
+        "not JSON: to read YAML, add a dependency on"
+            + " com.fasterxml.jackson.dataformat:jackson-dataformat-yaml");
   }
 
-  private static JsonNode read(ObjectMapper mapper, String text) {
+  private static JsonNode parse(ObjectMapper mapper, String text) {
     try (JsonParser parser = mapper.createParser(text)) {
-      return read(mapper, parser);
+      return parseTree(mapper, parser);
     } catch (IOException e) {
-      throw new UncheckedIOException(e); // Text has none.
+      throw new UncheckedIOException(e); // Reading a String cannot fail.
     }
   }
 
-  private static JsonNode read(ObjectMapper mapper, JsonParser parser) throws IOException {
+  private static JsonNode parseTree(ObjectMapper mapper, JsonParser parser) throws IOException {
     String format = mapper.getFactory().getFormatName();
     try {
       JsonNode root = mapper.readTree(parser);
@@ -98,15 +99,11 @@ final class JsonText {
       return root;
     } catch (JsonProcessingException e) {
       JsonLocation place = JacksonVersions.location(parser);
+      String summary =
+          JacksonVersions.isBeyondLimits(e) ? format + " beyond the limits" : "not " + format;
       throw new IllegalArgumentException(
           "%s: %s at line %d, column %d"
-              .formatted(
-                  JacksonVersions.isBeyondLimits(e)
-                      ? format + " beyond the limits"
-                      : "not " + format,
-                  e.getOriginalMessage(),
-                  place.getLineNr(),
-                  place.getColumnNr()),
+              .formatted(summary, e.getOriginalMessage(), place.getLineNr(), place.getColumnNr()),
           e);
     }
   }

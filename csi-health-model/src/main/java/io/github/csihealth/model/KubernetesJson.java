@@ -14,10 +14,10 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
  * yourself, for example for {@link Claim#fromTree}.
  */
 public final class KubernetesJson {
-  /** kube-apiserver allows 10,000 levels, and lists add a few. */
+  /** Well above the 10,000 levels that kube-apiserver allows, to which a list adds a few. */
   private static final int MAX_DEPTH = 20_000;
 
-  /** kube-apiserver accepts requests of 3 MiB. */
+  /** Well above the 3 MiB that kube-apiserver accepts for a whole request. */
   private static final int MAX_TOKEN_LENGTH = 20_000_000;
 
   private KubernetesJson() {}
@@ -31,7 +31,8 @@ public final class KubernetesJson {
    * characters becomes a string.
    */
   public static ObjectMapper newMapper() {
-    // Jackson's table of keys would retain long ones, and reject colliding ones.
+    // Disable Jackson's cache of field names, which would retain long names, and reject an object
+    // in which many names have the same hash.
     JsonFactoryBuilder factory =
         new JsonFactoryBuilder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES);
     JacksonVersions.setLimits(factory, MAX_DEPTH, MAX_TOKEN_LENGTH);
