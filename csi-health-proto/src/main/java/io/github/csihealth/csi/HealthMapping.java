@@ -1,5 +1,6 @@
 package io.github.csihealth.csi;
 
+import com.google.common.collect.Iterables;
 import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.UnknownFieldSet;
 import io.github.csihealth.csi.internal.mapping.EntryFields;
@@ -28,10 +29,9 @@ import io.github.csihealth.model.VolumeMode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,12 +50,13 @@ public final class HealthMapping {
 
   /**
    * A cache of recent reports, so that equal ones share one object, as is common for volumes on one
-   * unhealthy backend. Each report has one slot, chosen by its hash code. Drivers control the
-   * texts, so collisions could make a hash table slow.
+   * unhealthy backend. Each report has one slot, chosen by its hash code, and replaces the report
+   * that was there. A hash table could be slowed by collisions, since drivers control the texts.
    */
   private static final AtomicReferenceArray<@Nullable VolumeHealthReport> RECENT =
       new AtomicReferenceArray<>(256);
 
+  /** The most entries that kubelet accepts in a {@code NodeGetStorageHealth} response. */
   private static final int MAX_BACKENDS = 16;
 
   /**
@@ -65,6 +66,7 @@ public final class HealthMapping {
   private static final VolumeHealthEntry CHECK_FAILED =
       VolumeHealthEntry.newBuilder().setReason("HealthUnknown").build();
 
+  /** The counterpart of {@link #CHECK_FAILED} for storage backends. */
   private static final StorageBackendHealth STORAGE_CHECK_FAILED =
       StorageBackendHealth.newBuilder().setReason(CHECK_FAILED.getReason()).build();
 
@@ -87,32 +89,38 @@ public final class HealthMapping {
     }
     var conditions =
         health.getHealthStatusesList().stream()
-            .map(
-                entry ->
-                    new VolumeHealthCondition(
-                        EntryFields.statusOf(entry),
-                        entry.getReason(),
-                        entry.getMessage(),
-                        statusText(entry.getStatusValue())))
+            .map(HealthMapping::toVolumeHealthCondition)
             .toList();
     VolumeHealthReport report = VolumeHealthReport.of(conditions);
-    if (!report.isUnknown() && health.getHealthStatusesList().contains(CHECK_FAILED)) {
-      return shared(PartialReports.ofVolume(withoutUnknown(conditions)));
+    // Beside known conditions, of() drops the unknown ones, including the marker of a failed check.
+    boolean hasFaultsAndFailedCheck =
+        !report.isUnknown() && health.getHealthStatusesList().contains(CHECK_FAILED);
+    if (hasFaultsAndFailedCheck) {
+      return intern(PartialReports.ofVolume(withoutUnknown(conditions)));
     }
-    return shared(report);
+    return intern(report);
+  }
+
+  private static VolumeHealthCondition toVolumeHealthCondition(VolumeHealthEntry entry) {
+    return new VolumeHealthCondition(
+        EntryFields.statusOf(entry),
+        entry.getReason(),
+        entry.getMessage(),
+        statusText(entry.getStatusValue()));
   }
 
   private static <C extends HealthCondition<C>> List<C> withoutUnknown(List<C> conditions) {
     return conditions.stream().filter(HealthCondition::isKnown).toList();
   }
 
-  private static VolumeHealthReport shared(VolumeHealthReport report) {
-    int place = Math.floorMod(report.hashCode(), RECENT.length());
-    VolumeHealthReport recent = RECENT.get(place);
+  /** Returns an equal report from {@link #RECENT}, or else caches this report and returns it. */
+  private static VolumeHealthReport intern(VolumeHealthReport report) {
+    int slot = Math.floorMod(report.hashCode(), RECENT.length());
+    VolumeHealthReport recent = RECENT.get(slot);
     if (report.equals(recent)) {
       return recent;
     }
-    RECENT.set(place, report);
+    RECENT.set(slot, report);
     return report;
   }
 
@@ -122,15 +130,20 @@ public final class HealthMapping {
    */
   public static StorageHealthReport toReport(NodeGetStorageHealthResponse response) {
     var conditions =
-        response.getBackendHealthList().stream().map(HealthMapping::toCondition).toList();
+        response.getBackendHealthList().stream()
+            .map(HealthMapping::toStorageHealthCondition)
+            .toList();
     StorageHealthReport report = StorageHealthReport.of(conditions);
-    if (!report.isUnknown() && response.getBackendHealthList().contains(STORAGE_CHECK_FAILED)) {
+    // Beside known conditions, of() drops the unknown ones, including the marker of a failed check.
+    boolean hasFaultsAndFailedCheck =
+        !report.isUnknown() && response.getBackendHealthList().contains(STORAGE_CHECK_FAILED);
+    if (hasFaultsAndFailedCheck) {
       return PartialReports.ofStorage(withoutUnknown(conditions));
     }
     return report;
   }
 
-  private static StorageHealthCondition toCondition(StorageBackendHealth backend) {
+  private static StorageHealthCondition toStorageHealthCondition(StorageBackendHealth backend) {
     var status =
         switch (backend.getStatusValue()) {
           case StorageHealthErrorType.STORAGE_UNREACHABLE_VALUE ->
@@ -147,7 +160,7 @@ public final class HealthMapping {
         backend.getMessage(),
         accessMode(affected),
         volumeMode(affected),
-        null,
+        /* lastTransitionTime= */ null,
         statusText(backend.getStatusValue()));
   }
 
@@ -203,7 +216,10 @@ public final class HealthMapping {
           .setReason(EntryFields.shortReason(condition.reason()))
           .setMessageBytes(EntryFields.shortMessage(condition.message()));
     }
-    return (report.isUnknown() ? message.addHealthStatuses(CHECK_FAILED) : message).build();
+    if (report.isUnknown()) {
+      message.addHealthStatuses(CHECK_FAILED);
+    }
+    return message.build();
   }
 
   /**
@@ -230,23 +246,27 @@ public final class HealthMapping {
    */
   public static NodeGetStorageHealthResponse toMessage(StorageHealthReport report) {
     requireKnown(report, "the storage");
-    var failed =
-        report.isUnknown() ? List.of(STORAGE_CHECK_FAILED) : List.<StorageBackendHealth>of();
-    // Conditions whose modes overlap give the same entry, which CSI allows only once.
-    var keys = new HashSet<StorageBackendHealth>();
-    return NodeGetStorageHealthResponse.newBuilder()
-        .addAllBackendHealth(
-            report.conditions().stream()
-                .flatMap(HealthMapping::toBackends)
-                .filter(backend -> keys.add(backend.toBuilder().clearMessage().build()))
-                .limit(MAX_BACKENDS - failed.size())
-                .toList())
-        .addAllBackendHealth(failed)
-        .build();
+    // Conditions whose modes overlap give entries that differ only in their message. CSI allows
+    // only one of those, so the key is the entry without its message.
+    var distinct = new LinkedHashMap<StorageBackendHealth, StorageBackendHealth>();
+    for (StorageHealthCondition condition : report.conditions()) {
+      for (StorageBackendHealth backend : toBackends(condition)) {
+        distinct.putIfAbsent(backend.toBuilder().clearMessage().build(), backend);
+      }
+    }
+    var response = NodeGetStorageHealthResponse.newBuilder();
+    if (report.isUnknown()) {
+      response
+          .addAllBackendHealth(Iterables.limit(distinct.values(), MAX_BACKENDS - 1))
+          .addBackendHealth(STORAGE_CHECK_FAILED);
+    } else {
+      response.addAllBackendHealth(Iterables.limit(distinct.values(), MAX_BACKENDS));
+    }
+    return response.build();
   }
 
-  private static Stream<StorageBackendHealth> toBackends(StorageHealthCondition condition) {
-    StorageBackendHealth all =
+  private static List<StorageBackendHealth> toBackends(StorageHealthCondition condition) {
+    StorageBackendHealth forAllVolumes =
         StorageBackendHealth.newBuilder()
             .setStatus(
                 switch (condition.status()) {
@@ -257,10 +277,12 @@ public final class HealthMapping {
             .setReason(EntryFields.shortReason(condition.reason()))
             .setMessageBytes(EntryFields.shortMessage(condition.message()))
             .build();
-    return condition.accessMode() == null && condition.volumeMode() == null
-        ? Stream.of(all)
-        : affected(condition).stream()
-            .map(affected -> all.toBuilder().setVolumeCapability(affected).build());
+    if (condition.accessMode() == null && condition.volumeMode() == null) {
+      return List.of(forAllVolumes);
+    }
+    return affectedCapabilities(condition).stream()
+        .map(capability -> forAllVolumes.toBuilder().setVolumeCapability(capability).build())
+        .toList();
   }
 
   /**
@@ -268,9 +290,9 @@ public final class HealthMapping {
    * volumes or those with one access mode and one volume mode, so a condition that names only one
    * of the modes becomes several entries.
    */
-  private static List<VolumeCapability> affected(StorageHealthCondition condition) {
+  private static List<VolumeCapability> affectedCapabilities(StorageHealthCondition condition) {
     var affected = new ArrayList<VolumeCapability>();
-    for (Mode mode : modes(condition.accessMode())) {
+    for (Mode mode : toCsiModes(condition.accessMode())) {
       var capability =
           VolumeCapability.newBuilder()
               .setAccessMode(VolumeCapability.AccessMode.newBuilder().setMode(mode));
@@ -284,7 +306,8 @@ public final class HealthMapping {
     return affected;
   }
 
-  private static List<Mode> modes(@Nullable AccessMode accessMode) {
+  /** Returns the CSI mode for an access mode. Null stands for all access modes. */
+  private static List<Mode> toCsiModes(@Nullable AccessMode accessMode) {
     if (accessMode == null) {
       return List.of(
           Mode.SINGLE_NODE_WRITER,
@@ -302,6 +325,7 @@ public final class HealthMapping {
         });
   }
 
+  /** Throws if the report is entirely unknown. A partly unknown report passes. */
   private static void requireKnown(HealthReport<?> report, String what) {
     if (report.state() == HealthState.UNKNOWN) {
       throw Status.INTERNAL
