@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 @CheckReturnValue
 public final class RedactedText {
 
-  /** With its own type, it would select an overload that protobuf 4.27 to 4.29 lack. */
+  /**
+   * The {@code csi_secret} option. It is declared as {@code ExtensionLite}, because its generated
+   * type selects an overload of {@code getExtension} that protobuf 4.27 to 4.29 lack.
+   */
   private static final ExtensionLite<FieldOptions, Boolean> IS_SECRET = CsiProto.csiSecret;
 
   private static final ExtensionRegistry CSI_OPTIONS = ExtensionRegistry.newInstance();
