@@ -5,8 +5,8 @@ import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.github.csihealth.csi.NodeHealthPoller.Volume;
 import io.github.csihealth.csi.internal.mapping.LegacyCondition;
-import io.github.csihealth.csi.internal.poll.GetCalls;
 import io.github.csihealth.csi.internal.poll.RedactedHealth;
+import io.github.csihealth.csi.internal.poll.VolumeRpc;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetVolumeStatsRequest;
@@ -40,30 +40,30 @@ record NodeCalls(Channel channel, Set<Integer> capabilities) {
     return capabilities.contains(type.getNumber());
   }
 
-  StorageHealthReport storageHealth(Map<String, String> secrets, Deadline deadline) {
+  StorageHealthReport getStorageHealth(Map<String, String> secrets, Deadline deadline) {
     var request = NodeGetStorageHealthRequest.newBuilder().putAllSecrets(secrets).build();
     var response =
         NodeGrpc.newBlockingStub(channel).withDeadline(deadline).nodeGetStorageHealth(request);
-    return HealthMapping.toReport(new RedactedHealth(secrets).of(response));
+    return HealthMapping.toReport(new RedactedHealth(secrets).redact(response));
   }
 
   /**
    * Returns the RPC for one volume. It sends no secrets, but redacts those of the storage call,
    * which a driver may repeat in any response.
    */
-  GetCalls.Rpc<Volume> volumeRpc(Map<String, String> redacted) {
+  VolumeRpc<Volume> volumeRpc(Map<String, String> secretsToRedact) {
     boolean isLegacy = !offers(RPC.Type.GET_VOLUME_HEALTH);
-    return new GetCalls.Rpc<>(
+    return new VolumeRpc<>(
         isLegacy ? "NodeGetVolumeStats" : "NodeGetVolumeHealth",
         Volume::id,
-        volume -> redacted,
-        (volume, secrets, deadline) -> {
+        volume -> secretsToRedact,
+        (volume, unusedSecrets, deadline) -> {
           var node = NodeGrpc.newFutureStub(channel).withDeadline(deadline);
-          return isLegacy ? volumeCondition(node, volume) : volumeHealth(node, volume);
+          return isLegacy ? getVolumeCondition(node, volume) : getVolumeHealth(node, volume);
         });
   }
 
-  private ListenableFuture<Optional<VolumeHealth>> volumeHealth(
+  private ListenableFuture<Optional<VolumeHealth>> getVolumeHealth(
       NodeFutureStub node, Volume volume) {
     var request =
         NodeGetVolumeHealthRequest.newBuilder()
@@ -77,7 +77,7 @@ record NodeCalls(Channel channel, Set<Integer> capabilities) {
         MoreExecutors.directExecutor());
   }
 
-  private ListenableFuture<Optional<VolumeHealth>> volumeCondition(
+  private ListenableFuture<Optional<VolumeHealth>> getVolumeCondition(
       NodeFutureStub node, Volume volume) {
     var request =
         NodeGetVolumeStatsRequest.newBuilder()

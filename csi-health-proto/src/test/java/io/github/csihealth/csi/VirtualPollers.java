@@ -1,7 +1,7 @@
 package io.github.csihealth.csi;
 
-import io.github.csihealth.csi.internal.poll.GetCalls;
 import io.github.csihealth.csi.internal.poll.Options;
+import io.github.csihealth.csi.internal.poll.PollTime;
 import io.grpc.Channel;
 import java.util.Map;
 
@@ -9,11 +9,11 @@ import java.util.Map;
 public final class VirtualPollers {
   private VirtualPollers() {}
 
-  public static HealthPoller ofController(Channel channel, GetCalls.Time time) {
+  public static HealthPoller ofController(Channel channel, PollTime time) {
     return new HealthPoller(channel, new Options(Options.DEFAULT_TIMEOUT, time));
   }
 
-  public static NodeHealthPoller ofNode(Channel channel, GetCalls.Time time) {
+  public static NodeHealthPoller ofNode(Channel channel, PollTime time) {
     return new NodeHealthPoller(channel, new Options(Options.DEFAULT_TIMEOUT, time), Map::of);
   }
 }

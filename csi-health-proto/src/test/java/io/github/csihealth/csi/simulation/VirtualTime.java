@@ -1,6 +1,6 @@
 package io.github.csihealth.csi.simulation;
 
-import io.github.csihealth.csi.internal.poll.GetCalls;
+import io.github.csihealth.csi.internal.poll.PollTime;
 import io.grpc.Deadline;
 import java.util.Comparator;
 import java.util.PriorityQueue;
@@ -9,7 +9,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Time that passes only while the poller waits. All durations of the simulation are minutes. */
-final class VirtualTime extends Deadline.Ticker implements GetCalls.Time {
+final class VirtualTime extends Deadline.Ticker implements PollTime {
   private static final double NANOS_PER_MINUTE = 60e9;
 
   private record Event(long nanos, long number, Runnable action) {}

@@ -17,41 +17,49 @@ final class Audit {
   private static final int MAX_VOLUMES = 32;
 
   /**
-   * How many polls skip the audit after it fails while calls are not known to work. Per-volume
-   * calls may never work, for example without secrets, and that must not raise alerts.
+   * How many polls skip the audit after it fails while per-volume calls are not known to work. Such
+   * calls may never work, for example without secrets, and constant failures would raise alerts.
    */
   private static final int SKIPS_AFTER_FAILURE = 60;
 
-  private String last = "";
-  private boolean callsWork;
-  private int skips;
+  /** The next sample starts after this handle. The empty string sorts before every handle. */
+  private String lastAudited = "";
+
+  private boolean callsAreKnownToWork;
+  private int skipsLeft;
 
   /**
-   * Returns the next volumes to audit, in alphabetical order and wrapping around. Returns at most
-   * one until calls are known to work.
+   * Advances the audit by one poll, and returns the volumes to audit in it. Samples proceed in
+   * alphabetical order, and wrap around. A sample has at most one volume until per-volume calls are
+   * known to work.
    */
-  Set<String> next(Stream<String> unlisted) {
-    if (skips > 0) {
-      skips--;
+  Set<String> takeNextSample(Stream<String> unlisted) {
+    if (skipsLeft > 0) {
+      skipsLeft--;
       return Set.of();
     }
+    // False sorts before true, so the volumes that have not had their turn come first.
     Comparator<String> order =
-        Comparator.comparing((String volume) -> volume.compareTo(last) <= 0)
-            .thenComparing(Comparator.naturalOrder());
-    List<String> next =
-        Ordering.from(order).leastOf(unlisted.iterator(), callsWork ? MAX_VOLUMES : 1);
-    last = Iterables.getLast(next, last);
-    return ImmutableSet.copyOf(next);
+        Comparator.comparing(this::hasHadItsTurn).thenComparing(Comparator.naturalOrder());
+    int sampleSize = callsAreKnownToWork ? MAX_VOLUMES : 1;
+    List<String> sample = Ordering.from(order).leastOf(unlisted.iterator(), sampleSize);
+    lastAudited = Iterables.getLast(sample, lastAudited);
+    return ImmutableSet.copyOf(sample);
+  }
+
+  private boolean hasHadItsTurn(String volume) {
+    return volume.compareTo(lastAudited) <= 0;
   }
 
   /** Records whether per-volume calls work, given the responses to all such calls of the poll. */
-  void completed(Set<String> audited, GetCalls.Result<String> responses) {
-    if (!responses.reports().isEmpty() || !responses.notFound().isEmpty()) {
-      callsWork = true;
-      skips = 0;
+  void recordResponses(Set<String> audited, GetResults<String> responses) {
+    if (responses.hasReports() || !responses.notFound().isEmpty()) {
+      callsAreKnownToWork = true;
+      skipsLeft = 0;
     } else if (!audited.isEmpty()) {
-      skips = callsWork ? 0 : SKIPS_AFTER_FAILURE;
-      callsWork = false;
+      // Calls that worked until now get another try in the next poll.
+      skipsLeft = callsAreKnownToWork ? 0 : SKIPS_AFTER_FAILURE;
+      callsAreKnownToWork = false;
     }
   }
 }

@@ -24,7 +24,7 @@ public final class Capabilities {
 
   private Capabilities() {}
 
-  static Set<Integer> ofController(Channel channel, Deadline deadline) {
+  static Set<Integer> fetchFromController(Channel channel, Deadline deadline) {
     return call(
             channel,
             deadline,
@@ -36,7 +36,7 @@ public final class Capabilities {
         .collect(toSet());
   }
 
-  public static Set<Integer> ofNode(Channel channel, Deadline deadline) {
+  public static Set<Integer> fetchFromNode(Channel channel, Deadline deadline) {
     return call(
             channel,
             deadline,
@@ -52,20 +52,20 @@ public final class Capabilities {
    * Calls the driver, and waits for a connection until the deadline. gRPC's reconnect backoff is
    * reset first, because the driver may have been unreachable.
    */
-  private static <Q, R> R call(
-      Channel channel, Deadline deadline, MethodDescriptor<Q, R> method, Q request) {
+  private static <ReqT, RespT> RespT call(
+      Channel channel, Deadline deadline, MethodDescriptor<ReqT, RespT> method, ReqT request) {
     if (channel instanceof ManagedChannel managed) {
       managed.resetConnectBackoff();
     }
-    CallOptions patient = CallOptions.DEFAULT.withWaitForReady().withDeadline(deadline);
+    CallOptions waitForReady = CallOptions.DEFAULT.withWaitForReady().withDeadline(deadline);
     try {
-      return ClientCalls.blockingUnaryCall(channel, method, patient, request);
+      return ClientCalls.blockingUnaryCall(channel, method, waitForReady, request);
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() != Status.Code.UNAVAILABLE) {
         throw e;
       }
       // Retry once: the call may have used a closing connection, as after a driver restart.
-      return ClientCalls.blockingUnaryCall(channel, method, patient, request);
+      return ClientCalls.blockingUnaryCall(channel, method, waitForReady, request);
     }
   }
 }

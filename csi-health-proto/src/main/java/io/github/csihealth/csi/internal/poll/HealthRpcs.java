@@ -31,9 +31,7 @@ enum HealthRpcs {
       "ControllerListVolumeHealth",
       RPC.Type.LIST_VOLUME_HEALTH,
       "ControllerGetVolumeHealth",
-      RPC.Type.GET_VOLUME_HEALTH,
-      false,
-      true) {
+      RPC.Type.GET_VOLUME_HEALTH) {
 
     @Override
     ControllerListVolumeHealthResponse list(
@@ -48,39 +46,37 @@ enum HealthRpcs {
         ControllerFutureStub controller, ControllerGetVolumeHealthRequest request) {
       return Futures.transform(
           controller.controllerGetVolumeHealth(request),
-          answer ->
-              answer.hasVolumeHealth() ? Optional.of(answer.getVolumeHealth()) : Optional.empty(),
+          response ->
+              response.hasVolumeHealth()
+                  ? Optional.of(response.getVolumeHealth())
+                  : Optional.empty(),
           MoreExecutors.directExecutor());
     }
   },
 
   /** The RPCs that returned a {@code VolumeCondition}, the first alpha, before CSI v1.13. */
   VOLUME_CONDITION(
-      "ListVolumes",
-      RPC.Type.LIST_VOLUMES,
-      "ControllerGetVolume",
-      RPC.Type.GET_VOLUME,
-      true,
-      false) {
+      "ListVolumes", RPC.Type.LIST_VOLUMES, "ControllerGetVolume", RPC.Type.GET_VOLUME) {
 
     @Override
     ControllerListVolumeHealthResponse list(
         ControllerBlockingStub controller,
         ControllerListVolumeHealthRequest request,
         Consumer<String> withoutHealth) {
-      // The Kubernetes CSI sidecars let the driver choose the page size, and some drivers fail if a
-      // large one is requested.
-      int maxEntries =
-          request.getMaxEntries() == ListCalls.MAX_PAGE_SIZE ? 0 : request.getMaxEntries();
-      var answer =
+      // Let the driver choose the page size, as the Kubernetes CSI sidecars do, because some
+      // drivers
+      // fail if a large one is requested. Send a size only after a page has been too large.
+      boolean isPageSizeReduced = request.getMaxEntries() != ListCalls.MAX_PAGE_SIZE;
+      int maxEntries = isPageSizeReduced ? request.getMaxEntries() : DRIVER_CHOOSES_PAGE_SIZE;
+      var response =
           controller.listVolumes(
               ListVolumesRequest.newBuilder()
                   .setMaxEntries(maxEntries)
                   .setStartingToken(request.getStartingToken())
                   .build());
       var page =
-          ControllerListVolumeHealthResponse.newBuilder().setNextToken(answer.getNextToken());
-      for (var entry : answer.getEntriesList()) {
+          ControllerListVolumeHealthResponse.newBuilder().setNextToken(response.getNextToken());
+      for (var entry : response.getEntriesList()) {
         LegacyCondition.read(entry.getVolume().getVolumeId(), entry.getStatus())
             .ifPresentOrElse(
                 page::addEntries, () -> withoutHealth.accept(entry.getVolume().getVolumeId()));
@@ -95,58 +91,64 @@ enum HealthRpcs {
       return Futures.transform(
           controller.controllerGetVolume(
               ControllerGetVolumeRequest.newBuilder().setVolumeId(volume).build()),
-          // Some drivers return only part of the ID, or no volume if it is lost.
-          answer -> LegacyCondition.read(volume, answer.getStatus()),
+          // Use the requested ID: some drivers return only part of it, or none for a lost volume.
+          response -> LegacyCondition.read(volume, response.getStatus()),
           MoreExecutors.directExecutor());
     }
   };
 
-  /** The capability VOLUME_CONDITION, whose number is reserved since CSI v1.13. */
-  private static final int HAS_VOLUME_CONDITION = 11;
+  /** The controller capability VOLUME_CONDITION, whose number is reserved since CSI v1.13. */
+  private static final int VOLUME_CONDITION_CAPABILITY = 11;
 
-  final String listName;
-  final int listCapability;
-  final String getName;
-  final int getCapability;
+  /** The value of {@code max_entries} that sets no limit. */
+  private static final int DRIVER_CHOOSES_PAGE_SIZE = 0;
 
-  /**
-   * Whether lists include healthy volumes too, so that an omitted volume cannot be assumed healthy.
-   */
-  final boolean listsAll;
+  private final String listName;
+  private final int listCapability;
+  private final String getName;
+  private final int getCapability;
 
-  /** Whether the requests have a field for secrets. */
-  final boolean hasSecrets;
-
-  HealthRpcs(
-      String listName,
-      RPC.Type list,
-      String getName,
-      RPC.Type get,
-      boolean listsAll,
-      boolean hasSecrets) {
+  HealthRpcs(String listName, RPC.Type listCapability, String getName, RPC.Type getCapability) {
     this.listName = listName;
-    this.listCapability = list.getNumber();
+    this.listCapability = listCapability.getNumber();
     this.getName = getName;
-    this.getCapability = get.getNumber();
-    this.listsAll = listsAll;
-    this.hasSecrets = hasSecrets;
+    this.getCapability = getCapability.getNumber();
   }
 
   /** Chooses the RPCs for a driver: the newer ones, unless it offers only the older ones. */
   static HealthRpcs of(Set<Integer> capabilities) {
-    return capabilities.contains(HAS_VOLUME_CONDITION)
-            && !capabilities.contains(VOLUME_HEALTH.listCapability)
-            && !capabilities.contains(VOLUME_HEALTH.getCapability)
-        ? VOLUME_CONDITION
-        : VOLUME_HEALTH;
+    if (VOLUME_HEALTH.canList(capabilities) || VOLUME_HEALTH.canGet(capabilities)) {
+      return VOLUME_HEALTH;
+    }
+    return capabilities.contains(VOLUME_CONDITION_CAPABILITY) ? VOLUME_CONDITION : VOLUME_HEALTH;
   }
 
-  GetCalls.Rpc<String> getRpc(Channel channel, Options options) {
+  /** Returns whether a driver with these capabilities offers this generation's list RPC. */
+  boolean canList(Set<Integer> capabilities) {
+    return capabilities.contains(listCapability);
+  }
+
+  /** Returns whether a driver with these capabilities offers this generation's per-volume RPC. */
+  boolean canGet(Set<Integer> capabilities) {
+    return capabilities.contains(getCapability);
+  }
+
+  /** Returns whether the requests have a field for secrets. */
+  boolean acceptsSecrets() {
+    return this == VOLUME_HEALTH;
+  }
+
+  String listName() {
+    return listName;
+  }
+
+  /** Returns the per-volume RPC on this channel. */
+  VolumeRpc<String> volumeRpc(Channel channel, Options options) {
     var controller = ControllerGrpc.newFutureStub(channel);
-    return new GetCalls.Rpc<>(
+    return new VolumeRpc<>(
         getName,
-        volume -> volume,
-        hasSecrets ? options.secrets() : volume -> Map.of(),
+        /* volumeId= */ volume -> volume,
+        acceptsSecrets() ? options.secrets() : volume -> Map.of(),
         (volume, secrets, deadline) ->
             get(
                 controller.withDeadline(deadline),
@@ -156,12 +158,13 @@ enum HealthRpcs {
                     .build()));
   }
 
-  /** Fetches a page. The ids of entries without a condition go to {@code withoutHealth}. */
+  /** Fetches a page. The IDs of entries without a condition go to {@code withoutHealth}. */
   abstract ControllerListVolumeHealthResponse list(
       ControllerBlockingStub controller,
       ControllerListVolumeHealthRequest request,
       Consumer<String> withoutHealth);
 
+  /** Starts the call for one volume. Its result is empty if the response has no health. */
   abstract ListenableFuture<Optional<VolumeHealth>> get(
       ControllerFutureStub controller, ControllerGetVolumeHealthRequest request);
 }

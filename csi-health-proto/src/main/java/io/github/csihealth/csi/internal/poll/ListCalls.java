@@ -1,15 +1,14 @@
 package io.github.csihealth.csi.internal.poll;
 
 import com.google.common.collect.ImmutableMap;
+import io.github.csihealth.csi.internal.poll.ListResult.Outcome;
 import io.github.csihealth.csi.v1.ControllerGrpc.ControllerBlockingStub;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
-import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -27,6 +26,8 @@ final class ListCalls {
   private final ControllerBlockingStub controller;
   private final Options options;
   private final ListedHealth listed = new ListedHealth();
+
+  /** Halves when a page is too large for a message, and doubles again with each new list. */
   private int pageSize = MAX_PAGE_SIZE;
 
   ListCalls(ControllerBlockingStub controller, Options options) {
@@ -34,116 +35,83 @@ final class ListCalls {
     this.options = options;
   }
 
-  enum Outcome {
-    COMPLETE,
-    FAILED,
-    TIMED_OUT,
-    THROTTLED
-  }
-
   /**
-   * The result of listing the volumes.
-   *
-   * @param reports the reports by volume ID; the same instance as for the last list if nothing
-   *     changed
-   * @param withoutHealth the volumes that a complete list includes without their health
+   * Lists all volumes. If a page is too large for a message, the list restarts with smaller pages.
+   * If a token expires, the list restarts once.
    */
-  record Result(
-      ImmutableMap<String, VolumeHealthReport> reports,
-      Set<String> withoutHealth,
-      Outcome outcome) {
-    boolean names(String volume) {
-      return reports.containsKey(volume) || withoutHealth.contains(volume);
-    }
-
-    boolean namesTheSame(Result other) {
-      // An unchanged list has the same map instance, for which equals returns immediately.
-      return (reports.equals(other.reports) || reports.keySet().equals(other.reports.keySet()))
-          && withoutHealth.equals(other.withoutHealth);
-    }
-
-    /** Returns this result, with the entries of an earlier failed list if this one failed too. */
-    Result after(Result failed) {
-      if (outcome == Outcome.COMPLETE) {
-        return this;
-      }
-      var both = new LinkedHashMap<>(failed.reports);
-      reports.forEach((volume, report) -> both.merge(volume, report, VolumeHealthReport::plus));
-      return new Result(ImmutableMap.copyOf(both), withoutHealth, outcome);
-    }
-
-    boolean isEmpty() {
-      return reports.isEmpty() && withoutHealth.isEmpty();
-    }
-  }
-
-  /**
-   * Lists all volumes. If a token expires, the list starts again once. If a page is too large for a
-   * message, the list starts again with smaller ones.
-   */
-  Result list(HealthRpcs rpcs, Problems problems) {
+  ListResult list(HealthRpcs rpcs, Problems problems) {
     Map<String, String> secrets;
     try {
-      secrets = rpcs.hasSecrets ? Map.copyOf(options.listSecrets().get()) : Map.of();
+      secrets = rpcs.acceptsSecrets() ? Map.copyOf(options.listSecrets().get()) : Map.of();
     } catch (RuntimeException e) {
       problems.add("the secrets for lists", e);
-      return new Result(ImmutableMap.of(), Set.of(), Outcome.FAILED);
+      return ListResult.incomplete(ImmutableMap.of(), Outcome.FAILED);
     }
-    problems.hide(secrets);
-    var redacted = new RedactedHealth(secrets);
-    pageSize = Math.min(MAX_PAGE_SIZE, 2 * pageSize); // The last list may have reduced it.
-    boolean hasExpired = false;
+    problems.addSecretsToRedact(secrets);
+    pageSize = Math.min(MAX_PAGE_SIZE, 2 * pageSize);
+    return fetchWithRestarts(rpcs, secrets, problems);
+  }
+
+  private ListResult fetchWithRestarts(
+      HealthRpcs rpcs, Map<String, String> secrets, Problems problems) {
+    boolean hasRestartedAfterAbort = false;
     while (true) {
-      listed.startList();
-      Set<String> withoutHealth = new HashSet<>();
-      Set<String> tokens = new HashSet<>();
-      String token = "";
+      Set<String> receivedTokens = new HashSet<>();
       try {
-        do {
-          var page = page(rpcs, token, secrets, withoutHealth::add);
-          for (VolumeHealth health : page.getEntriesList()) {
-            if (namesAVolume(health.getVolumeId())) {
-              listed.add(redacted.of(health));
-            }
-          }
-          token = page.getNextToken();
-          if (!token.isEmpty() && (!tokens.add(token) || tokens.size() >= MAX_PAGES)) {
-            problems.add(rpcs.listName, "pagination does not terminate");
-            return new Result(listed.abandon(), Set.of(), Outcome.FAILED);
-          }
-        } while (!token.isEmpty());
-        withoutHealth.removeIf(id -> !namesAVolume(id));
-        return new Result(listed.complete(), withoutHealth, Outcome.COMPLETE);
+        return fetchAllPages(rpcs, secrets, receivedTokens, problems);
       } catch (StatusRuntimeException e) {
         Status status = e.getStatus();
-        if (Failure.of(status) == Failure.TOO_LARGE && pageSize > MIN_PAGE_SIZE) {
+        Failure failure = Failure.of(status);
+        if (failure == Failure.TOO_LARGE && pageSize > MIN_PAGE_SIZE) {
           pageSize /= 2;
-        } else if (status.getCode() == Status.Code.ABORTED && !token.isEmpty() && !hasExpired) {
-          hasExpired = true;
-        } else {
-          problems.add(rpcs.listName, status);
-          return new Result(listed.abandon(), Set.of(), outcomeOf(status));
+          continue;
         }
+        // CSI rejects a token with ABORTED. The request for the first page has no token.
+        boolean hasTokenExpired =
+            status.getCode() == Status.Code.ABORTED && !receivedTokens.isEmpty();
+        if (hasTokenExpired && !hasRestartedAfterAbort) {
+          hasRestartedAfterAbort = true;
+          continue;
+        }
+        problems.add(rpcs.listName(), status);
+        return ListResult.incomplete(listed.abandonList(), outcomeOf(failure));
       }
     }
   }
 
   /**
-   * Returns whether an entry counts. One without an ID must not show that the backend still finds
-   * volumes, or an outage would look like the deletion of all the others.
+   * Fetches the list from its first page to its last.
+   *
+   * @param receivedTokens an empty set, to which each {@code next_token} is added
+   * @throws StatusRuntimeException if the call for a page fails
    */
-  private static boolean namesAVolume(String entryId) {
-    return !entryId.isEmpty();
-  }
-
-  private static Outcome outcomeOf(Status failure) {
-    if (failure.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-      return Outcome.TIMED_OUT;
+  private ListResult fetchAllPages(
+      HealthRpcs rpcs, Map<String, String> secrets, Set<String> receivedTokens, Problems problems) {
+    listed.startList();
+    var redactor = new RedactedHealth(secrets);
+    Set<String> withoutHealth = new HashSet<>();
+    String token = "";
+    while (true) {
+      var page = fetchPage(rpcs, token, secrets, withoutHealth::add);
+      for (VolumeHealth health : page.getEntriesList()) {
+        if (isValidId(health.getVolumeId())) {
+          listed.add(redactor.redact(health));
+        }
+      }
+      token = page.getNextToken();
+      if (token.isEmpty()) {
+        withoutHealth.removeIf(id -> !isValidId(id));
+        return new ListResult(listed.completeList(), withoutHealth, Outcome.COMPLETE);
+      }
+      boolean isRepeated = !receivedTokens.add(token);
+      if (isRepeated || receivedTokens.size() >= MAX_PAGES) {
+        problems.add(rpcs.listName(), "pagination does not terminate");
+        return ListResult.incomplete(listed.abandonList(), Outcome.FAILED);
+      }
     }
-    return Failure.of(failure) == Failure.BUSY ? Outcome.THROTTLED : Outcome.FAILED;
   }
 
-  private ControllerListVolumeHealthResponse page(
+  private ControllerListVolumeHealthResponse fetchPage(
       HealthRpcs rpcs, String token, Map<String, String> secrets, Consumer<String> withoutHealth) {
     if (Thread.currentThread().isInterrupted()) {
       throw Status.CANCELLED.withDescription("the poll was interrupted").asRuntimeException();
@@ -156,5 +124,21 @@ final class ListCalls {
             .putAllSecrets(secrets)
             .build(),
         withoutHealth);
+  }
+
+  /**
+   * Returns whether an entry has a volume ID. An entry without one is ignored. Otherwise it would
+   * suggest that the backend still finds volumes, and an outage would look like a mass deletion.
+   */
+  private static boolean isValidId(String volumeId) {
+    return !volumeId.isEmpty();
+  }
+
+  private static Outcome outcomeOf(Failure failure) {
+    return switch (failure) {
+      case TIMED_OUT -> Outcome.TIMED_OUT;
+      case THROTTLED -> Outcome.THROTTLED;
+      default -> Outcome.FAILED;
+    };
   }
 }

@@ -1,10 +1,18 @@
 package io.github.csihealth.csi.internal.poll;
 
 import com.google.common.math.IntMath;
+import io.github.csihealth.csi.internal.poll.ListResult.Outcome;
 
 /**
- * Decides which polls skip the list, because it times out or carries no health. While the
- * per-volume calls work, a list that keeps timing out skips 1, 3 and then 7 polls.
+ * Tracks how recent lists have ended, and decides which polls skip the list because it times out or
+ * carries no health. Lists are in one of three states:
+ *
+ * <ul>
+ *   <li>Working: the last list was complete.
+ *   <li>Failed: a list has failed since then, so {@link #hasFailedBefore} is true.
+ *   <li>Fallen back: another list has failed, and a poll has called each volume instead, so {@link
+ *       #hasFallenBack} is true too. A list that keeps timing out now skips 1, 3 and then 7 polls.
+ * </ul>
  */
 final class ListSchedule {
 
@@ -17,47 +25,52 @@ final class ListSchedule {
 
   private boolean hasFailedBefore;
 
-  /** How many polls in a row have fallen back to per-volume calls after their list. */
-  private int failures;
+  /** How many polls have fallen back to per-volume calls since the last complete list. */
+  private int fallbacksInARow;
 
-  private int skips;
+  /** How many more polls skip the list. */
+  private int skipsLeft;
 
-  /** Begins a poll, and returns whether it lists. */
-  boolean next() {
-    boolean isDue = skips == 0;
-    skips = Math.max(0, skips - 1);
-    return isDue;
+  boolean isListDue() {
+    return skipsLeft == 0;
   }
 
-  void completed(boolean carriesHealth) {
-    hasFailedBefore = false;
-    failures = 0;
-    skips = carriesHealth ? 0 : SKIPS_WITHOUT_HEALTH;
-  }
-
-  void attemptFailed() {
-    hasFailedBefore = true;
-  }
-
-  /** Whether a list has failed since the last complete one. */
+  /** Returns whether a list has failed since the last complete one. */
   boolean hasFailedBefore() {
     return hasFailedBefore;
   }
 
-  /**
-   * Backs off only after a timeout, which delays the poll. Any other failed list costs little, and
-   * only a list can end the per-volume calls.
-   */
-  void fellBack(boolean hasTimedOut) {
-    failures = IntMath.saturatedAdd(failures, 1);
-    skips = hasTimedOut ? PollOrder.skipsAfter(failures) : 0;
+  /** Returns whether a poll has fallen back to per-volume calls since the last complete list. */
+  boolean hasFallenBack() {
+    return fallbacksInARow > 0;
   }
 
-  boolean isFailing() {
-    return failures > 0;
+  /** Records a poll that did not list, because no list was due. */
+  void recordSkippedList() {
+    skipsLeft--;
+  }
+
+  void recordCompleteList(boolean carriesHealth) {
+    hasFailedBefore = false;
+    fallbacksInARow = 0;
+    skipsLeft = carriesHealth ? 0 : SKIPS_WITHOUT_HEALTH;
+  }
+
+  void recordFailedList() {
+    hasFailedBefore = true;
+  }
+
+  /**
+   * Records that a poll falls back to per-volume calls after a list with this outcome. Lists back
+   * off only after a timeout, which delays the poll. Any other failed list costs little, and only a
+   * list can end the per-volume calls.
+   */
+  void recordFallback(Outcome outcome) {
+    fallbacksInARow = IntMath.saturatedAdd(fallbacksInARow, 1);
+    skipsLeft = outcome == Outcome.TIMED_OUT ? PollOrder.skipsAfter(fallbacksInARow) : 0;
   }
 
   void listInNextPoll() {
-    skips = 0;
+    skipsLeft = 0;
   }
 }

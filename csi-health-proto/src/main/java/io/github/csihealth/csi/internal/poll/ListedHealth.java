@@ -15,17 +15,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The health of the volumes that a driver lists. It is kept from one list to the next, so that an
- * unchanged entry allocates nothing, whatever its position in the list.
+ * Collects the entries of a list into reports. The reports are kept from one list to the next, so
+ * that an unchanged entry allocates nothing, whatever its position in the list.
+ *
+ * <p>For each list, call {@link #startList}, then {@link #add} for each entry, and then {@link
+ * #completeList} or {@link #abandonList}. To restart a list, call {@link #startList} again.
  */
 final class ListedHealth {
+
+  /** A list number that no list has, because lists are numbered from 1. */
+  private static final int NEVER_LISTED = 0;
 
   private static final class Volume {
     private final String id;
     private VolumeHealthReport report = VolumeHealthReport.HEALTHY;
 
-    /** The number of the last list that names the volume; 0 if it is new. */
-    private int list;
+    /** The number of the last list that included the volume. */
+    private int lastListNumber = NEVER_LISTED;
 
     private Volume(String id) {
       this.id = id;
@@ -34,36 +40,60 @@ final class ListedHealth {
 
   private final Map<String, Volume> volumes = new HashMap<>();
 
-  /** The volume of each entry in the last list. The next list often has the same order. */
-  private final List<Volume> order = new ArrayList<>();
+  /**
+   * The volume at each position of the last list. The next list often has the same order, which
+   * saves the lookup in {@link #volumes}.
+   */
+  private final List<Volume> volumesByPosition = new ArrayList<>();
 
-  private int list;
-  private int entries;
-  private int volumesInList;
+  /** The number of the current list. */
+  private int listNumber;
 
+  /** How many entries the current list has had so far. */
+  private int entryCount;
+
+  /** How many distinct volumes the current list has had so far. A volume may have many entries. */
+  private int volumeCount;
+
+  /** The reports of the last complete list. */
   private ImmutableMap<String, VolumeHealthReport> reports = ImmutableMap.of();
-  private boolean isChanged;
+
+  /** Whether {@link #volumes} may differ from {@link #reports}. */
+  private boolean mayHaveChanged;
 
   void startList() {
-    list++;
-    entries = 0;
-    volumesInList = 0;
+    listNumber++;
+    entryCount = 0;
+    volumeCount = 0;
   }
 
+  /**
+   * Adds the next entry. If the list repeats a volume, the conditions of its entries are merged.
+   */
   void add(VolumeHealth health) {
-    Volume volume = nextVolume(health.getVolumeId());
-    isChanged |= volume.list == 0;
-    boolean isNamedAgain = volume.list == list;
-    if (!isNamedAgain) {
-      volume.list = list;
-      volumesInList++;
-      if (isSame(volume.report, health)) {
-        return;
-      }
+    Volume volume = placeAtNextPosition(health.getVolumeId());
+    mayHaveChanged |= volume.lastListNumber == NEVER_LISTED;
+    if (isInCurrentList(volume)) {
+      setReport(volume, volume.report.plus(toReport(health)));
+      return;
     }
-    VolumeHealthReport said = HealthMapping.toReport(RepeatedEntries.skip(health));
-    VolumeHealthReport report = isNamedAgain ? volume.report.plus(said) : said;
-    isChanged |= !report.equals(volume.report);
+    volume.lastListNumber = listNumber;
+    volumeCount++;
+    if (!isCertainlySame(volume.report, health)) {
+      setReport(volume, toReport(health));
+    }
+  }
+
+  private boolean isInCurrentList(Volume volume) {
+    return volume.lastListNumber == listNumber;
+  }
+
+  private static VolumeHealthReport toReport(VolumeHealth health) {
+    return HealthMapping.toReport(RepeatedEntries.skip(health));
+  }
+
+  private void setReport(Volume volume, VolumeHealthReport report) {
+    mayHaveChanged |= !report.equals(volume.report);
     volume.report = report;
   }
 
@@ -71,7 +101,7 @@ final class ListedHealth {
    * Returns whether a message has the same conditions as a report, in the same order, without
    * allocating another report. False does not prove that they differ.
    */
-  private static boolean isSame(VolumeHealthReport report, VolumeHealth health) {
+  private static boolean isCertainlySame(VolumeHealthReport report, VolumeHealth health) {
     List<VolumeHealthCondition> conditions = report.conditions();
     if (conditions.size() != health.getHealthStatusesCount() || !report.problems().isEmpty()) {
       return false;
@@ -88,16 +118,20 @@ final class ListedHealth {
     return true;
   }
 
-  private Volume nextVolume(String id) {
-    int entry = entries++;
-    if (entry < order.size() && order.get(entry).id.equals(id)) {
-      return order.get(entry);
+  /**
+   * Records the volume with this ID as the list's next entry, and returns it, creating it if new.
+   */
+  private Volume placeAtNextPosition(String id) {
+    int position = entryCount++;
+    boolean isKnownPosition = position < volumesByPosition.size();
+    if (isKnownPosition && volumesByPosition.get(position).id.equals(id)) {
+      return volumesByPosition.get(position);
     }
     Volume volume = volumes.computeIfAbsent(id, Volume::new);
-    if (entry < order.size()) {
-      order.set(entry, volume);
+    if (isKnownPosition) {
+      volumesByPosition.set(position, volume);
     } else {
-      order.add(volume);
+      volumesByPosition.add(volume);
     }
     return volume;
   }
@@ -106,16 +140,18 @@ final class ListedHealth {
    * Ends a complete list, and returns its reports. If they are unchanged, the map is the same
    * instance as last time.
    */
-  ImmutableMap<String, VolumeHealthReport> complete() {
-    order.subList(entries, order.size()).clear();
-    if (volumesInList < volumes.size()) {
-      volumes.values().removeIf(volume -> volume.list != list);
-      isChanged = true;
+  ImmutableMap<String, VolumeHealthReport> completeList() {
+    volumesByPosition.subList(entryCount, volumesByPosition.size()).clear();
+    if (volumeCount < volumes.size()) {
+      volumes.values().removeIf(volume -> !isInCurrentList(volume));
+      mayHaveChanged = true;
     }
-    if (isChanged) {
-      isChanged = false;
-      ImmutableMap<String, VolumeHealthReport> now = soFar();
-      reports = now.equals(reports) ? reports : now;
+    if (mayHaveChanged) {
+      mayHaveChanged = false;
+      ImmutableMap<String, VolumeHealthReport> current = reportsOfCurrentList();
+      if (!current.equals(reports)) {
+        reports = current;
+      }
     }
     return reports;
   }
@@ -124,17 +160,17 @@ final class ListedHealth {
    * Ends a failed list, and returns the reports that it had so far. The stored entries are dropped,
    * or they would accumulate while lists keep failing.
    */
-  ImmutableMap<String, VolumeHealthReport> abandon() {
-    ImmutableMap<String, VolumeHealthReport> part = soFar();
+  ImmutableMap<String, VolumeHealthReport> abandonList() {
+    ImmutableMap<String, VolumeHealthReport> part = reportsOfCurrentList();
     volumes.clear();
-    order.clear();
-    isChanged = true;
+    volumesByPosition.clear();
+    mayHaveChanged = true;
     return part;
   }
 
-  private ImmutableMap<String, VolumeHealthReport> soFar() {
+  private ImmutableMap<String, VolumeHealthReport> reportsOfCurrentList() {
     return ImmutableMap.copyOf(
         Maps.transformValues(
-            Maps.filterValues(volumes, volume -> volume.list == list), volume -> volume.report));
+            Maps.filterValues(volumes, this::isInCurrentList), volume -> volume.report));
   }
 }

@@ -1,12 +1,12 @@
 package io.github.csihealth.csi.internal.poll;
 
 import com.google.common.collect.FluentIterable;
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import com.google.common.math.IntMath;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,159 +14,142 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides which volumes were deleted on the backend. NOT_FOUND alone is no proof: some drivers
- * return it for backend errors, and a per-node controller for the volumes of other nodes.
+ * Decides which volumes were deleted on the backend. {@code NOT_FOUND} alone is no proof: some
+ * drivers return it for backend errors, and a per-node controller returns it for the volumes of
+ * other nodes.
+ *
+ * <p>A volume becomes a <i>suspect</i> when it leaves the list, or when it is not found although it
+ * {@linkplain ExpectedVolumes should exist}. A suspect becomes <i>missing</i> once two calls have
+ * returned {@code NOT_FOUND} and the last complete list omits it, unless the poll looks like an
+ * outage. A health report for the volume ends both states.
  */
 final class MissingVolumes {
 
+  /** How many {@code NOT_FOUND} responses it takes to prove a deletion. */
   private static final int NOT_FOUND_AS_PROOF = 2;
 
-  /** What happened since the last health report of a volume. */
+  /** What has happened since the last health report of a suspect. */
   private static final class Evidence {
-    private int notFound;
+    private int notFoundCount;
+
+    /** Whether the last complete list omits the volume. False until such a list is recorded. */
     private boolean isUnlisted;
+
     private boolean isMissing;
   }
 
-  private final boolean isCentral;
-  private ListCalls.Result list =
-      new ListCalls.Result(ImmutableMap.of(), Set.of(), ListCalls.Outcome.COMPLETE);
+  private final ExpectedVolumes expected = new ExpectedVolumes();
 
-  /**
-   * The evidence for each volume that has left the list or was not found. Other volumes have no
-   * entry, to save memory.
-   */
+  /** The evidence for each suspect. Other volumes have no entry, to save memory. */
   private final Map<String, Evidence> suspects = new HashMap<>();
 
-  /** Volumes that the driver is known to have had, besides those in the last list. */
-  private final Set<String> seen = new HashSet<>();
+  /** Returns the volumes whose deletion is proven. */
+  Set<String> provenMissing() {
+    return ImmutableSet.copyOf(suspectsWith(evidence -> evidence.isMissing).toList());
+  }
 
-  /** Volumes that exist although ListVolumes never named them, as when it uses other ids. */
-  private final Set<String> neverListed = new HashSet<>();
-
-  /**
-   * Whether omission from the last list counts as evidence even for a volume that this poller has
-   * never seen.
-   */
-  private boolean coversUnseen;
-
-  MissingVolumes(boolean isCentral) {
-    this.isCentral = isCentral;
+  /** Returns the suspects that the last complete list omits, including the missing ones. */
+  Stream<String> unlistedSuspects() {
+    return suspectsWith(evidence -> evidence.isUnlisted);
   }
 
   /** Forgets the volumes that are no longer polled. */
-  void retain(FluentIterable<String> volumes) {
-    for (Set<String> tracked : List.of(suspects.keySet(), seen, neverListed)) {
-      if (!tracked.isEmpty()) {
-        tracked.retainAll(volumes.filter(tracked::contains).toSet());
-      }
+  void retainOnly(FluentIterable<String> polled) {
+    if (!suspects.isEmpty()) {
+      suspects.keySet().retainAll(polled.filter(suspects::containsKey).toSet());
     }
+    expected.retainOnly(polled);
   }
 
-  /** Records a complete list. */
-  void listed(FluentIterable<String> volumes, ListCalls.Result next, HealthRpcs rpcs) {
-    if (!next.namesTheSame(list)) {
-      for (String volume : volumes) {
-        if (list.names(volume) && !next.names(volume)) {
-          seen.add(volume);
-          suspects.putIfAbsent(volume, new Evidence());
-        }
-      }
+  /** Records a complete list. The polled volumes that have left the list become suspects. */
+  void recordList(FluentIterable<String> polled, ListResult list, ControllerFeatures driver) {
+    List<String> dropped = expected.recordList(polled, list, driver);
+    for (String volume : dropped) {
+      suspects.putIfAbsent(volume, new Evidence());
     }
-    list = next;
-    suspects.forEach((volume, evidence) -> evidence.isUnlisted = !next.names(volume));
-    seen.removeIf(next::names);
-    neverListed.removeIf(next::names);
-    coversUnseen = isCentral && (!rpcs.listsAll || next.isEmpty() || volumes.anyMatch(next::names));
+    suspects.forEach((volume, evidence) -> evidence.isUnlisted = !list.includes(volume));
   }
 
   /** Records the volumes whose own call succeeded. */
-  void found(Set<String> volumes, HealthRpcs rpcs) {
-    for (String volume : volumes) {
-      if (!wasSeen(volume)) {
-        if (rpcs.listsAll && isCentral) {
-          neverListed.add(volume);
-        } else if (!rpcs.listsAll && !isCentral) {
-          seen.add(volume);
-        }
-      }
-    }
+  void recordFound(Set<String> volumes, ControllerFeatures driver) {
+    expected.recordFound(volumes, driver);
   }
 
-  private boolean wasSeen(String volume) {
-    return list.names(volume) || seen.contains(volume);
-  }
-
-  private boolean shouldExist(String volume) {
-    return wasSeen(volume) || (coversUnseen && neverListed.isEmpty());
-  }
-
-  /**
-   * The unlisted volumes that have left the list, or were not found, and have had no report since.
-   */
-  Stream<String> suspects() {
-    return having(evidence -> evidence.isUnlisted);
-  }
-
-  void reported(String volume) {
+  /** Records that a volume has a health report, which discards the evidence of its deletion. */
+  void recordReport(String volume) {
     if (!suspects.isEmpty()) {
       suspects.remove(volume);
     }
   }
 
   /**
-   * Records the NOT_FOUND responses of a poll.
+   * Records the {@code NOT_FOUND} responses of a poll.
    *
-   * @param foundOthers whether the poll found any volume. If several vanish and none is left, an
-   *     outage is more likely
-   * @return whether a list is needed, because a volume has just had enough NOT_FOUND responses and
-   *     is not yet known to be unlisted
+   * @param foundOthers whether the poll found any volume
+   * @return whether a list is needed to complete a proof, because a volume has just had enough
+   *     {@code NOT_FOUND} responses, and is not yet known to be unlisted
    */
-  boolean notFound(Set<String> volumes, boolean foundOthers) {
-    List<Evidence> notFound =
-        volumes.stream().filter(this::shouldExist).map(this::suspect).toList();
-    boolean isOutage = isOutage(foundOthers);
+  @CanIgnoreReturnValue
+  boolean recordNotFound(Set<String> volumes, boolean foundOthers) {
+    var notFound = new ArrayList<Evidence>();
+    for (String volume : volumes) {
+      if (expected.shouldExist(volume)) {
+        notFound.add(getOrAddSuspect(volume));
+      }
+    }
+    boolean isOutage = looksLikeOutage(foundOthers);
     boolean needsList = false;
     for (Evidence evidence : notFound) {
-      evidence.notFound = IntMath.saturatedAdd(evidence.notFound, 1);
-      evidence.isMissing |=
-          evidence.notFound >= NOT_FOUND_AS_PROOF && evidence.isUnlisted && !isOutage;
-      needsList |= evidence.notFound == NOT_FOUND_AS_PROOF && !evidence.isUnlisted;
+      evidence.notFoundCount = IntMath.saturatedAdd(evidence.notFoundCount, 1);
+      if (evidence.notFoundCount >= NOT_FOUND_AS_PROOF && evidence.isUnlisted && !isOutage) {
+        evidence.isMissing = true;
+      }
+      if (evidence.notFoundCount == NOT_FOUND_AS_PROOF && !evidence.isUnlisted) {
+        needsList = true;
+      }
     }
     return needsList;
   }
 
   /**
-   * Records the NOT_FOUND responses of a central controller that has no health list. Such a list
-   * would add little evidence, because it omits healthy volumes too.
+   * Records the {@code NOT_FOUND} responses of a central controller that has no health list. Here
+   * the responses alone prove a deletion. A health list would add little evidence, because it omits
+   * healthy volumes too.
+   *
+   * @param foundOthers whether the poll found any volume
    */
-  void notFoundWithoutList(Set<String> volumes, boolean foundOthers) {
-    List<Evidence> notFound = volumes.stream().map(this::suspect).toList();
-    if (isOutage(foundOthers)) {
-      // The calls are spread over the poll, so the poll in which an outage ends finds some volumes
-      // and misses others. Earlier responses must not complete the proof for those.
-      suspects.values().forEach(evidence -> evidence.notFound = 0);
+  void recordNotFoundWithoutList(Set<String> volumes, boolean foundOthers) {
+    var notFound = new ArrayList<Evidence>();
+    for (String volume : volumes) {
+      notFound.add(getOrAddSuspect(volume));
+    }
+    if (looksLikeOutage(foundOthers)) {
+      // Restart all counts. The calls are spread over a poll, so the poll in which the outage ends
+      // finds some volumes and misses others. Earlier responses must not complete the proof then.
+      suspects.values().forEach(evidence -> evidence.notFoundCount = 0);
       return;
     }
     for (Evidence evidence : notFound) {
-      evidence.notFound = IntMath.saturatedAdd(evidence.notFound, 1);
-      evidence.isMissing |= evidence.notFound >= NOT_FOUND_AS_PROOF;
+      evidence.notFoundCount = IntMath.saturatedAdd(evidence.notFoundCount, 1);
+      if (evidence.notFoundCount >= NOT_FOUND_AS_PROOF) {
+        evidence.isMissing = true;
+      }
     }
   }
 
-  private Evidence suspect(String volume) {
+  private Evidence getOrAddSuspect(String volume) {
     return suspects.computeIfAbsent(volume, key -> new Evidence());
   }
 
-  private boolean isOutage(boolean foundOthers) {
-    return !foundOthers && having(evidence -> !evidence.isMissing).count() > 1;
+  /**
+   * Returns whether several volumes have vanished and none is left, which is more likely an outage
+   * than a deletion. Volumes that are already missing do not count.
+   */
+  private boolean looksLikeOutage(boolean foundOthers) {
+    return !foundOthers && suspectsWith(evidence -> !evidence.isMissing).count() > 1;
   }
 
-  Set<String> missing() {
-    return ImmutableSet.copyOf(having(evidence -> evidence.isMissing).toList());
-  }
-
-  private Stream<String> having(Predicate<Evidence> test) {
+  private Stream<String> suspectsWith(Predicate<Evidence> test) {
     return Maps.filterValues(suspects, test::test).keySet().stream();
   }
 }

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * @param onReport receives each report as soon as it is certain
  * @param onFailure receives each volume whose per-volume call has failed
  * @param isCentral whether the controller knows all polled volumes
- * @param time paces the per-volume calls
+ * @param time the clock that times the starts of the per-volume calls
  */
 public record Options(
     Duration timeout,
@@ -35,12 +35,14 @@ public record Options(
     BiConsumer<String, VolumeHealthReport> onReport,
     Consumer<String> onFailure,
     boolean isCentral,
-    GetCalls.Time time) {
+    PollTime time) {
 
   /** The longest deadline that gRPC supports. Much longer durations overflow as nanoseconds. */
   private static final Duration FOREVER = Duration.ofDays(100 * 365);
 
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
+
+  private static final int DEFAULT_MAX_CALLS = 32;
 
   public Options {
     checkArgument(maxCalls > 0, "maxCalls must be positive, not %s", maxCalls);
@@ -49,19 +51,19 @@ public record Options(
   }
 
   public Options(Duration timeout) {
-    this(timeout, GetCalls.Time.SYSTEM);
+    this(timeout, PollTime.SYSTEM);
   }
 
-  public Options(Duration timeout, GetCalls.Time time) {
+  public Options(Duration timeout, PollTime time) {
     this(
         timeout,
-        32,
-        Duration.ZERO,
-        volume -> Map.of(),
-        Map::of,
-        (volume, report) -> {},
-        volume -> {},
-        false,
+        DEFAULT_MAX_CALLS,
+        /* spread= */ Duration.ZERO,
+        /* secrets= */ volume -> Map.of(),
+        /* listSecrets= */ Map::of,
+        /* onReport= */ (volume, report) -> {},
+        /* onFailure= */ volume -> {},
+        /* isCentral= */ false,
         time);
   }
 
@@ -69,7 +71,7 @@ public record Options(
     return time.isNegative() ? Duration.ZERO : Comparators.min(time, FOREVER);
   }
 
-  /** The deadline of a call that starts now. */
+  /** Returns the deadline of a call that starts now. */
   public Deadline deadline() {
     return Deadline.after(timeout.toNanos(), NANOSECONDS);
   }

@@ -20,11 +20,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Summarizes the problems of a poll in one short line, however many volumes they concern. */
+/**
+ * Summarizes the problems of a poll in one short line, however many volumes they concern. Each kind
+ * of problem appears once, as in {@code ControllerGetVolumeHealth for volume a, b, c and 7 more:
+ * UNAVAILABLE: no route}. That is its subject, its volumes, what went wrong, and a detail.
+ */
 public final class Problems {
 
   /** How many volumes with the same problem are named. */
-  private static final int NAMED = 3;
+  private static final int MAX_NAMED_VOLUMES = 3;
 
   /**
    * The longest total length of the volume IDs in a problem. Above it, only the first volume is
@@ -33,6 +37,8 @@ public final class Problems {
   private static final int MAX_NAMES_LENGTH = 60;
 
   private static final int MAX_LENGTH = 300;
+
+  /** Matches a run of control characters, spaces and line breaks. */
   private static final Pattern BREAKS = Pattern.compile("[\\p{Cc}\\p{Z}]+");
 
   /**
@@ -42,14 +48,18 @@ public final class Problems {
   private static final Pattern LOCAL_TIMEOUT =
       Pattern.compile("(ClientCall started after )?CallOptions deadline");
 
+  /** Finds the cause of a failed connection in gRPC's description of a client-side timeout. */
   private static final Pattern CONNECTION_FAILURE =
       Pattern.compile("Last Pick Failure=.*?cause=[\\w.$]+: (.*)");
 
   /**
    * The key that groups problems. Each group is reported once, with the detail of its first
    * problem.
+   *
+   * @param subject what the problem is about: an RPC, a callback, or a phrase such as "no report"
+   * @param what what went wrong, such as a status code. It is empty if the subject says it all
    */
-  private record Kind(String call, String what) {}
+  private record Kind(String subject, String what) {}
 
   private record Group(String detail, List<String> volumes) {}
 
@@ -57,7 +67,7 @@ public final class Problems {
   private final Set<Map.Entry<String, String>> secrets = new HashSet<>();
 
   /** Redacts these secrets from the problems of this poll. */
-  public void hide(Map<String, String> secrets) {
+  public void addSecretsToRedact(Map<String, String> secrets) {
     this.secrets.addAll(secrets.entrySet());
   }
 
@@ -66,32 +76,37 @@ public final class Problems {
     secrets.addAll(part.secrets);
     part.groups.forEach(
         (kind, group) ->
-            put(kind.call, kind.what, group.detail, group.volumes.toArray(String[]::new)));
+            put(kind.subject, kind.what, group.detail, group.volumes.toArray(String[]::new)));
   }
 
-  public void add(String what) {
-    add(what, "");
+  /** Adds a problem that one sentence describes, and that affects no particular volume. */
+  public void add(String sentence) {
+    add(sentence, /* what= */ "");
   }
 
   /** Adds a problem, with the volumes that it affects, if any. */
-  public void add(String call, String what, String... volumes) {
-    put(call, what, "", volumes);
+  public void add(String subject, String what, String... volumes) {
+    put(subject, what, /* detail= */ "", volumes);
   }
 
-  public void add(String call, Status status, String... volumes) {
+  /** Adds a failed call, with the volumes that it affects, if any. */
+  public void add(String subject, Status status, String... volumes) {
     Throwable cause = status.getCause();
+    String rootMessage = cause == null ? null : Causes.rootOf(cause).getMessage();
     String detail =
-        Stream.of(description(status), cause == null ? null : Causes.rootOf(cause).getMessage())
+        Stream.of(description(status), rootMessage)
             .filter(Objects::nonNull)
             .distinct()
             .collect(joining(": "));
-    put(call, status.getCode().name(), detail, volumes);
+    put(subject, status.getCode().name(), detail, volumes);
   }
 
-  public void add(String call, RuntimeException thrown, String... volumes) {
-    put(call, thrown.getClass().getName(), Strings.nullToEmpty(thrown.getMessage()), volumes);
+  /** Adds an exception from the user's code, with the volumes that it affects, if any. */
+  public void add(String subject, RuntimeException thrown, String... volumes) {
+    put(subject, thrown.getClass().getName(), Strings.nullToEmpty(thrown.getMessage()), volumes);
   }
 
+  /** Returns the description of a status, with a shorter text for a client-side timeout. */
   private static @Nullable String description(Status status) {
     String text = status.getDescription();
     if (text == null || !LOCAL_TIMEOUT.matcher(text).lookingAt()) {
@@ -103,9 +118,9 @@ public final class Problems {
         : "no response within the timeout";
   }
 
-  private void put(String call, String what, String detail, String[] volumes) {
+  private void put(String subject, String what, String detail, String[] volumes) {
     groups
-        .computeIfAbsent(new Kind(call, what), kind -> new Group(detail, new ArrayList<>()))
+        .computeIfAbsent(new Kind(subject, what), kind -> new Group(detail, new ArrayList<>()))
         .volumes
         .addAll(Arrays.asList(volumes));
   }
@@ -114,10 +129,10 @@ public final class Problems {
    * Ends the poll, and returns the summary of its problems, or empty if it had none. Clears the
    * problems and secrets for the next poll.
    */
-  public Optional<String> end() {
+  public Optional<String> summarizeAndClear() {
     Optional<String> text =
         groups.entrySet().stream()
-            .map(entry -> text(entry.getKey(), entry.getValue()))
+            .map(entry -> formatProblem(entry.getKey(), entry.getValue()))
             .reduce((one, other) -> one + "; " + other)
             .map(all -> Redactor.ofEntries(secrets).apply(all));
     groups.clear();
@@ -126,24 +141,41 @@ public final class Problems {
     return text.map(Problems::shortLine);
   }
 
+  /** Returns the text as one line, truncated to {@link #MAX_LENGTH} characters. */
   private static String shortLine(String text) {
     String line = BREAKS.matcher(text).replaceAll(" ");
     if (line.length() <= MAX_LENGTH) {
       return line;
     }
     int end = MAX_LENGTH - "...".length();
-    return line.substring(0, Character.isLowSurrogate(line.charAt(end)) ? end - 1 : end) + "...";
+    if (Character.isLowSurrogate(line.charAt(end))) {
+      end--; // Do not split a surrogate pair.
+    }
+    return line.substring(0, end) + "...";
   }
 
-  private static String text(Kind kind, Group group) {
-    List<String> volumes = group.volumes;
-    int named =
-        volumes.stream().limit(NAMED).mapToInt(String::length).sum() > MAX_NAMES_LENGTH ? 1 : NAMED;
-    return kind.call
-        + (volumes.isEmpty() ? "" : " for volume ")
-        + volumes.stream().limit(named).collect(joining(", "))
-        + (volumes.size() > named ? " and " + (volumes.size() - named) + " more" : "")
-        + (kind.what.isEmpty() ? "" : ": " + kind.what)
-        + (group.detail.isEmpty() ? "" : ": " + group.detail);
+  private static String formatProblem(Kind kind, Group group) {
+    var text = new StringBuilder(kind.subject);
+    if (!group.volumes.isEmpty()) {
+      text.append(" for volume ").append(formatVolumes(group.volumes));
+    }
+    if (!kind.what.isEmpty()) {
+      text.append(": ").append(kind.what);
+    }
+    if (!group.detail.isEmpty()) {
+      text.append(": ").append(group.detail);
+    }
+    return text.toString();
+  }
+
+  /** Names the first few volumes, and counts the others. */
+  private static String formatVolumes(List<String> volumes) {
+    int namesLength = volumes.stream().limit(MAX_NAMED_VOLUMES).mapToInt(String::length).sum();
+    int maxNamed = namesLength > MAX_NAMES_LENGTH ? 1 : MAX_NAMED_VOLUMES;
+    String names = volumes.stream().limit(maxNamed).collect(joining(", "));
+    if (volumes.size() <= maxNamed) {
+      return names;
+    }
+    return names + " and " + (volumes.size() - maxNamed) + " more";
   }
 }

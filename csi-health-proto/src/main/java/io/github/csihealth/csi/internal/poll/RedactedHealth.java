@@ -22,8 +22,11 @@ public final class RedactedHealth {
     this.withoutSecrets = Suppliers.memoize(() -> Redactor.ofEntries(secrets.entrySet()));
   }
 
-  /** Redacts a message. Do so before making a report, which truncates texts and hashes reasons. */
-  public VolumeHealth of(VolumeHealth health) {
+  /**
+   * Returns the message without the secrets. Call this before converting the message to a report,
+   * which truncates texts and hashes reasons, so that a secret might no longer be recognized.
+   */
+  public VolumeHealth redact(VolumeHealth health) {
     if (secrets.isEmpty() || health.getHealthStatusesCount() == 0) {
       return health;
     }
@@ -36,7 +39,7 @@ public final class RedactedHealth {
     return redacted.build();
   }
 
-  public NodeGetStorageHealthResponse of(NodeGetStorageHealthResponse storage) {
+  public NodeGetStorageHealthResponse redact(NodeGetStorageHealthResponse storage) {
     var redacted = storage.toBuilder();
     for (var backend : redacted.getBackendHealthBuilderList()) {
       backend

@@ -1,0 +1,45 @@
+package io.github.csihealth.csi.internal.poll;
+
+import java.util.Set;
+
+/**
+ * What a controller plugin supports, which decides how it is polled.
+ *
+ * @param rpcs the generation of health RPCs that the driver offers
+ * @param canList whether the driver advertises the list RPC of that generation
+ * @param canGet whether the driver advertises the per-volume RPC of that generation
+ * @param isCentral whether the user has declared that the plugin knows every polled volume. A
+ *     plugin that runs on each node knows only that node's volumes
+ */
+record ControllerFeatures(HealthRpcs rpcs, boolean canList, boolean canGet, boolean isCentral) {
+
+  static ControllerFeatures of(Set<Integer> capabilities, boolean isCentral) {
+    HealthRpcs rpcs = HealthRpcs.of(capabilities);
+    return new ControllerFeatures(
+        rpcs, rpcs.canList(capabilities), rpcs.canGet(capabilities), isCentral);
+  }
+
+  /**
+   * Returns whether the driver can be polled. A list that omits healthy volumes is not enough,
+   * because it takes a per-volume call to prove a recovery.
+   */
+  boolean hasUsableHealthRpc() {
+    return canGet || (canList && listsAllVolumes());
+  }
+
+  /**
+   * Returns whether the driver's list includes healthy volumes, as the legacy {@code ListVolumes}
+   * does. {@code ControllerListVolumeHealth} may omit them.
+   */
+  boolean listsAllVolumes() {
+    return rpcs == HealthRpcs.VOLUME_CONDITION;
+  }
+
+  /**
+   * Returns whether the plugin knows every volume, but has no list that includes them all. Only
+   * per-volume calls can then show which volumes were deleted.
+   */
+  boolean isCentralWithoutFullList() {
+    return isCentral && !listsAllVolumes();
+  }
+}

@@ -1,0 +1,105 @@
+package io.github.csihealth.csi.internal.poll;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.github.csihealth.model.VolumeHealthReport;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * What a complete list proves, together with the per-volume calls that followed it.
+ *
+ * @param driver what the driver supports
+ * @param list the complete list
+ * @param inDoubt the volumes that have no report in the list, and cannot be assumed healthy
+ * @param audited a sample of the other unlisted volumes, called to check that they exist
+ * @param responses the results of the calls for both sets of volumes
+ */
+record ListEvidence(
+    ControllerFeatures driver,
+    ListResult list,
+    Set<String> inDoubt,
+    Set<String> audited,
+    GetResults<String> responses) {
+
+  /**
+   * Returns the reports from the per-volume calls. Those of healthy audited volumes are left out,
+   * so that the poll's result does not vary with the sample.
+   */
+  Map<String, VolumeHealthReport> followUpReports() {
+    return Maps.filterEntries(
+        responses.reports(),
+        entry -> inDoubt.contains(entry.getKey()) || !entry.getValue().isHealthy());
+  }
+
+  /**
+   * Returns the volumes in doubt whose call returned {@code UNIMPLEMENTED}, so that only repeated
+   * omission from the list can prove their recovery. If the driver lists healthy volumes too,
+   * omission proves no recovery, and the result is empty.
+   */
+  Collection<String> unanswerable() {
+    if (driver.listsAllVolumes()) {
+      return List.of();
+    }
+    return Sets.difference(responses.unimplemented(), audited);
+  }
+
+  /**
+   * Returns the volumes that have conditions, although a central controller's health list omits
+   * them. The result is empty for other drivers, whose lists may omit such volumes.
+   */
+  Set<String> wronglyOmitted() {
+    if (!driver.isCentralWithoutFullList()) {
+      return Set.of();
+    }
+    return Maps.filterValues(followUpReports(), report -> !report.conditions().isEmpty()).keySet();
+  }
+
+  /**
+   * Returns false if the driver has volumes, but its {@code ListVolumes} has no condition for any
+   * of them. A health list without entries does carry health: it means that all are healthy.
+   */
+  boolean listCarriesHealth() {
+    if (!driver.listsAllVolumes()) {
+      return true;
+    }
+    return !list.reports().isEmpty() || !foundAnyVolume();
+  }
+
+  /**
+   * Returns whether the poll shows that the backend can still find volumes. Otherwise, {@code
+   * NOT_FOUND} may come from an outage.
+   */
+  boolean backendFindsVolumes() {
+    if (driver.isCentralWithoutFullList()) {
+      // A list of only unhealthy volumes does not show that the backend can find the audited ones.
+      return responses.hasReports() || list.reports().containsValue(VolumeHealthReport.HEALTHY);
+    }
+    return foundAnyVolume();
+  }
+
+  private boolean foundAnyVolume() {
+    return !list.isEmpty() || responses.hasReports();
+  }
+
+  /**
+   * Returns a test for whether the poll checked a volume successfully: the volume has a report, or
+   * its omission from the list shows that it is healthy.
+   *
+   * @param reports the reports that the poll returns
+   */
+  Predicate<String> confirmedVolumes(Map<String, VolumeHealthReport> reports) {
+    // A list that omits an unhealthy volume does not prove that the other omitted ones are healthy.
+    boolean omissionMeansHealthy = !driver.listsAllVolumes() && wronglyOmitted().isEmpty();
+    Set<String> needOwnReport = Sets.union(inDoubt, responses.notFound());
+    return volume -> {
+      if (reports.containsKey(volume) || responses.reports().containsKey(volume)) {
+        return true;
+      }
+      return omissionMeansHealthy && !needOwnReport.contains(volume);
+    };
+  }
+}

@@ -1,0 +1,38 @@
+package io.github.csihealth.csi.internal.poll;
+
+import com.google.common.collect.FluentIterable;
+import com.google.common.collect.Iterables;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/**
+ * The input of one poll of a controller plugin.
+ *
+ * @param driver what the driver supports, according to this poll's capabilities call
+ * @param volumes the handles of the volumes to poll. This is a view that may have duplicates,
+ *     because a copy is costly
+ * @param unhealthy the handles of the volumes that have stored conditions
+ * @param spread the time over which to spread the calls, if each volume gets its own call
+ */
+record Poll(
+    ControllerFeatures driver,
+    FluentIterable<String> volumes,
+    Collection<String> unhealthy,
+    Duration spread) {
+
+  /** Returns a poll of the bound volumes and, if the driver can list, of the unhealthy ones too. */
+  static Poll of(
+      ControllerFeatures driver,
+      Collection<String> bound,
+      Collection<String> unhealthy,
+      Duration spread) {
+    Iterable<String> polled = driver.canList() ? Iterables.concat(bound, unhealthy) : bound;
+    return new Poll(driver, FluentIterable.from(polled), unhealthy, spread);
+  }
+
+  Stream<String> streamVolumes() {
+    return StreamSupport.stream(volumes.spliterator(), /* parallel= */ false);
+  }
+}
