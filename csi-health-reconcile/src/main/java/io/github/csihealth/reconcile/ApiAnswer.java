@@ -24,8 +24,9 @@ public record ApiAnswer(int status, Map<String, List<String>> headers, String bo
 
   public ApiAnswer {
     requireNonNull(headers, "headers");
-    headers = Collections.unmodifiableMap(new HashMap<>(headers)); // Some clients have a null key.
-    Objects.requireNonNull(body, "body");
+    // Some clients have a header with a null name, which Map.copyOf would reject.
+    headers = Collections.unmodifiableMap(new HashMap<>(headers));
+    requireNonNull(body, "body");
   }
 
   /**

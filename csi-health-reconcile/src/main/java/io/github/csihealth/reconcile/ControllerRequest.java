@@ -7,10 +7,14 @@ import io.github.csihealth.reconcile.internal.queue.RequestQueue;
  * API server.
  */
 public final class ControllerRequest {
-  final RequestQueue.InFlight sent;
+  private final RequestQueue.InFlight inFlight;
 
-  ControllerRequest(RequestQueue.InFlight sent) {
-    this.sent = sent;
+  ControllerRequest(RequestQueue.InFlight inFlight) {
+    this.inFlight = inFlight;
+  }
+
+  RequestQueue.InFlight inFlight() {
+    return inFlight;
   }
 
   /**
@@ -18,12 +22,12 @@ public final class ControllerRequest {
    * with a body that must be sent.
    */
   public String method() {
-    return sent.request().method();
+    return inFlight.request().method();
   }
 
   /** Returns the path, with a leading slash and any query string. It is already URL-encoded. */
   public String path() {
-    return sent.request().path();
+    return inFlight.request().path();
   }
 
   /** Returns the value for the Content-Type header. */
@@ -33,7 +37,7 @@ public final class ControllerRequest {
 
   /** Returns the JSON body, to be sent unchanged. It is empty for GET. */
   public String body() {
-    return sent.request().body();
+    return inFlight.request().body();
   }
 
   @Override

@@ -12,7 +12,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -32,24 +31,25 @@ import org.jspecify.annotations.Nullable;
  * log callback runs on the calling thread while the controller is locked, so it must not block.
  */
 public abstract sealed class HealthController permits ClaimHealthController, NodeHealthController {
+  /** After this time, {@link #sendDue} starts no further request. */
   private static final Duration MAX_SEND_TIME = Duration.ofSeconds(10);
 
-  private static final Duration BETWEEN_TIDY_UPS = Duration.ofMinutes(1);
+  private static final Duration TIDY_UP_INTERVAL = Duration.ofMinutes(1);
 
-  final Timeline time = new Timeline(true);
+  final Timeline time = Timeline.withJitter();
   final ControllerLog log;
 
   /** The queues, which are served round-robin: the one that sent last moves to the end. */
   private final List<RequestQueue> queues = new ArrayList<>();
 
-  private Instant nextTidyUp = Instant.MIN;
+  private Instant nextTidyUp = Timeline.IMMEDIATELY;
 
   HealthController(BiConsumer<System.Logger.Level, Supplier<String>> log) {
     this.log = new ControllerLog(log, time);
   }
 
   /** Does periodic work that needs no request. It is called at most once a minute. */
-  void tidyUp() {}
+  abstract void tidyUp();
 
   final RequestQueue addQueue(RateLimit rate, int maxConcurrent) {
     var queue = new RequestQueue(time, log, rate, maxConcurrent);
@@ -64,16 +64,16 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
    */
   public synchronized Optional<ControllerRequest> next(Instant now) {
     requireNonNull(now, "now");
-    time.set(now);
+    time.syncWithClock(now);
     queues.forEach(RequestQueue::expire);
     if (time.hasReached(nextTidyUp)) {
-      nextTidyUp = time.after(BETWEEN_TIDY_UPS);
+      nextTidyUp = time.after(TIDY_UP_INTERVAL);
       tidyUp();
     }
     for (int i = 0; i < queues.size(); i++) {
       Optional<ControllerRequest> request = queues.get(i).next().map(ControllerRequest::new);
       if (request.isPresent()) {
-        queues.add(queues.remove(i));
+        queues.add(queues.remove(i)); // Move this queue to the end.
         return request;
       }
     }
@@ -87,12 +87,14 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
   public void completed(ControllerRequest request, ApiAnswer response, Instant now) {
     requireNonNull(request, "request");
     requireNonNull(now, "now");
-    end(request, Response.of(Objects.requireNonNull(response, "response")), now);
+    recordOutcome(request, Response.of(requireNonNull(response, "response")), now);
   }
 
-  private synchronized void end(ControllerRequest request, Response response, Instant now) {
+  private synchronized void recordOutcome(
+      ControllerRequest request, Response response, Instant now) {
     time.advance(now);
-    queues.forEach(queue -> queue.completed(request.sent, response));
+    // Only the queue that has this request in flight reacts.
+    queues.forEach(queue -> queue.completed(request.inFlight(), response));
   }
 
   /**
@@ -102,7 +104,7 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
   public void failed(ControllerRequest request, @Nullable Throwable cause, Instant now) {
     requireNonNull(request, "request");
     requireNonNull(now, "now");
-    end(request, Response.none(cause), now);
+    recordOutcome(request, Response.none(cause), now);
   }
 
   /**
@@ -112,7 +114,7 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
   public synchronized Optional<Instant> nextWakeUp() {
     return queues.stream()
         .map(RequestQueue::nextWakeUp)
-        .filter(Instant.MAX::isAfter)
+        .filter(wakeUp -> !wakeUp.equals(Timeline.NEVER))
         .min(Comparator.naturalOrder())
         .map(time::toWall);
   }
@@ -128,13 +130,13 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
   public void sendDue(RequestSender sender, Supplier<Instant> clock) {
     requireNonNull(sender, "sender");
     requireNonNull(clock, "clock");
-    Instant end = clock.get().plus(MAX_SEND_TIME);
-    while (!Thread.currentThread().isInterrupted() && clock.get().isBefore(end)) {
+    Instant deadline = clock.get().plus(MAX_SEND_TIME);
+    while (!Thread.currentThread().isInterrupted() && clock.get().isBefore(deadline)) {
       ControllerRequest request = next(clock.get()).orElse(null);
       if (request == null) {
         return;
       }
-      end(request, Response.from(() -> sender.send(request)), clock.get());
+      recordOutcome(request, Response.from(() -> sender.send(request)), clock.get());
     }
   }
 }

@@ -9,14 +9,15 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/** Passes messages to the caller's log. */
+/** Passes messages to the caller's log, and throttles those that repeat. */
 public final class ControllerLog {
   /** A throttled topic gets one line in 10 minutes. */
   private static final double LINES_PER_SECOND = 1.0 / 600;
 
   /** How many objects with the same problem are logged before their topic is throttled. */
-  private static final int NAMED_OBJECTS = 10;
+  private static final int PER_OBJECT_BURST = 10;
 
+  /** Control characters, and the Unicode line and paragraph separators. */
   private static final CharMatcher LINE_BREAKS =
       CharMatcher.javaIsoControl().or(CharMatcher.inRange('\u2028', '\u2029'));
 
@@ -47,7 +48,7 @@ public final class ControllerLog {
    * never forgotten, so use only a few.
    */
   public void warnThrottled(String topic, String message) {
-    logThrottled(Level.WARNING, topic, 1, message);
+    logThrottled(Level.WARNING, topic, /* burst= */ 1, message);
   }
 
   /**
@@ -55,12 +56,12 @@ public final class ControllerLog {
    * once, and is then throttled as by {@link #warnThrottled}.
    */
   public void warnPerObject(String topic, String message) {
-    logThrottled(Level.WARNING, topic, NAMED_OBJECTS, message);
+    logThrottled(Level.WARNING, topic, PER_OBJECT_BURST, message);
   }
 
   /** Logs at INFO, with the limit of {@link #warnPerObject}. */
   public void infoPerObject(String topic, String message) {
-    logThrottled(Level.INFO, topic, NAMED_OBJECTS, message);
+    logThrottled(Level.INFO, topic, PER_OBJECT_BURST, message);
   }
 
   private void logThrottled(Level level, String topic, int burst, String message) {
@@ -84,7 +85,7 @@ public final class ControllerLog {
 
   private void log(Level level, Supplier<String> message) {
     try {
-      // A driver's message must not start a log line of its own.
+      // Line breaks become spaces, so that a driver's message cannot forge a log line.
       log.accept(level, () -> LINE_BREAKS.replaceFrom(message.get(), ' '));
     } catch (RuntimeException e) {
       // A broken log must not leave a state change half done, and there is nowhere to report it.

@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.internal.queue;
 
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 
 /** The order of requests, the most urgent first. */
@@ -22,13 +23,15 @@ public enum Priority {
 
   /** The priority of a transition to this health. */
   public static Priority of(VolumeHealthStatus health) {
-    return health.isHealthy()
-        ? RECOVERY
-        : switch (health.conditions().get(0).status()) {
-          case DATA_LOSS -> DATA_LOSS;
-          case INACCESSIBLE -> INACCESSIBLE;
-          case DEGRADED, UNKNOWN -> DEGRADED;
-        };
+    if (health.isHealthy()) {
+      return RECOVERY;
+    }
+    VolumeHealthCondition mostSevere = health.conditions().get(0);
+    return switch (mostSevere.status()) {
+      case DATA_LOSS -> DATA_LOSS;
+      case INACCESSIBLE -> INACCESSIBLE;
+      case DEGRADED, UNKNOWN -> DEGRADED;
+    };
   }
 
   /**

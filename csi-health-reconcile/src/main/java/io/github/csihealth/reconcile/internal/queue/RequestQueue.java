@@ -56,6 +56,14 @@ public final class RequestQueue {
     this.maxConcurrent = maxConcurrent;
   }
 
+  public Timeline time() {
+    return time;
+  }
+
+  public ControllerLog log() {
+    return log;
+  }
+
   /**
    * Sets the priority and due time of a task. Does nothing while the task has a request in flight.
    */
@@ -82,6 +90,7 @@ public final class RequestQueue {
     rate.take(requests, time.now());
   }
 
+  /** Takes the next request that is due and within the limits, and counts it as in flight. */
   public Optional<InFlight> next() {
     if (inFlight.size() >= maxConcurrent || !time.hasReached(rate.nextToken())) {
       return Optional.empty();
@@ -108,10 +117,12 @@ public final class RequestQueue {
     return tasks.poll(time.now());
   }
 
-  /** Returns when a retry is due; {@link Instant#MAX} while retries have their share of slots. */
+  /**
+   * Returns when a retry is due; {@link Timeline#NEVER} while retries have their share of slots.
+   */
   private Instant nextRetry() {
     long running = inFlight.keySet().stream().filter(Task::isRetrying).count();
-    return 2 * running < maxConcurrent ? retries.nextDue(time.now()) : Instant.MAX;
+    return 2 * running < maxConcurrent ? retries.nextDue(time.now()) : Timeline.NEVER;
   }
 
   /** Passes a response to its handler, unless the request is not in flight in this queue. */
@@ -131,11 +142,11 @@ public final class RequestQueue {
   }
 
   private Instant firstDeadline() {
-    return inFlight.isEmpty() ? Instant.MAX : inFlight.values().iterator().next().deadline;
+    return inFlight.isEmpty() ? Timeline.NEVER : inFlight.values().iterator().next().deadline;
   }
 
   /**
-   * Returns when the next request can be sent or times out; {@link Instant#MAX} if nothing is
+   * Returns when the next request can be sent or times out; {@link Timeline#NEVER} if nothing is
    * scheduled or in flight.
    */
   public Instant nextWakeUp() {

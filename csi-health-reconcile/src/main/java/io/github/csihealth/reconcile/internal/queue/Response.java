@@ -22,12 +22,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A gateway or proxy can respond in the API server's place, with any status code. So the status
  * code alone never shows that an object exists, was written or is gone: the body must show it too.
+ *
+ * @param status the HTTP status code; 0 for a request that got {@linkplain #none no response}
+ * @param body the response body; without a response, the text of the cause
  */
 public record Response(int status, Map<String, List<String>> headers, String body) {
   private static final int NO_RESPONSE = 0;
   private static final int MAX_MESSAGE_LENGTH = 500;
+
+  /** The status codes of a request that is invalid or forbidden, or whose object is missing. */
   private static final Set<Integer> REJECTIONS = Set.of(400, 403, 404, 405, 413, 415, 422);
+
+  /** The status codes of expired credentials, timeouts and an unreachable API server. */
   private static final Set<Integer> OUTAGES = Set.of(NO_RESPONSE, 401, 408, 502, 503, 504);
+
   private static final Pattern ADMISSION =
       Pattern.compile("admission webhook|failed calling webhook|AdmissionPolicy");
   private static final Pattern RBAC = Pattern.compile("cannot \\w+ resource");
@@ -38,7 +46,10 @@ public record Response(int status, Map<String, List<String>> headers, String bod
     return new Response(answer.status(), answer.headers(), answer.body());
   }
 
-  /** Runs the caller's sender on the caller's thread, and respects its interrupt status. */
+  /**
+   * Sends a request by calling the sender on this thread. An exception counts as no response. After
+   * an {@link InterruptedException}, the thread's interrupt status is restored.
+   */
   public static Response from(Callable<ApiAnswer> sender) {
     try {
       return of(Objects.requireNonNull(sender.call(), "the sender returned null"));
@@ -50,9 +61,19 @@ public record Response(int status, Map<String, List<String>> headers, String bod
     }
   }
 
-  /** Returns a placeholder for a request that got no response. */
-  public static Response none(@Nullable Object cause) {
+  /** Returns a placeholder for a request that got no response because of this exception. */
+  public static Response none(@Nullable Throwable cause) {
     return new Response(NO_RESPONSE, Map.of(), String.valueOf(cause));
+  }
+
+  /** Returns a placeholder for a request that got no response, with a description of the cause. */
+  public static Response none(String cause) {
+    return new Response(NO_RESPONSE, Map.of(), cause);
+  }
+
+  /** Whether this is a real response, as opposed to a placeholder from {@link #none}. */
+  public boolean hasResponse() {
+    return status != NO_RESPONSE;
   }
 
   /** Whether the status code is 2xx, whoever has sent it. */
@@ -77,7 +98,10 @@ public record Response(int status, Map<String, List<String>> headers, String bod
     return isSuccess() && json.has("metadata") && !json.path("status").asText().equals("Failure");
   }
 
-  /** Whether the API server says that this object does not exist. A gateway cannot name it. */
+  /**
+   * Whether the API server says that this object does not exist. The body must name the object,
+   * which a 404 from a gateway does not.
+   */
   public boolean isNotFound(String resource, String name) {
     if (status != 404) {
       return false;
@@ -103,12 +127,17 @@ public record Response(int status, Map<String, List<String>> headers, String bod
    * sends it for a failing webhook, and for the eviction of a pod with two budgets.
    */
   public boolean isOutage() {
-    // API Priority and Fairness responds in plain text, unlike a PodDisruptionBudget.
+    // A 429 in plain text is from API Priority and Fairness. One in JSON may be an eviction that a
+    // PodDisruptionBudget blocks, which is no outage.
     boolean isThrottled = status == 429 && !retryAfter().isZero() && !json().isObject();
     return OUTAGES.contains(status) || isThrottled || isWebPage();
   }
 
-  /** Whether one of the causes of a rejection has this {@code field} or {@code reason}. */
+  /**
+   * Whether one of the {@code details.causes} of a rejection has this value.
+   *
+   * @param key the property of a cause to compare: "field" or "reason"
+   */
   public boolean hasCause(String key, String value) {
     return json().at("/details/causes").findValuesAsText(key).contains(value);
   }
@@ -128,7 +157,7 @@ public record Response(int status, Map<String, List<String>> headers, String bod
 
   /** Describes the failure of a request that needs this permission. */
   public String problem(String permission) {
-    if (status == NO_RESPONSE) {
+    if (!hasResponse()) {
       return "no response from the API server: " + body;
     }
     String message = json().path("message").asText(body);
@@ -159,14 +188,23 @@ public record Response(int status, Map<String, List<String>> headers, String bod
     } else if (status == 415) {
       return "; send the request with its contentType()";
     }
-    boolean isRbac = RBAC.matcher(message).find() || !message.contains("is forbidden: ");
-    return status == 403 && isRbac ? "; allow " + permission : "";
+    return status == 403 && mayBeRbacDenial(message) ? "; allow " + permission : "";
   }
 
+  /**
+   * Whether the message of a 403 may mean a missing permission. Admission plugins write "is
+   * forbidden: " and their own reason. Any other wording counts as RBAC, the most likely cause.
+   */
+  private static boolean mayBeRbacDenial(String message) {
+    return RBAC.matcher(message).find() || !message.contains("is forbidden: ");
+  }
+
+  /** The delay in the Retry-After header; zero if there is none. */
   public Duration retryAfter() {
     return new ApiAnswer(status, headers, body).retryDelay();
   }
 
+  /** Parses the body; a missing node if it is not JSON. */
   public JsonNode json() {
     return parse(body);
   }

@@ -11,8 +11,9 @@ public final class Retry {
   private final Timeline time;
   private final String jitterKey;
   private int failures;
-  private Instant due = Instant.MIN;
+  private Instant due = Timeline.IMMEDIATELY;
 
+  /** Creates a backoff. Backoffs with different keys, such as UIDs, get different jitter. */
   public Retry(Timeline time, String jitterKey) {
     this.time = time;
     this.jitterKey = jitterKey;
@@ -23,19 +24,21 @@ public final class Retry {
    * header.
    */
   public void backOff(Duration atLeast) {
-    Duration delay = Duration.ofSeconds(1L << Math.min(failures++, MAX_DOUBLINGS));
+    Duration delay = Duration.ofSeconds(1L << Math.min(failures, MAX_DOUBLINGS));
+    failures++;
     due = time.afterJittered(Comparators.max(delay, atLeast), jitterKey);
   }
 
   public void reset() {
     failures = 0;
-    due = Instant.MIN;
+    due = Timeline.IMMEDIATELY;
   }
 
   public int failures() {
     return failures;
   }
 
+  /** When the next attempt may start; immediately if nothing has failed since the last reset. */
   public Instant due() {
     return due;
   }

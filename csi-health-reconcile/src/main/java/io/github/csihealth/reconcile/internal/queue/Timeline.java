@@ -8,23 +8,47 @@ import java.time.temporal.ChronoUnit;
 
 /**
  * Derives a monotonic time from the caller's clock, so that setting that clock back delays nothing.
+ *
+ * <p>A "wall" time is one by the caller's clock. All other times are on this timeline, which is
+ * ahead of the wall time by as much as the clock has been set back.
  */
 public final class Timeline {
+  /** A due time that has always been reached. */
+  public static final Instant IMMEDIATELY = Instant.MIN;
+
+  /** A due time that is never reached, for when nothing is scheduled. */
+  public static final Instant NEVER = Instant.MAX;
+
   /**
    * How far back a time may be without counting as a change of the clock. Threads that read the
    * same clock can arrive out of order.
    */
-  private static final Duration DISORDER = Duration.ofSeconds(2);
+  private static final Duration MAX_REORDERING = Duration.ofSeconds(2);
 
   /** Longer than any age, because the year of a Kubernetes timestamp has four digits. */
   private static final Duration LONGEST = ChronoUnit.MILLENNIA.getDuration().multipliedBy(10);
 
+  /** The jitter is at most a fifth of the delay. */
+  private static final int JITTER_DIVISOR = 5;
+
   private final boolean hasJitter;
   private Instant now = Instant.EPOCH;
+
+  /** How far the caller's clock has been set back in total. */
   private Duration setBack = Duration.ZERO;
 
   public Timeline(boolean hasJitter) {
     this.hasJitter = hasJitter;
+  }
+
+  /** Returns a timeline that adds jitter to retries, so that they do not all happen at once. */
+  public static Timeline withJitter() {
+    return new Timeline(/* hasJitter= */ true);
+  }
+
+  /** Returns a timeline on which retries have their exact delays. */
+  public static Timeline withoutJitter() {
+    return new Timeline(/* hasJitter= */ false);
   }
 
   /** Shortens a user's duration so that it can be added to a time without an overflow. */
@@ -37,12 +61,12 @@ public final class Timeline {
    * earlier time is ignored.
    */
   public void advance(Instant wall) {
-    now = Comparators.max(now, wall.plus(setBack));
+    now = Comparators.max(now, fromWall(wall));
   }
 
   /** Advances to the current wall-clock time, and compensates if the clock was set back. */
-  public void set(Instant wall) {
-    if (wall.plus(DISORDER).isBefore(wall())) {
+  public void syncWithClock(Instant wall) {
+    if (wall.plus(MAX_REORDERING).isBefore(wall())) {
       setBack = Duration.between(wall, now);
     }
     advance(wall);
@@ -73,13 +97,21 @@ public final class Timeline {
     return time.minus(setBack);
   }
 
+  public Instant fromWall(Instant wall) {
+    return wall.plus(setBack);
+  }
+
   /**
    * Returns the time after the delay, plus a jitter of up to 20%. The jitter differs between keys
    * and times, but is reproducible.
    */
   Instant afterJittered(Duration delay, String key) {
-    int hash =
-        Hashing.murmur3_32_fixed().hashLong(31 * now.toEpochMilli() + key.hashCode()).asInt();
-    return after(delay).plusMillis(hasJitter ? Math.floorMod(hash, delay.toMillis() / 5 + 1) : 0);
+    if (!hasJitter) {
+      return after(delay);
+    }
+    long seed = 31 * now.toEpochMilli() + key.hashCode();
+    int hash = Hashing.murmur3_32_fixed().hashLong(seed).asInt();
+    long maxJitterMillis = delay.toMillis() / JITTER_DIVISOR;
+    return after(delay).plusMillis(Math.floorMod(hash, maxJitterMillis + 1));
   }
 }

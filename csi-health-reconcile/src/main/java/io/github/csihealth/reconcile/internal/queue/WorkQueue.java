@@ -7,6 +7,7 @@ import com.google.common.collect.SetMultimap;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -19,11 +20,16 @@ import org.jspecify.annotations.Nullable;
 final class WorkQueue<T> {
   private static final List<Priority> PRIORITIES = List.of(Priority.values());
 
+  /** An item that is not due yet. {@code sequence} orders the timers with the same due time. */
   private record Timer<T>(T item, Priority priority, Instant due, long sequence) {}
 
+  /** The items that are due. The keys are sorted, the most urgent first. */
   private final SetMultimap<Priority, T> ready =
       MultimapBuilder.enumKeys(Priority.class).linkedHashSetValues().build();
+
+  /** How often each priority has been overtaken since its last turn. */
   private final Multiset<Priority> overtaken = EnumMultiset.create(Priority.class);
+
   private final Map<T, Timer<T>> timerByItem = new HashMap<>();
   private final TreeSet<Timer<T>> timers =
       new TreeSet<>(
@@ -55,27 +61,49 @@ final class WorkQueue<T> {
     }
   }
 
+  /** Removes and returns the next item that is due; null if there is none. */
   @Nullable T poll(Instant now) {
-    while (!timers.isEmpty() && !timers.first().due.isAfter(now)) {
-      add(timers.first().item, timers.first().priority, now, now);
-    }
-    Priority turn = null;
-    for (Priority waiting : ready.keySet()) {
-      if (turn == null || overtaken.add(waiting, 1) >= waiting.maxOvertakes()) {
-        turn = waiting;
-      }
-    }
-    if (turn == null) {
+    moveDueTimersToReady(now);
+    if (ready.isEmpty()) {
       return null;
     }
-    overtaken.setCount(turn, 0);
-    T item = ready.get(turn).iterator().next();
-    ready.remove(turn, item);
+    Priority priority = takeTurn();
+    T item = ready.get(priority).iterator().next();
+    ready.remove(priority, item);
     return item;
   }
 
-  /** Returns when the next item is due; {@link Instant#MAX} if the queue is empty. */
+  private void moveDueTimersToReady(Instant now) {
+    while (!timers.isEmpty() && !timers.first().due.isAfter(now)) {
+      Timer<T> timer = timers.first();
+      remove(timer.item);
+      ready.put(timer.priority, timer.item);
+    }
+  }
+
+  /**
+   * Picks the priority to serve, and counts the others as overtaken. The most urgent one wins,
+   * unless another has been overtaken {@link Priority#maxOvertakes} times.
+   */
+  private Priority takeTurn() {
+    Iterator<Priority> byUrgency = ready.keySet().iterator();
+    Priority turn = byUrgency.next();
+    while (byUrgency.hasNext()) {
+      Priority lessUrgent = byUrgency.next();
+      if (overtaken.count(lessUrgent) >= lessUrgent.maxOvertakes()) {
+        turn = lessUrgent;
+      }
+      overtaken.add(lessUrgent);
+    }
+    overtaken.setCount(turn, 0);
+    return turn;
+  }
+
+  /** Returns when the next item is due; {@link Timeline#NEVER} if the queue is empty. */
   Instant nextDue(Instant now) {
-    return ready.isEmpty() ? (timers.isEmpty() ? Instant.MAX : timers.first().due) : now;
+    if (!ready.isEmpty()) {
+      return now;
+    }
+    return timers.isEmpty() ? Timeline.NEVER : timers.first().due;
   }
 }
