@@ -8,18 +8,19 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Reads and compares the fields of PVCs and their templates that matter to a replacement. */
 public final class ClaimFields {
-  /** The access modes that allow writing, reading on several nodes, and writing on several. */
-  private static final List<Set<String>> CAPABILITIES =
-      List.of(
-          Set.of("ReadWriteOnce", "ReadWriteOncePod", "ReadWriteMany"),
-          Set.of("ReadOnlyMany", "ReadWriteMany"),
-          Set.of("ReadWriteMany"));
+  private static final Set<String> WRITE_MODES =
+      Set.of("ReadWriteOnce", "ReadWriteOncePod", "ReadWriteMany");
+  private static final Set<String> MULTI_NODE_READ_MODES = Set.of("ReadOnlyMany", "ReadWriteMany");
+  private static final Set<String> MULTI_NODE_WRITE_MODES = Set.of("ReadWriteMany");
 
+  /** The annotation that Kubernetes sets if it has chosen the binding, instead of a user. */
   public static final String BOUND_BY_CONTROLLER = "pv.kubernetes.io/bound-by-controller";
 
+  /** The fields of a PVC's spec that can name a data source. */
   public static final List<String> DATA_SOURCES = List.of("dataSource", "dataSourceRef");
 
   private ClaimFields() {}
@@ -51,7 +52,10 @@ public final class ClaimFields {
     return claim.at("/spec/volumeName").asText();
   }
 
-  /** Whether the PVC was created with a {@code volumeName}. */
+  /**
+   * Whether a bound PVC was created with a {@code volumeName}, so that Kubernetes did not choose
+   * its PV.
+   */
   public static boolean namedItsVolume(JsonNode claim) {
     return !ObjectFields.annotations(claim).has(BOUND_BY_CONTROLLER);
   }
@@ -88,21 +92,31 @@ public final class ClaimFields {
       return Optional.of(
           "the volumeMode %s instead of %s".formatted(volumeMode(next), volumeMode(old)));
     }
-    if (CAPABILITIES.stream().anyMatch(modes -> loses(modes, old, next))) {
+    if (losesAccess(accessModes(old), accessModes(next))) {
       return Optional.of(
           "the accessModes %s instead of %s".formatted(accessModes(next), accessModes(old)));
     }
     return Optional.empty();
   }
 
-  private static boolean loses(Set<String> modes, JsonNode old, JsonNode next) {
-    return !accessModes(next).isEmpty()
-        && Collections.disjoint(accessModes(next), modes)
-        && !Collections.disjoint(accessModes(old), modes);
+  /**
+   * Whether the old access modes allow something that the next do not. Unset modes lose nothing.
+   */
+  private static boolean losesAccess(List<String> old, List<String> next) {
+    if (next.isEmpty()) {
+      return false;
+    }
+    return Stream.of(WRITE_MODES, MULTI_NODE_READ_MODES, MULTI_NODE_WRITE_MODES)
+        .anyMatch(modes -> hasAnyOf(old, modes) && !hasAnyOf(next, modes));
+  }
+
+  private static boolean hasAnyOf(List<String> accessModes, Set<String> wanted) {
+    return !Collections.disjoint(accessModes, wanted);
   }
 
   /**
-   * Returns a sentence to append to a message if the next PVC differs without a {@link #shortfall}.
+   * Describes how the next PVC differs from the old one, given that it has no {@link #shortfall}.
+   * Returns a sentence to append to a message; empty if nothing differs.
    */
   public static String harmlessChanges(JsonNode old, JsonNode next) {
     var changes = new ArrayList<String>();

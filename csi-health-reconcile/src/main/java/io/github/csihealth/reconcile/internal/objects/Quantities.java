@@ -1,17 +1,30 @@
 package io.github.csihealth.reconcile.internal.objects;
 
+import static java.util.Objects.requireNonNull;
+
 import java.math.BigDecimal;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Compares Kubernetes quantities, such as {@code 500Gi}, {@code 1.5T} and {@code 1e9}. */
 public final class Quantities {
+  /** A number with an optional exponent, followed by an optional binary or decimal suffix. */
   private static final Pattern QUANTITY =
       Pattern.compile(
-          "(?<number>\\+?(\\d+(\\.\\d*)?|\\.\\d+)([eE][-+]?\\d{1,3})?)((?<binary>[KMGTPE])i|(?<decimal>[mkMGTPE]))?");
+          "(?<number>\\+?(\\d+(\\.\\d*)?|\\.\\d+)([eE][-+]?\\d{1,3})?)"
+              + "((?<binary>[KMGTPE]i)|(?<decimal>[mkMGTPE]))?");
 
-  /** Tenants write quantities in annotations, and converting a number takes quadratic time. */
+  private static final Map<String, Integer> POWER_OF_TWO_BY_SUFFIX =
+      Map.of("Ki", 10, "Mi", 20, "Gi", 30, "Ti", 40, "Pi", 50, "Ei", 60);
+  private static final Map<String, Integer> POWER_OF_TEN_BY_SUFFIX =
+      Map.of("m", -3, "k", 3, "M", 6, "G", 9, "T", 12, "P", 15, "E", 18);
+
+  /**
+   * Longer texts are not parsed, because tenants can write them in annotations, and converting a
+   * number takes quadratic time.
+   */
   private static final int MAX_LENGTH = 1000;
 
   private Quantities() {}
@@ -30,12 +43,12 @@ public final class Quantities {
     }
     var number = new BigDecimal(quantity.group("number"));
     if (quantity.group("binary") != null) {
-      int power = "KMGTPE".indexOf(quantity.group("binary")) + 1;
-      return Optional.of(number.multiply(BigDecimal.valueOf(1024).pow(power)));
+      int power = requireNonNull(POWER_OF_TWO_BY_SUFFIX.get(quantity.group("binary")));
+      return Optional.of(number.multiply(BigDecimal.valueOf(2).pow(power)));
     }
     if (quantity.group("decimal") != null) {
-      int power = "m kMGTPE".indexOf(quantity.group("decimal")) - 1;
-      return Optional.of(number.scaleByPowerOfTen(3 * power));
+      int power = requireNonNull(POWER_OF_TEN_BY_SUFFIX.get(quantity.group("decimal")));
+      return Optional.of(number.scaleByPowerOfTen(power));
     }
     return Optional.of(number);
   }

@@ -4,6 +4,7 @@ package io.github.csihealth.reconcile.internal.objects;
 public final class ResourceVersions {
   private ResourceVersions() {}
 
+  /** Whether {@code version} is the smaller number. An empty version is older than any other. */
   public static boolean isOlder(String version, String other) {
     return version.length() == other.length()
         ? version.compareTo(other) < 0

@@ -45,16 +45,21 @@ public final class VolumeFields {
   public static Optional<String> pinnedNode(JsonNode volume) {
     JsonNode terms = volume.at("/spec/nodeAffinity/required/nodeSelectorTerms");
     if (terms.size() != 1) {
-      return Optional.empty();
+      return Optional.empty(); // The PV has no node affinity, or one with several alternatives.
     }
-    for (JsonNode term :
-        Iterables.concat(terms.at("/0/matchExpressions"), terms.at("/0/matchFields"))) {
-      if (NODE_KEY.matcher(term.path("key").asText()).matches()
-          && term.path("operator").asText().equals("In")
-          && term.path("values").size() == 1) {
-        return Optional.of(term.at("/values/0").asText());
+    JsonNode term = terms.at("/0");
+    for (JsonNode requirement :
+        Iterables.concat(term.path("matchExpressions"), term.path("matchFields"))) {
+      if (selectsOneNode(requirement)) {
+        return Optional.of(requirement.at("/values/0").asText());
       }
     }
     return Optional.empty();
+  }
+
+  private static boolean selectsOneNode(JsonNode requirement) {
+    return NODE_KEY.matcher(requirement.path("key").asText()).matches()
+        && requirement.path("operator").asText().equals("In")
+        && requirement.path("values").size() == 1;
   }
 }
