@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ImmutableList;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.reconcile.internal.events.HealthEvent;
+import io.github.csihealth.reconcile.internal.events.HealthEventParser;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
 import java.time.Instant;
@@ -14,6 +15,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,12 @@ public record AnnouncedHealth(
     @Nullable Instant lastSeen,
     String resourceVersion) {
 
+  /**
+   * Matches {@code spec.volumes{data}} of a pod, and {@code drivers{csi.example.com}} of a Node.
+   */
   private static final Pattern FIELD_PATH = Pattern.compile("(?:spec\\.volumes|drivers)\\{(.+)}");
+
+  /** Matches the start of the kubelet's legacy message, as in {@code Volume data: I/O error}. */
   private static final Pattern LEGACY_MESSAGE = Pattern.compile("Volume (\\S+):");
 
   /**
@@ -87,10 +94,10 @@ public record AnnouncedHealth(
   public static Optional<AnnouncedHealth> fromEvent(JsonNode event) {
     requireNonNull(event, "event");
     String message = firstText(event, "/message", "/note");
-    return HealthEvent.parse(
+    return HealthEventParser.parse(
             event.path("reason").asText(),
             message,
-            ObjectFields.annotations(event).path(HealthEvent.CONDITIONS).asText())
+            ObjectFields.annotations(event).path(HealthEvent.KEYS_ANNOTATION).asText())
         .map(
             conditions ->
                 new AnnouncedHealth(
@@ -117,34 +124,43 @@ public record AnnouncedHealth(
     if (!resourceVersion.isEmpty() && !other.resourceVersion.isEmpty()) {
       return ResourceVersions.isOlder(resourceVersion, other.resourceVersion);
     }
-    return (lastSeen == null || other.lastSeen == null || lastSeen.equals(other.lastSeen))
-        ? conditions.isEmpty()
-        : lastSeen.isBefore(other.lastSeen);
+    if (lastSeen != null && other.lastSeen != null && !lastSeen.equals(other.lastSeen)) {
+      return lastSeen.isBefore(other.lastSeen);
+    }
+    // The order is unknown. A recovery counts as the earlier Event, so that it hides no Warning.
+    boolean isRecovery = conditions.isEmpty();
+    return isRecovery;
   }
 
   private static Subject subjectOf(JsonNode event, String message) {
+    // events.k8s.io/v1 has "regarding", and v1 has "involvedObject".
     JsonNode object = event.path(event.has("regarding") ? "regarding" : "involvedObject");
     String kind = firstText(object, "/kind");
-    String volume =
-        Stream.of(
-                FIELD_PATH.matcher(firstText(object, "/fieldPath")),
-                LEGACY_MESSAGE.matcher(message))
-            .filter(matcher -> (kind.equals("Pod") || kind.equals("Node")) && matcher.lookingAt())
-            .map(matcher -> matcher.group(1))
-            .findFirst()
-            .orElse("");
     return new Subject(
         kind,
         firstText(event, "/metadata/namespace"),
         firstText(object, "/name"),
         firstText(object, "/uid"),
-        volume,
+        volumeOf(kind, firstText(object, "/fieldPath"), message),
         firstText(
             event,
             "/source/component",
             "/deprecatedSource/component",
             "/reportingComponent",
             "/reportingController"));
+  }
+
+  /** Returns the {@link Subject#volume} of an Event; empty if it names none. */
+  private static String volumeOf(String kind, String fieldPath, String message) {
+    if (!kind.equals("Pod") && !kind.equals("Node")) {
+      return "";
+    }
+    Matcher inFieldPath = FIELD_PATH.matcher(fieldPath);
+    if (inFieldPath.lookingAt()) {
+      return inFieldPath.group(1);
+    }
+    Matcher inMessage = LEGACY_MESSAGE.matcher(message);
+    return inMessage.lookingAt() ? inMessage.group(1) : "";
   }
 
   private static @Nullable Instant timeOf(JsonNode event) {
@@ -158,6 +174,7 @@ public record AnnouncedHealth(
     return ObjectFields.parseTime(text).orElse(null);
   }
 
+  /** Returns the first text at these JSON pointers that is not empty; empty if there is none. */
   private static String firstText(JsonNode json, String... pointers) {
     return Stream.of(pointers)
         .map(pointer -> json.at(pointer).asText(""))

@@ -12,47 +12,77 @@ import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.reconcile.internal.queue.Retry;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the Events from before a restart. Tenants can create Events, so listed Events never count
  * as health: they only decide which Events to emit.
+ *
+ * <p>The history is in one of these states:
+ *
+ * <ul>
+ *   <li>Not started, until {@link #load}.
+ *   <li>{@linkplain #isLoading Loading}: the first attempt is running, and new Events wait for it.
+ *   <li>Failed: new Events no longer wait. The list is retried, unless the API server rejected it.
+ *   <li>{@linkplain #isComplete Complete}: all namespaces are listed.
+ * </ul>
  */
 public final class EventHistory implements RequestQueue.Task {
-  /** By default the API server deletes an Event an hour after its last update. */
-  private static final Duration LIFETIME = Duration.ofHours(1);
+  /** The name to pass to {@link #load} for the Events of the whole cluster. */
+  public static final String ALL_NAMESPACES = "";
+
+  private static final int PAGE_SIZE = 500;
 
   /**
-   * An Event from a list. {@code conditions} is its annotation {@link HealthEvent#CONDITIONS}, or
-   * empty.
+   * How long listed Events are kept. By default the API server deletes an Event an hour after its
+   * last update.
    */
-  private record Listed(EventOccurrence occurrence, String conditions, String resourceVersion) {}
+  private static final Duration LIFETIME = Duration.ofHours(1);
+
+  /** The time of an Event whose timestamp is unreadable, so that it is renewed at once. */
+  private static final Instant LONG_AGO = Instant.EPOCH;
+
+  /**
+   * An Event from a list.
+   *
+   * @param conditionKeys its {@link HealthEvent#KEYS_ANNOTATION}; empty if it has none
+   */
+  private record Listed(EventOccurrence occurrence, String conditionKeys, String resourceVersion) {
+    static Listed newerOf(Listed one, Listed other) {
+      return ResourceVersions.isOlder(one.resourceVersion, other.resourceVersion) ? other : one;
+    }
+  }
 
   /**
    * The last Warnings of the previous controller in this process. They are used until the Events
    * are listed.
    */
-  final Map<EventSubject, HealthEvent> inherited = new HashMap<>();
+  private final Map<EventSubject, HealthEvent> inherited = new HashMap<>();
 
   private final String source;
   private final RequestQueue queue;
   private final Timeline time;
   private final Retry retry;
   private final Map<EventSubject, Listed> latest = new HashMap<>();
+
+  /** Runs when the list is complete, and when its first attempt fails. */
   private final Runnable onChange;
 
-  /** The namespaces whose Events are not listed yet. An empty name stands for all namespaces. */
+  /** The namespaces whose Events are not listed yet. The first is being listed. */
   private final Queue<String> namespaces = new ArrayDeque<>();
 
-  private Instant expires = Instant.MAX;
+  /** When the earlier Events are forgotten; null until the first {@link #tidyUp}. */
+  private @Nullable Instant expiresAt;
+
   private String continueToken = "";
   private boolean isComplete;
   private boolean isStarted;
@@ -61,12 +91,23 @@ public final class EventHistory implements RequestQueue.Task {
     this.source = source;
     this.queue = queue;
     this.onChange = onChange;
-    time = queue.time;
+    time = queue.time();
     retry = new Retry(time, source);
   }
 
+  /** Takes over the open Warnings of the previous controller in this process. */
   public void inherit(Map<EventSubject, HealthEvent> warnings) {
     inherited.putAll(warnings);
+  }
+
+  /** Removes and returns the inherited Warning of the subject; null if there is none. */
+  @Nullable HealthEvent takeInherited(EventSubject subject) {
+    return inherited.remove(subject);
+  }
+
+  /** Returns the inherited Warnings that have not been taken or forgotten. */
+  Map<EventSubject, HealthEvent> inheritedWarnings() {
+    return Collections.unmodifiableMap(inherited);
   }
 
   /**
@@ -75,12 +116,16 @@ public final class EventHistory implements RequestQueue.Task {
   public void load(Set<String> inNamespaces) {
     namespaces.addAll(inNamespaces);
     isStarted = true;
-    proceed();
+    continueOrComplete();
   }
 
   /** Whether the first attempt to list the Events is still running. */
   public boolean isLoading() {
-    return isStarted && !isComplete && retry.failures() == 0;
+    return isStarted && !isComplete && !hasFailed();
+  }
+
+  private boolean hasFailed() {
+    return retry.failures() > 0;
   }
 
   boolean isComplete() {
@@ -91,7 +136,10 @@ public final class EventHistory implements RequestQueue.Task {
     return Optional.ofNullable(latest.get(subject)).map(Listed::occurrence);
   }
 
-  /** The conditions of the last Event before a restart, and its time. */
+  /**
+   * The conditions of the last Event before a restart, and its time; {@code ABSENT} if there is no
+   * such Event.
+   */
   public VolumeHealthStatus lastAnnounced(EventSubject subject) {
     Listed last = latest.get(subject);
     if (last == null) {
@@ -99,16 +147,21 @@ public final class EventHistory implements RequestQueue.Task {
     }
     HealthEvent event = last.occurrence.event();
     Instant sent = time.toWall(last.occurrence.time());
-    return HealthEvent.parse(event.reason(), event.message(), last.conditions)
+    return HealthEventParser.parse(event.reason(), event.message(), last.conditionKeys)
         .map(conditions -> new VolumeHealthStatus(conditions, sent))
         .orElse(VolumeHealthStatus.ABSENT);
   }
 
-  /** Whether the last Event before a restart was a Warning, and no state has been set since. */
+  /**
+   * Whether the last Event before a restart was a Warning, and the subject has not been announced
+   * since.
+   */
   public boolean hasWarning(EventSubject subject) {
-    return isComplete
-        ? latest(subject).filter(last -> last.event().isWarning()).isPresent()
-        : inherited.containsKey(subject);
+    if (!isComplete) {
+      return inherited.containsKey(subject);
+    }
+    Listed last = latest.get(subject);
+    return last != null && last.occurrence.event().isWarning();
   }
 
   void forget(EventSubject subject) {
@@ -116,10 +169,12 @@ public final class EventHistory implements RequestQueue.Task {
     inherited.remove(subject);
   }
 
-  /** Forgets the earlier Events once they have expired, because their objects may be gone. */
+  /** Forgets the earlier Events an hour after the first call, because their objects may be gone. */
   public void tidyUp() {
-    expires = Comparators.min(expires, time.after(LIFETIME));
-    if (time.hasReached(expires)) {
+    if (expiresAt == null) {
+      expiresAt = time.after(LIFETIME);
+    }
+    if (time.hasReached(expiresAt)) {
       latest.clear();
       inherited.clear();
     }
@@ -127,14 +182,16 @@ public final class EventHistory implements RequestQueue.Task {
 
   @Override
   public Optional<Request> nextRequest() {
+    return Optional.of(new Request("GET", nextPagePath(), /* body= */ "", this::completed));
+  }
+
+  private String nextPagePath() {
     var escaper = UrlEscapers.urlFormParameterEscaper();
-    String path =
-        "/api/v1/"
-            + (namespaces.element().isEmpty() ? "" : "namespaces/" + namespaces.element() + "/")
-            + "events?limit=500&fieldSelector="
-            + escaper.escape("source=" + source)
-            + (continueToken.isEmpty() ? "" : "&continue=" + escaper.escape(continueToken));
-    return Optional.of(new Request("GET", path, "", this::completed));
+    String namespace = namespaces.element();
+    String scope = namespace.equals(ALL_NAMESPACES) ? "" : "namespaces/" + namespace + "/";
+    String selector = escaper.escape("source=" + source);
+    String path = "/api/v1/" + scope + "events?limit=" + PAGE_SIZE + "&fieldSelector=" + selector;
+    return continueToken.isEmpty() ? path : path + "&continue=" + escaper.escape(continueToken);
   }
 
   private void completed(Response response) {
@@ -148,61 +205,57 @@ public final class EventHistory implements RequestQueue.Task {
     if (continueToken.isEmpty()) {
       namespaces.remove();
     }
-    proceed();
+    continueOrComplete();
   }
 
-  private void proceed() {
+  private void continueOrComplete() {
     isComplete = namespaces.isEmpty();
     if (isComplete) {
       onChange.run();
     } else {
-      queue.schedule(this, Priority.ROUTINE, Instant.MIN);
+      queue.schedule(this, Priority.ROUTINE, Timeline.IMMEDIATELY);
     }
   }
 
   private void failed(Response response) {
-    continueToken = "";
+    boolean isFirstFailure = !hasFailed();
+    continueToken = ""; // The token may have expired, so a retry starts at the first page.
     retry.backOff(response.retryAfter());
     if (!response.isRejection()) {
       queue.schedule(this, Priority.ROUTINE, retry.due());
     }
-    if (retry.failures() == 1) {
-      queue.log.info(
-          (response.isRejection()
-                  ? "cannot list earlier Events, so a recovery during a restart gets an Event only where health is stored: "
-                  : "cannot list earlier Events; retrying with backoff: ")
-              + response.problem("list on events"));
+    if (isFirstFailure) {
+      logFailure(response);
       onChange.run();
     }
   }
 
+  private void logFailure(Response response) {
+    String summary =
+        response.isRejection()
+            ? "cannot list earlier Events, so a recovery during a restart gets an Event only where health is stored: "
+            : "cannot list earlier Events; retrying with backoff: ";
+    queue.log().info(summary + response.problem("list on events"));
+  }
+
   private void add(JsonNode json) {
-    var event =
-        new HealthEvent(
-            json.path("reason").asText(), "", json.path("message").asText(), Priority.ROUTINE);
+    var event = HealthEvent.ofListed(json.path("reason").asText(), json.path("message").asText());
     if (!event.isAboutHealth()) {
       return; // The source may emit other Events too.
     }
-    var occurrence =
-        new EventOccurrence(
-            event, ObjectFields.name(json), Math.max(1, json.path("count").asInt()), sentAt(json));
-    latest.merge(
-        EventSubject.ofEvent(json),
+    int count = Math.max(1, json.path("count").asInt());
+    var listed =
         new Listed(
-            occurrence,
-            ObjectFields.annotations(json).path(HealthEvent.CONDITIONS).asText(),
-            ObjectFields.resourceVersion(json)),
-        (one, other) ->
-            ResourceVersions.isOlder(one.resourceVersion, other.resourceVersion) ? other : one);
+            new EventOccurrence(event, ObjectFields.name(json), count, sentAt(json)),
+            ObjectFields.annotations(json).path(HealthEvent.KEYS_ANNOTATION).asText(),
+            ObjectFields.resourceVersion(json));
+    latest.merge(EventSubject.ofEvent(json), listed, Listed::newerOf);
   }
 
+  /** Returns the Event's {@code lastTimestamp} on the timeline. A future time counts as now. */
   private Instant sentAt(JsonNode event) {
-    try {
-      Instant wall =
-          Comparators.min(Instant.parse(event.path("lastTimestamp").asText()), time.wall());
-      return time.after(Duration.between(time.wall(), wall));
-    } catch (DateTimeException e) {
-      return Instant.EPOCH;
-    }
+    return ObjectFields.parseTime(event.path("lastTimestamp").asText())
+        .map(wall -> time.fromWall(Comparators.min(wall, time.wall())))
+        .orElse(LONG_AGO);
   }
 }

@@ -19,6 +19,7 @@ import java.util.function.Consumer;
  * One occurrence of an Event. The first creates the object, and later ones raise its count. Name
  * and count are fixed, so a retry after a lost response duplicates nothing.
  *
+ * @param name the name of the Event object
  * @param time the time of the first attempt to send this occurrence, on the {@link Timeline}
  * @param isReturn whether the state comes back after another one, as opposed to being renewed
  */
@@ -27,16 +28,27 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time, 
    * The annotation with the time at which an Event's state began, if that was after its {@code
    * firstTimestamp}.
    */
-  private static final String SINCE = "csihealth.github.io/since";
+  private static final String SINCE_ANNOTATION = "csihealth.github.io/since";
+
+  /**
+   * How much of the subject's name starts an Event's name, which may have 253 characters with its
+   * suffix.
+   */
+  private static final int MAX_NAME_PREFIX = 200;
 
   EventOccurrence(HealthEvent event, String name, int count, Instant time) {
-    this(event, name, count, time, false);
+    this(event, name, count, time, /* isReturn= */ false);
   }
 
+  /**
+   * Returns the occurrence that creates an Event object. Its name is the subject's, plus a hash
+   * that {@code sequence} keeps unique within this process.
+   */
   static EventOccurrence first(
       EventSubject subject, HealthEvent event, long sequence, Instant now) {
     String prefix =
-        CharMatcher.anyOf(".-").trimTrailingFrom(Ascii.truncate(subject.name(), 200, ""));
+        CharMatcher.anyOf(".-")
+            .trimTrailingFrom(Ascii.truncate(subject.name(), MAX_NAME_PREFIX, ""));
     long suffix =
         Hashing.murmur3_128()
             .newHasher()
@@ -46,17 +58,24 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time, 
             .putLong(now.toEpochMilli())
             .hash()
             .asLong();
-    return new EventOccurrence(event, prefix + "." + Long.toHexString(suffix), 1, now);
+    return new EventOccurrence(event, prefix + "." + Long.toHexString(suffix), /* count= */ 1, now);
   }
 
-  EventOccurrence next(HealthEvent again, HealthEvent announced, Instant now) {
-    return new EventOccurrence(again, name, count + 1, now, !again.isSameState(announced));
+  /**
+   * Returns the next occurrence of this Event object, with the message of {@code current}.
+   *
+   * @param lastAnnounced the last Event of the subject, which may be about another state
+   */
+  EventOccurrence repeated(HealthEvent current, HealthEvent lastAnnounced, Instant now) {
+    boolean hasReturned = !current.isSameState(lastAnnounced);
+    return new EventOccurrence(current, name, count + 1, now, hasReturned);
   }
 
   boolean isFirst() {
     return count == 1;
   }
 
+  /** Returns the POST that creates the Event object, or the PATCH that raises its count. */
   Request request(
       EventSubject subject, String source, Instant wall, Consumer<Response> onResponse) {
     String path = "/api/v1/namespaces/" + subject.eventNamespace() + "/events";
@@ -67,15 +86,22 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time, 
             .put("message", event.message())
             .put("count", count)
             .put("lastTimestamp", timestamp);
-    if (event.isAmbiguous()) {
-      objectAt(json, "/metadata/annotations").put(HealthEvent.CONDITIONS, event.conditions());
+    if (HealthEventParser.isAmbiguous(event)) {
+      objectAt(json, "/metadata/annotations")
+          .put(HealthEvent.KEYS_ANNOTATION, event.conditionKeys());
     }
     if (isReturn) {
-      objectAt(json, "/metadata/annotations").put(SINCE, timestamp);
+      objectAt(json, "/metadata/annotations").put(SINCE_ANNOTATION, timestamp);
     }
     if (!isFirst()) {
       return new Request("PATCH", path + "/" + name, json.toString(), onResponse);
     }
+    addCreationFields(json, subject, source, timestamp);
+    return new Request("POST", path, json.toString(), onResponse);
+  }
+
+  private void addCreationFields(
+      ObjectNode json, EventSubject subject, String source, String timestamp) {
     json.put("apiVersion", "v1")
         .put("kind", "Event")
         .put("type", event.isWarning() ? "Warning" : "Normal")
@@ -93,13 +119,14 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time, 
     if (!subject.fieldPath().isEmpty()) {
       object.put("fieldPath", subject.fieldPath());
     }
-    return new Request("POST", path, json.toString(), onResponse);
   }
 
   /** Whether the response shows that this occurrence is stored. */
   boolean isAcceptedBy(Response response) {
-    return response.isSuccess()
-        ? ObjectFields.name(response.object()).equals(name)
-        : isFirst() && response.json().path("reason").asText().equals("AlreadyExists");
+    if (response.isSuccess()) {
+      return ObjectFields.name(response.object()).equals(name);
+    }
+    // AlreadyExists means that an earlier attempt succeeded, and its response was lost.
+    return isFirst() && response.json().path("reason").asText().equals("AlreadyExists");
   }
 }

@@ -3,7 +3,12 @@ package io.github.csihealth.reconcile.internal.events;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 
-/** The object that an Event is about, or with a {@code fieldPath} one part of it. */
+/**
+ * The object that an Event is about, or one part of it.
+ *
+ * @param namespace the object's namespace; empty for a Node
+ * @param fieldPath the part, such as {@code spec.volumes{data}}; empty for the whole object
+ */
 public record EventSubject(
     String kind, String namespace, String name, String uid, String fieldPath) {
   /** The namespace for the Events of cluster-scoped objects. */
@@ -12,7 +17,7 @@ public record EventSubject(
   private static final String NODE = "Node";
 
   public EventSubject(String kind, String namespace, String name, String uid) {
-    this(kind, namespace, name, uid, "");
+    this(kind, namespace, name, uid, /* fieldPath= */ "");
   }
 
   /**
@@ -20,7 +25,8 @@ public record EventSubject(
    * node's name as the UID.
    */
   public static EventSubject ofBackend(String node, String driver) {
-    return new EventSubject(NODE, "", node, node, "drivers{" + driver + "}");
+    return new EventSubject(
+        NODE, /* namespace= */ "", node, /* uid= */ node, "drivers{" + driver + "}");
   }
 
   /**

@@ -1,165 +1,121 @@
 package io.github.csihealth.reconcile.internal.events;
 
-import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Joiner;
-import com.google.common.base.Splitter;
-import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
-import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.internal.queue.Priority;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * What an Event says about the health of a volume or a storage backend.
  *
- * @param conditions the statuses and reasons of the conditions; empty if there are none, or for an
- *     Event that was listed
+ * @param conditionKeys the statuses and reasons of the conditions, as in {@code DataLoss/Corrupt,
+ *     Degraded/Slow}; empty if there are none, or for an Event that was listed
+ * @param message the message, truncated to 1,024 characters
  */
-public record HealthEvent(String reason, String conditions, String message, Priority priority) {
-  /** The annotation that holds {@link #conditions} if the message alone is ambiguous. */
-  public static final String CONDITIONS = "csihealth.github.io/conditions";
+public record HealthEvent(String reason, String conditionKeys, String message, Priority priority) {
+  /** The annotation that holds the {@link #conditionKeys} if the message alone is ambiguous. */
+  public static final String KEYS_ANNOTATION = "csihealth.github.io/conditions";
 
-  private static final int MAX_MESSAGE = 1024;
-  private static final String ABNORMAL = "VolumeHealthAbnormal";
-  private static final String UNKNOWN = "UnknownVolumeHealthCondition";
-  private static final String BACKEND_ABNORMAL = "StorageHealthAbnormal";
-  private static final String BACKEND_RECOVERED = "StorageHealthRecovered";
-  private static final Map<String, VolumeHealthStatusType> SEVERITIES = severitiesByStatus();
-  private static final Pattern CONDITION =
-      Pattern.compile(
-          ",? (" + String.join("|", SEVERITIES.keySet()) + ")/([\\w,:]*\\w)(?:: | (?=\\w+Mode=))?");
+  static final String NO_KEYS = "";
+
+  static final String ABNORMAL_REASON = "VolumeHealthAbnormal";
+  static final String RECOVERED_REASON = "VolumeHealthRecovered";
+  static final String UNKNOWN_REASON = "UnknownVolumeHealthCondition";
+  static final String NOT_FOUND_REASON = "VolumeHealthNotFound";
+  static final String BACKEND_ABNORMAL_REASON = "StorageHealthAbnormal";
+  static final String BACKEND_RECOVERED_REASON = "StorageHealthRecovered";
+
+  private static final int MAX_MESSAGE_LENGTH = 1024;
+  private static final String ELLIPSIS = "...";
+
   private static final HealthEvent RECOVERED =
       new HealthEvent(
-          "VolumeHealthRecovered", "", "The driver reports no condition", Priority.RECOVERY);
+          RECOVERED_REASON, NO_KEYS, "The driver reports no condition", Priority.RECOVERY);
 
   public static final HealthEvent NOT_FOUND =
       new HealthEvent(
-          "VolumeHealthNotFound",
-          "",
+          NOT_FOUND_REASON,
+          NO_KEYS,
           "The driver no longer finds the volume. Check whether it was deleted on the storage backend",
           Priority.INACCESSIBLE);
 
   public HealthEvent {
-    if (message.length() > MAX_MESSAGE) {
-      int end = MAX_MESSAGE - "...".length();
-      message =
-          message.substring(0, Character.isLowSurrogate(message.charAt(end)) ? end - 1 : end)
-              + "...";
-    }
+    message = truncate(message);
   }
 
+  private static String truncate(String message) {
+    if (message.length() <= MAX_MESSAGE_LENGTH) {
+      return message;
+    }
+    int end = MAX_MESSAGE_LENGTH - ELLIPSIS.length();
+    if (Character.isLowSurrogate(message.charAt(end))) {
+      end--; // Do not split a surrogate pair.
+    }
+    return message.substring(0, end) + ELLIPSIS;
+  }
+
+  /** The Event for the health that a driver reports for a PVC. */
   public static HealthEvent of(VolumeHealthStatus health) {
     return health.isHealthy() ? RECOVERED : of("The driver reports", health);
   }
 
-  /** The Event for this health, whose message has this start, such as {@code Volume data has}. */
-  public static HealthEvent of(String start, VolumeHealthStatus health) {
-    return health.isHealthy()
-        ? new HealthEvent(RECOVERED.reason, "", start + " no condition", Priority.RECOVERY)
-        : new HealthEvent(
-            ABNORMAL,
-            keys(health),
-            start + " " + Joiner.on(", ").join(health.conditions()),
-            Priority.of(health));
+  /** The Event for this health, with a message prefix such as {@code Volume data has}. */
+  public static HealthEvent of(String prefix, VolumeHealthStatus health) {
+    if (health.isHealthy()) {
+      return new HealthEvent(
+          RECOVERED_REASON, NO_KEYS, prefix + " no condition", Priority.RECOVERY);
+    }
+    return new HealthEvent(
+        ABNORMAL_REASON,
+        keys(health),
+        prefix + " " + Joiner.on(", ").join(health.conditions()),
+        Priority.of(health));
   }
 
+  /** The Event for the health of a driver's storage backend. Unknown conditions are left out. */
   public static HealthEvent ofBackend(String driver, StorageHealthStatus health) {
-    String start = "The storage backend of driver " + driver + " has ";
+    String prefix = "The storage backend of driver " + driver + " has ";
     List<StorageHealthCondition> known =
         health.conditions().stream().filter(StorageHealthCondition::isKnown).toList();
     if (known.isEmpty()) {
-      return new HealthEvent(BACKEND_RECOVERED, "", start + "no condition", Priority.RECOVERY);
+      return new HealthEvent(
+          BACKEND_RECOVERED_REASON, NO_KEYS, prefix + "no condition", Priority.RECOVERY);
     }
     // A backend serves many volumes, so its Event has the highest priority.
     return new HealthEvent(
-        BACKEND_ABNORMAL,
+        BACKEND_ABNORMAL_REASON,
         keys(known, StorageHealthCondition::statusText),
-        start + Joiner.on(", ").join(known),
+        prefix + Joiner.on(", ").join(known),
         Priority.DATA_LOSS);
   }
 
+  /** The Event for a volume whose health is unknown, which names its last known conditions. */
   public static HealthEvent unknown(VolumeHealthStatus lastKnown) {
     String keys = keys(lastKnown);
     return new HealthEvent(
-        UNKNOWN,
+        UNKNOWN_REASON,
         keys,
         "The driver reports a status that is not known"
             + (keys.isEmpty() ? "" : ". Last known: " + keys),
         Priority.ROUTINE);
   }
 
-  /** The Event that presumably announced this stored health. */
+  /** The Event that a controller would have emitted when it stored this health. */
   public static HealthEvent ofStored(VolumeHealthStatus stored) {
     return stored.state() == HealthState.UNKNOWN ? unknown(VolumeHealthStatus.ABSENT) : of(stored);
   }
 
-  /**
-   * Parses the conditions that an Event reports; empty if its reason is not about health.
-   *
-   * @param keys the Event's annotation {@link #CONDITIONS}; empty if it has none
-   */
-  public static Optional<List<VolumeHealthCondition>> parse(
-      String reason, String message, String keys) {
-    if (Set.of(RECOVERED.reason, BACKEND_RECOVERED, "VolumeConditionNormal").contains(reason)) {
-      return Optional.of(List.of());
-    }
-    var legacy = VolumeHealthCondition.abnormal(message);
-    if (reason.equals(legacy.reason())) {
-      return Optional.of(List.of(legacy));
-    }
-    if (!Set.of(ABNORMAL, BACKEND_ABNORMAL, UNKNOWN, NOT_FOUND.reason).contains(reason)) {
-      return Optional.empty();
-    }
-    List<VolumeHealthCondition> conditions = conditionsIn(message, keys);
-    if (conditions.isEmpty() || !reason.endsWith("Abnormal")) {
-      conditions.add(new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, reason, message));
-    }
-    return Optional.of(conditions);
-  }
-
-  /**
-   * Parses the conditions in a message. They are written in sorted order, so a match that is out of
-   * order or not among the keys is part of the driver's text.
-   */
-  private static List<VolumeHealthCondition> conditionsIn(String message, String keys) {
-    List<String> listed = Splitter.on(", ").omitEmptyStrings().splitToList(keys);
-    var conditions = new ArrayList<VolumeHealthCondition>();
-    VolumeHealthCondition last = null;
-    int textStart = 0;
-    for (MatchResult match : CONDITION.matcher(message).results().toList()) {
-      var next =
-          new VolumeHealthCondition(
-              requireNonNull(SEVERITIES.get(match.group(1))), match.group(2), "");
-      if (last != null) {
-        if (!match.group().startsWith(",")
-            || next.compareTo(last) <= 0
-            || !(listed.isEmpty() || listed.contains(match.group(1) + "/" + match.group(2)))) {
-          continue;
-        }
-        conditions.add(last.with(last.reason(), message.substring(textStart, match.start())));
-      }
-      last = next;
-      textStart = match.end();
-    }
-    if (last != null) {
-      conditions.add(last.with(last.reason(), message.substring(textStart)));
-    }
-    return conditions;
+  /** An Event from before a restart. Only its reason and message are known. */
+  static HealthEvent ofListed(String reason, String message) {
+    return new HealthEvent(reason, NO_KEYS, message, Priority.ROUTINE);
   }
 
   private static String keys(VolumeHealthStatus health) {
@@ -174,43 +130,25 @@ public record HealthEvent(String reason, String conditions, String message, Prio
         .collect(Collectors.joining(", "));
   }
 
-  /** The severity of each known status of a volume or a storage backend, by its name in the API. */
-  private static Map<String, VolumeHealthStatusType> severitiesByStatus() {
-    var severities = ImmutableMap.<String, VolumeHealthStatusType>builder();
-    for (VolumeHealthStatusType status : VolumeHealthStatusType.values()) {
-      if (status != VolumeHealthStatusType.UNKNOWN) {
-        severities.put(status.value(), status);
-      }
-    }
-    for (StorageHealthStatusType status : StorageHealthStatusType.values()) {
-      if (status != StorageHealthStatusType.UNKNOWN) {
-        severities.put(status.value(), status.severity());
-      }
-    }
-    return severities.build();
-  }
-
   boolean isWarning() {
-    return !reason.equals(RECOVERED.reason) && !reason.equals(BACKEND_RECOVERED);
+    return !reason.equals(RECOVERED_REASON) && !reason.equals(BACKEND_RECOVERED_REASON);
   }
 
   boolean isAboutHealth() {
     return reason.contains("VolumeHealth") || reason.startsWith("StorageHealth");
   }
 
-  /** Whether a driver's text in the message would be read as a condition. */
-  boolean isAmbiguous() {
-    return message.contains(", ")
-        && !conditionsIn(message, "").equals(conditionsIn(message, conditions));
-  }
-
   /** Whether both Events report the same state, perhaps with different messages from the driver. */
   public boolean isSameState(HealthEvent other) {
-    return reason.equals(other.reason)
-        && (message.equals(other.message)
-            || (!conditions.isEmpty() && conditions.equals(other.conditions)));
+    if (!reason.equals(other.reason)) {
+      return false;
+    }
+    // A listed Event has no keys, so only its message can match.
+    boolean hasSameKeys = !conditionKeys.isEmpty() && conditionKeys.equals(other.conditionKeys);
+    return hasSameKeys || message.equals(other.message);
   }
 
+  /** Whether this is a Warning, and the other Event is a recovery or a less urgent Warning. */
   boolean isWorseThan(HealthEvent other) {
     return isWarning() && (!other.isWarning() || priority.compareTo(other.priority) < 0);
   }

@@ -74,10 +74,10 @@ class AnnouncedHealthTest {
     assertThat(emitted(HealthEvent.NOT_FOUND, "", "").conditions())
         .map(VolumeHealthCondition::statusText)
         .containsExactly("Unknown");
-    assertThat(HealthEvent.parse("VolumeHealthAbnormal", "other words", "").orElseThrow())
+    assertThat(HealthEventParser.parse("VolumeHealthAbnormal", "other words", "").orElseThrow())
         .map(VolumeHealthCondition::statusText)
         .containsExactly("Unknown");
-    assertThat(HealthEvent.parse("Provisioning", "", "")).isEmpty();
+    assertThat(HealthEventParser.parse("Provisioning", "", "")).isEmpty();
   }
 
   @Test
