@@ -68,20 +68,21 @@ public final class NodeHealthController extends HealthController {
   private static final String EVENT_SOURCE = "health-monitor-node";
 
   private final String node;
+  private final EventRecorder events;
   private final NodeContext context;
-  private final Map<String, TrackedPod> pods = new LinkedHashMap<>();
-  private final Map<String, String> uidByName = new HashMap<>();
+  private final Map<String, TrackedPod> podsByUid = new LinkedHashMap<>();
+  private final Map<String, String> uidByQualifiedName = new HashMap<>();
   private final TrackedStorage storage;
   private final boolean hasStorageEvents;
-  private boolean hasHadPods;
+  private boolean hasObservedPod;
 
   private NodeHealthController(Builder options) {
     super(options.log);
     node = options.node;
-    RequestQueue ofEvents = addQueue(new RateLimit(QPS, BURST), MAX_CONCURRENT);
-    RequestQueue ofPatches = addQueue(new RateLimit(QPS, BURST), MAX_CONCURRENT);
+    RequestQueue eventQueue = addQueue(new RateLimit(QPS, BURST), MAX_CONCURRENT);
+    RequestQueue patchQueue = addQueue(new RateLimit(QPS, BURST), MAX_CONCURRENT);
     hasStorageEvents = options.storageEvents;
-    var events = new EventRecorder(EVENT_SOURCE, ofEvents, ofEvents);
+    events = new EventRecorder(EVENT_SOURCE, eventQueue, /* historyQueue= */ eventQueue);
     context =
         new NodeContext(
             options.place,
@@ -89,7 +90,7 @@ public final class NodeHealthController extends HealthController {
             options.terminatingPods,
             Map.copyOf(options.checkByReason),
             events,
-            ofPatches);
+            patchQueue);
     storage = new TrackedStorage(context);
   }
 
@@ -120,25 +121,29 @@ public final class NodeHealthController extends HealthController {
       return;
     }
     String uid = ObjectFields.uid(pod);
-    String name = ObjectFields.namespace(pod) + "/" + ObjectFields.name(pod);
-    String predecessor = uidByName.getOrDefault(name, uid);
-    if (!predecessor.equals(uid)) {
-      forgetPod(predecessor);
+    String name = qualifiedName(ObjectFields.namespace(pod), ObjectFields.name(pod));
+    String previousUid = uidByQualifiedName.get(name);
+    if (previousUid != null && !previousUid.equals(uid)) {
+      forgetPod(previousUid);
     }
     if (PodFields.nodeName(pod).equals(node)) {
-      hasHadPods = true;
-      uidByName.put(name, uid);
-      pods.computeIfAbsent(uid, key -> new TrackedPod(uid, context)).observe(pod);
+      hasObservedPod = true;
+      uidByQualifiedName.put(name, uid);
+      podsByUid.computeIfAbsent(uid, key -> new TrackedPod(uid, context)).observe(pod);
     }
   }
 
   /** Records that a pod was deleted. */
   public synchronized void forgetPod(@Nullable String uid) {
-    TrackedPod gone = pods.remove(nullToEmpty(uid));
+    TrackedPod gone = podsByUid.remove(nullToEmpty(uid));
     if (gone != null) {
-      uidByName.remove(gone.pod().namespace() + "/" + gone.pod().name());
+      uidByQualifiedName.remove(qualifiedName(gone.pod().namespace(), gone.pod().name()));
       gone.forget();
     }
+  }
+
+  private static String qualifiedName(String namespace, String name) {
+    return namespace + "/" + name;
   }
 
   /**
@@ -168,7 +173,10 @@ public final class NodeHealthController extends HealthController {
         "metadata.uid or metadata.resourceVersion is missing; pass the object as the API server sent it");
   }
 
-  /** An object without a kind is accepted, because the items of a list have none. */
+  /**
+   * Whether the object names another kind. One without a kind passes, as the items of a list have
+   * none.
+   */
   private static boolean isOtherKind(JsonNode object, String expected) {
     String kind = object.path("kind").asText("");
     return !kind.isEmpty() && !kind.equals(expected);
@@ -182,7 +190,7 @@ public final class NodeHealthController extends HealthController {
 
   /** Returns all observed pods of this node. */
   public synchronized List<Pod> pods() {
-    return pods.values().stream().map(TrackedPod::pod).toList();
+    return podsByUid.values().stream().map(TrackedPod::pod).toList();
   }
 
   /**
@@ -191,7 +199,7 @@ public final class NodeHealthController extends HealthController {
    * Builder#terminatingPods(boolean)}, those that are terminating.
    */
   public synchronized List<Pod> podsWithMounts() {
-    return pods.values().stream().filter(TrackedPod::hasMounts).map(TrackedPod::pod).toList();
+    return podsByUid.values().stream().filter(TrackedPod::hasMounts).map(TrackedPod::pod).toList();
   }
 
   /**
@@ -216,7 +224,7 @@ public final class NodeHealthController extends HealthController {
         "no checks were passed for volume %s; pass UNKNOWN for one that failed",
         volume);
     time.advance(now);
-    if (!hasHadPods) {
+    if (!hasObservedPod) {
       log.warnOnce(
           "pods",
           "no health can be written: no pod of node \""
@@ -242,12 +250,12 @@ public final class NodeHealthController extends HealthController {
     if (hasStorageEvents) {
       namespaces.add(EventSubject.CLUSTER_NAMESPACE);
     }
-    context.events().history.load(namespaces);
+    events.history().load(namespaces);
   }
 
   /** Returns whether the first attempt of {@link #loadEventHistory} is still running. */
   public synchronized boolean isLoadingEventHistory() {
-    return context.events().history.isLoading();
+    return events.history().isLoading();
   }
 
   /**
@@ -267,7 +275,7 @@ public final class NodeHealthController extends HealthController {
 
   @Override
   void tidyUp() {
-    context.events().history.tidyUp();
+    events.history().tidyUp();
   }
 
   /**
@@ -298,16 +306,23 @@ public final class NodeHealthController extends HealthController {
               + "\" to observeCsiNode first");
     }
     storage.report(driver, report, now);
+    if (hasStorageEvents) {
+      announceStorage(driver, report);
+    }
+  }
+
+  private void announceStorage(String driver, StorageHealthReport report) {
     StorageHealthStatus health = storage.health().get(driver);
-    if (hasStorageEvents
-        && health != null
-        && (!report.isUnknown() || health.state() == HealthState.UNHEALTHY)) {
-      context
-          .events()
-          .announce(
-              EventSubject.ofBackend(node, driver),
-              HealthEvent.ofBackend(driver, health),
-              () -> HealthEvent.ofBackend(driver, StorageHealthStatus.ABSENT));
+    if (health == null) {
+      return; // No report has said anything about this driver yet.
+    }
+    // An unknown report may continue a Warning, but must not announce a recovery.
+    boolean hasKnownHealth = !report.isUnknown() || health.state() == HealthState.UNHEALTHY;
+    if (hasKnownHealth) {
+      events.announce(
+          EventSubject.ofBackend(node, driver),
+          HealthEvent.ofBackend(driver, health),
+          () -> HealthEvent.ofBackend(driver, StorageHealthStatus.ABSENT));
     }
   }
 
@@ -334,18 +349,18 @@ public final class NodeHealthController extends HealthController {
 
   /** Returns the number of volumes and backends with a transition whose Event is still pending. */
   public synchronized long pendingEvents() {
-    return context.events().pending();
+    return events.pending();
   }
 
   /** Returns the number of pods and CSINodes with a transition that is not stored yet. */
   public synchronized long pendingWrites() {
-    return Stream.concat(pods.values().stream(), Stream.of(storage))
+    return Stream.concat(podsByUid.values().stream(), Stream.of(storage))
         .filter(NodeObject::hasPendingWrite)
         .count();
   }
 
   private Optional<TrackedPod> pod(String uid) {
-    return Optional.ofNullable(pods.get(uid));
+    return Optional.ofNullable(podsByUid.get(uid));
   }
 
   /**

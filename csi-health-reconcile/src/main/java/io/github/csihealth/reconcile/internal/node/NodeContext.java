@@ -9,7 +9,10 @@ import java.util.Map;
 /**
  * The options, Event recorder and patch queue that the pods and the CSINode of a node share.
  *
- * @param checkByReason the check that reports a reason, where that is declared
+ * @param place where the health of pods is stored
+ * @param keepsTerminatingPods whether a terminating pod keeps its health
+ * @param checkByReason the name of the check that reports each reason, for the reasons that the
+ *     user has declared
  */
 public record NodeContext(
     HealthPlace place,

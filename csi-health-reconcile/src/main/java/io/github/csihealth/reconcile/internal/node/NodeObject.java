@@ -7,18 +7,20 @@ import io.github.csihealth.reconcile.internal.queue.ControllerLog;
 import io.github.csihealth.reconcile.internal.write.ObjectWriter;
 import io.github.csihealth.reconcile.internal.write.WriteTask;
 import java.time.Duration;
+import java.util.List;
 
 /** A pod or a CSINode, which schedules its own writes. */
 public abstract class NodeObject<T> extends ObjectWriter<T, NodePatch> {
-  final NodeContext node;
+  final NodeContext context;
   final ControllerLog log;
   private final WriteTask<NodePatch> task;
 
-  NodeObject(String uid, T empty, NodeContext node) {
-    super(uid, empty, node.patches().time, Duration.ZERO);
-    this.node = node;
-    log = node.patches().log;
-    task = new WriteTask<>(this, node.patches(), reason -> refresh());
+  /** Creates a writer, whose copy of the object is {@code empty} until the first is observed. */
+  NodeObject(String uid, T empty, NodeContext context) {
+    super(uid, empty, context.patches().time(), /* maxCacheLag= */ Duration.ZERO);
+    this.context = context;
+    log = context.patches().log();
+    task = new WriteTask<>(this, context.patches(), reason -> refresh());
   }
 
   public void observe(JsonNode json) {
@@ -28,12 +30,15 @@ public abstract class NodeObject<T> extends ObjectWriter<T, NodePatch> {
 
   /** Schedules or cancels the next write, after a change of the object or of its desired health. */
   void refresh() {
-    missingWrites().stream()
-        .findFirst()
-        .map(NodePatch::priority)
-        .ifPresentOrElse(task::schedule, task::cancel);
+    List<NodePatch> mostUrgentFirst = missingWrites();
+    if (mostUrgentFirst.isEmpty()) {
+      task.cancel();
+    } else {
+      task.schedule(mostUrgentFirst.get(0).priority());
+    }
   }
 
+  /** Whether a transition is not stored yet. A change of messages alone does not count. */
   public boolean hasPendingWrite() {
     return missingWrites().stream().anyMatch(write -> write.change() != HealthChange.MESSAGES);
   }

@@ -9,22 +9,31 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** A patch of a pod or a CSINode, or the read that precedes it after a conflict. */
+/**
+ * A patch of a pod or a CSINode, or the read that precedes it after a conflict.
+ *
+ * @param priority the priority of the transition; a patch of messages alone is always routine
+ * @param patchBuilder builds the patch, which is put off until the patch is sent
+ * @param readsFirst whether to send a GET instead, because the patch would be built from an
+ *     outdated copy of the object
+ */
 record NodePatch(
     String part,
     Object content,
     HealthChange change,
     Priority priority,
-    Supplier<HealthPatch> source,
-    boolean isRead)
+    Supplier<HealthPatch> patchBuilder,
+    boolean readsFirst)
     implements Write {
 
   NodePatch {
-    priority = change == HealthChange.MESSAGES ? Priority.ROUTINE : priority;
+    if (change == HealthChange.MESSAGES) {
+      priority = Priority.ROUTINE;
+    }
   }
 
   /** Returns the patches that change something, the most urgent first. */
-  static List<NodePatch> inOrder(Stream<NodePatch> patches) {
+  static List<NodePatch> neededByUrgency(Stream<NodePatch> patches) {
     return patches
         .filter(patch -> patch.change != HealthChange.NONE)
         .sorted(Comparator.comparing(NodePatch::priority))
@@ -32,8 +41,18 @@ record NodePatch(
   }
 
   @Override
+  public boolean isRead() {
+    return readsFirst;
+  }
+
+  @Override
   public HealthPatch patch() {
-    HealthPatch patch = source.get();
-    return isRead ? new HealthPatch(patch.path().replaceFirst("/status$", ""), "") : patch;
+    HealthPatch patch = patchBuilder.get();
+    return readsFirst ? asGet(patch) : patch;
+  }
+
+  /** Returns a GET of the patch's object: a request without the subresource and without a body. */
+  private static HealthPatch asGet(HealthPatch patch) {
+    return new HealthPatch(patch.path().replaceFirst("/status$", ""), /* body= */ "");
   }
 }

@@ -35,20 +35,29 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
    * One version of the pod. Its JSON is kept only for status patches, which repeat the entries of
    * the other volumes.
    */
-  record Copy(Pod pod, boolean hasMounts, String json) {}
+  record Copy(Pod pod, boolean hasMounts, String json) {
+    static Copy unobserved(String uid) {
+      var pod = new Pod(/* namespace= */ "", /* name= */ "", uid, Map.of(), List.of());
+      return new Copy(pod, /* hasMounts= */ false, /* json= */ "");
+    }
+  }
 
+  /** The volumes that have had a report, by their name in the pod. */
   private final Map<String, TrackedVolume> volumes = new HashMap<>();
+
+  /** The volumes that have no health until their next report, whatever the pod stores. */
   private final Set<String> ignored = new HashSet<>();
+
   private boolean isForgotten;
 
-  public TrackedPod(String uid, NodeContext node) {
-    super(uid, new Copy(new Pod("", "", uid, Map.of(), List.of()), false, ""), node);
+  public TrackedPod(String uid, NodeContext context) {
+    super(uid, Copy.unobserved(uid), context);
   }
 
   @Override
   public void observe(JsonNode json) {
     super.observe(json);
-    if (node.place() != HealthPlace.ANNOTATION && !pod().annotatedHealth().isEmpty()) {
+    if (context.place() != HealthPlace.ANNOTATION && !pod().annotatedHealth().isEmpty()) {
       log.warnThrottled(
           "annotation",
           "the annotation %s of %s is not maintained; remove it, or enable annotations"
@@ -56,6 +65,7 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
     }
   }
 
+  /** Drops all volumes if the pod is gone or has no mounts, and then schedules the next write. */
   @Override
   void refresh() {
     if (isForgotten || !hasMounts()) {
@@ -64,45 +74,60 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
     super.refresh();
   }
 
+  /** Records the results of a volume's checks. Does nothing while the pod has no mounts. */
   public void report(String name, Map<String, VolumeHealthReport> checks, Instant now) {
-    String start = describe(name) + " has";
+    Pod.Volume spec = requireVolume(name);
     if (!hasMounts()) {
       return;
     }
     ignored.remove(name);
     TrackedVolume volume =
-        volumes.computeIfAbsent(name, key -> new TrackedVolume(stored(name), node.checkByReason()));
-    boolean isFirst = !volume.hasResult();
+        volumes.computeIfAbsent(
+            name, key -> new TrackedVolume(stored(name), context.checkByReason()));
+    boolean hadResult = volume.hasResult();
     VolumeHealthStatus before = volume.health();
-    volume.report(checks, node.version(), now);
-    if (isFirst || !volume.health().equals(before)) {
-      HealthEvent earlier = HealthEvent.of(start, AdverseHealth.of(before));
-      HealthEvent event = HealthEvent.of(start, AdverseHealth.of(volume.health()));
-      // Without a result, this would announce a recovery from a Warning before a restart.
-      if (volume.hasResult()) {
-        node.events().announce(subject(name), event, () -> earlier);
-      }
-      if (!event.isSameState(earlier)) {
-        log.info(this + ": " + event.message());
-      }
-      if (change(before, volume.health()) != HealthChange.MESSAGES) {
-        transitioned();
-      }
-      refresh();
+    volume.report(checks, context.version(), now);
+    if (hadResult && volume.health().equals(before)) {
+      return;
     }
+    announce(spec, volume, before);
+    if (change(before, volume.health()) != HealthChange.MESSAGES) {
+      transitioned();
+    }
+    refresh();
   }
 
-  private String describe(String name) {
+  private Pod.Volume requireVolume(String name) {
     var volume = pod().volumes().stream().filter(each -> each.name().equals(name)).findFirst();
     checkArgument(
         volume.isPresent(),
         "%s has no PVC or CSI volume \"%s\"; pass a name from spec.volumes",
         this,
         name);
-    String claim = volume.get().claimName();
-    return "Volume " + name + (claim.isEmpty() ? "" : " (PVC " + claim + ")");
+    return volume.get();
   }
 
+  /** Passes the volume's health to the Event recorder, and logs it if its state has changed. */
+  private void announce(Pod.Volume spec, TrackedVolume volume, VolumeHealthStatus before) {
+    String prefix = messagePrefix(spec);
+    HealthEvent earlier = HealthEvent.of(prefix, AdverseHealth.of(before));
+    HealthEvent event = HealthEvent.of(prefix, AdverseHealth.of(volume.health()));
+    // The Event waits for a result. Until then, having no conditions does not show that the volume
+    // has recovered from a Warning before a restart.
+    if (volume.hasResult()) {
+      context.events().announce(subject(spec.name()), event, () -> earlier);
+    }
+    if (!event.isSameState(earlier)) {
+      log.info(this + ": " + event.message());
+    }
+  }
+
+  private static String messagePrefix(Pod.Volume spec) {
+    String claim = spec.claimName().isEmpty() ? "" : " (PVC " + spec.claimName() + ")";
+    return "Volume " + spec.name() + claim + " has";
+  }
+
+  /** Stops monitoring a volume until its next report. */
   public void ignore(String volume) {
     if (ignored.add(volume)) {
       drop(volume);
@@ -111,6 +136,7 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
     }
   }
 
+  /** Stops all writes and Events, because the pod was deleted. */
   public void forget() {
     isForgotten = true;
     refresh();
@@ -118,9 +144,10 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
 
   private void drop(String volume) {
     volumes.remove(volume);
-    node.events().forget(subject(volume));
+    context.events().forget(subject(volume));
   }
 
+  /** The health according to the reports so far; before the first one, the stored health. */
   public VolumeHealthStatus health(String volume) {
     if (!hasMounts() || ignored.contains(volume)) {
       return VolumeHealthStatus.ABSENT;
@@ -130,11 +157,11 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
   }
 
   public VolumeHealthStatus earlierWarning(String volume) {
-    return node.events().history.lastAnnounced(subject(volume));
+    return context.events().history().lastAnnounced(subject(volume));
   }
 
   private VolumeHealthStatus stored(String volume) {
-    return switch (node.place()) {
+    return switch (context.place()) {
       case STATUS -> pod().volumeHealth().getOrDefault(volume, VolumeHealthStatus.ABSENT);
       case ANNOTATION -> pod().annotatedHealth().getOrDefault(volume, VolumeHealthStatus.ABSENT);
       default -> VolumeHealthStatus.ABSENT;
@@ -143,63 +170,67 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
 
   @Override
   protected List<NodePatch> missingWrites() {
-    if (isForgotten || node.place() == HealthPlace.NONE) {
+    if (isForgotten || context.place() == HealthPlace.NONE) {
       return List.of();
     }
-    // The status of other volumes may belong to another writer.
-    return node.place() == HealthPlace.STATUS
-        ? NodePatch.inOrder(volumes.keySet().stream().map(this::toStatus))
-        : toAnnotation();
+    return context.place() == HealthPlace.STATUS ? statusPatches() : annotationPatches();
   }
 
-  private NodePatch toStatus(String volume) {
+  /** Patches only volumes that have had a report, because the others may have another writer. */
+  private List<NodePatch> statusPatches() {
+    return NodePatch.neededByUrgency(volumes.keySet().stream().map(this::statusPatchFor));
+  }
+
+  private NodePatch statusPatchFor(String volume) {
     VolumeHealthStatus health = health(volume);
     return new NodePatch(
         volume,
         health.conditions(),
         change(stored(volume), health),
         Priority.of(health),
-        () -> HealthPatch.ofPod(newest().json, volume, health, node.version()),
-        hasConflict());
+        () -> HealthPatch.ofPod(newest().json(), volume, health, context.version()),
+        /* readsFirst= */ hasConflict());
   }
 
   /**
-   * Returns the patch that the annotation needs, if any. An unreadable annotation stays unknown
-   * until a check has a result.
+   * Returns the one patch that the annotation needs, or none. A volume whose health is unknown
+   * causes no patch, so an unreadable annotation stays until a check has a result.
    */
-  private List<NodePatch> toAnnotation() {
+  private List<NodePatch> annotationPatches() {
     Map<String, VolumeHealthStatus> wanted =
         PodHealthAnnotation.storable(
             Maps.toMap(
                 Lists.transform(pod().volumes(), Pod.Volume::name),
                 name -> AdverseHealth.of(health(name))));
-    Stream<NodePatch> patches =
+    Stream<NodePatch> candidates =
         Sets.union(wanted.keySet(), pod().annotatedHealth().keySet()).stream()
             .filter(name -> health(name).state() != HealthState.UNKNOWN)
-            .map(
-                name -> {
-                  VolumeHealthStatus health = wanted.getOrDefault(name, VolumeHealthStatus.ABSENT);
-                  return new NodePatch(
-                      PodHealthAnnotation.NAME,
-                      wanted,
-                      change(stored(name), health),
-                      Priority.of(health),
-                      () -> PodHealthAnnotation.patch(pod(), wanted),
-                      false);
-                });
-    return NodePatch.inOrder(patches).stream().limit(1).toList();
+            .map(name -> annotationPatchFor(name, wanted));
+    // Each candidate writes the whole annotation, so only the most urgent one is needed.
+    return NodePatch.neededByUrgency(candidates).stream().limit(1).toList();
   }
 
-  /**
-   * Classifies a change of health. A different transition time counts as a change of conditions,
-   * because the volume has recovered and failed again.
-   */
+  /** Returns a patch of the whole annotation, with the change and the priority of one volume. */
+  private NodePatch annotationPatchFor(String volume, Map<String, VolumeHealthStatus> wanted) {
+    VolumeHealthStatus health = wanted.getOrDefault(volume, VolumeHealthStatus.ABSENT);
+    return new NodePatch(
+        PodHealthAnnotation.NAME,
+        wanted,
+        change(stored(volume), health),
+        Priority.of(health),
+        () -> PodHealthAnnotation.patch(pod(), wanted),
+        /* readsFirst= */ false);
+  }
+
+  /** Classifies a change of health. Adding or removing Healthy counts as a change of conditions. */
   private static HealthChange change(VolumeHealthStatus from, VolumeHealthStatus to) {
-    return from.isReportedHealthy() == to.isReportedHealthy()
-            && (to.isHealthy()
-                || Objects.equals(from.lastTransitionTime(), to.lastTransitionTime()))
-        ? HealthChange.between(from, to)
-        : HealthChange.CONDITIONS;
+    if (from.isReportedHealthy() != to.isReportedHealthy()) {
+      return HealthChange.CONDITIONS;
+    }
+    if (!to.isHealthy() && !Objects.equals(from.lastTransitionTime(), to.lastTransitionTime())) {
+      return HealthChange.CONDITIONS; // The volume may have recovered and failed again.
+    }
+    return HealthChange.between(from, to);
   }
 
   private EventSubject subject(String volume) {
@@ -209,20 +240,21 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
   }
 
   public boolean hasMounts() {
-    return newest().hasMounts;
+    return newest().hasMounts();
   }
 
   public Pod pod() {
-    return newest().pod;
+    return newest().pod();
   }
 
   @Override
   protected Copy read(JsonNode json) {
-    return new Copy(
-        Pod.fromTree(json),
+    Pod pod = Pod.fromTree(json);
+    boolean hasMounts =
         Pod.hasMountedVolumes(json)
-            || (node.keepsTerminatingPods() && ObjectFields.isTerminating(json)),
-        node.place() == HealthPlace.STATUS ? json.toString() : "");
+            || (context.keepsTerminatingPods() && ObjectFields.isTerminating(json));
+    String keptJson = context.place() == HealthPlace.STATUS ? json.toString() : "";
+    return new Copy(pod, hasMounts, keptJson);
   }
 
   @Override

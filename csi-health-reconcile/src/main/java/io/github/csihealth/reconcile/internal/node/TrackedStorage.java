@@ -20,27 +20,33 @@ import java.util.TreeMap;
 
 /** What the drivers of a node report about their storage backends, and what its CSINode stores. */
 public final class TrackedStorage extends NodeObject<TrackedStorage.Copy> {
-  record Copy(CsiNode csiNode, String json) {}
+  /** One version of the CSINode. Patches need its JSON, to repeat the entries of other drivers. */
+  record Copy(CsiNode csiNode, String json) {
+    static Copy unobserved() {
+      return new Copy(new CsiNode("", Set.of(), Map.of(), List.of()), /* json= */ "");
+    }
+  }
 
+  /** The health according to the reports so far, by driver name. */
   private final Map<String, StorageHealthStatus> byDriver = new TreeMap<>();
 
-  public TrackedStorage(NodeContext node) {
-    super("", new Copy(new CsiNode("", Set.of(), Map.of(), List.of()), ""), node);
+  public TrackedStorage(NodeContext context) {
+    super(/* uid= */ "", Copy.unobserved(), context);
   }
 
   public boolean isObserved() {
-    return !newest().json.isEmpty();
+    return !newest().json().isEmpty();
   }
 
   public void report(String driver, StorageHealthReport report, Instant now) {
     StorageHealthStatus before = byDriver.getOrDefault(driver, stored(driver));
-    StorageHealthStatus next = HealthReconciler.reconcile(before, report, now, node.version());
+    StorageHealthStatus next = HealthReconciler.reconcile(before, report, now, context.version());
     if (report.isUnknown() && next.equals(before)) {
-      return;
+      return; // Nothing was learned, so the stored health must not count as reported.
     }
     byDriver.put(driver, next);
     HealthChange change = change(before, next);
-    if (change != HealthChange.NONE && change != HealthChange.MESSAGES) {
+    if (change == HealthChange.CONDITIONS || change == HealthChange.RECOVERED) {
       log.info("the storage health of driver " + driver + " is " + report);
       transitioned();
     }
@@ -52,16 +58,19 @@ public final class TrackedStorage extends NodeObject<TrackedStorage.Copy> {
   }
 
   private StorageHealthStatus stored(String driver) {
-    return newest().csiNode.storageHealth().getOrDefault(driver, StorageHealthStatus.ABSENT);
+    return newest().csiNode().storageHealth().getOrDefault(driver, StorageHealthStatus.ABSENT);
   }
 
   @Override
   protected List<NodePatch> missingWrites() {
-    return NodePatch.inOrder(byDriver.keySet().stream().map(this::patchFor));
+    return NodePatch.neededByUrgency(byDriver.keySet().stream().map(this::patchFor));
   }
 
+  /**
+   * Returns the patch that stores a driver's health, or removes it if the driver is not registered.
+   */
   private NodePatch patchFor(String driver) {
-    boolean isRegistered = newest().csiNode.drivers().contains(driver);
+    boolean isRegistered = newest().csiNode().drivers().contains(driver);
     StorageHealthStatus wanted =
         isRegistered ? requireNonNull(byDriver.get(driver)) : StorageHealthStatus.ABSENT;
     // A backend serves many volumes, so its patch has the highest priority.
@@ -70,14 +79,16 @@ public final class TrackedStorage extends NodeObject<TrackedStorage.Copy> {
         wanted.conditions(),
         change(stored(driver), wanted),
         Priority.DATA_LOSS,
-        () -> HealthPatch.ofCsiNode(newest().json, driver, wanted, node.version()),
-        hasConflict());
+        () -> HealthPatch.ofCsiNode(newest().json(), driver, wanted, context.version()),
+        /* readsFirst= */ hasConflict());
   }
 
+  /** Classifies a change of health. Adding or removing Healthy counts as a change of conditions. */
   private static HealthChange change(StorageHealthStatus from, StorageHealthStatus to) {
-    return from.isReportedHealthy() == to.isReportedHealthy()
-        ? HealthChange.between(from, to)
-        : HealthChange.CONDITIONS;
+    if (from.isReportedHealthy() != to.isReportedHealthy()) {
+      return HealthChange.CONDITIONS;
+    }
+    return HealthChange.between(from, to);
   }
 
   @Override
@@ -88,6 +99,6 @@ public final class TrackedStorage extends NodeObject<TrackedStorage.Copy> {
 
   @Override
   protected ObjectId id() {
-    return new ObjectId("CSINode", "csinodes", "", newest().csiNode.name());
+    return new ObjectId("CSINode", "csinodes", /* namespace= */ "", newest().csiNode().name());
   }
 }

@@ -39,9 +39,18 @@ final class TrackedVolume {
       if (check == null) {
         inherited.add(condition);
       } else {
-        record(check, VolumeHealthReport.UNKNOWN.after(VolumeHealthReport.of(condition)));
+        seedWithStored(check, condition);
       }
     }
+  }
+
+  /**
+   * Records a stored condition as if its check had reported it and then failed. The condition thus
+   * stays until that check succeeds.
+   */
+  private void seedWithStored(String check, VolumeHealthCondition condition) {
+    VolumeHealthReport earlier = VolumeHealthReport.of(condition);
+    record(check, VolumeHealthReport.UNKNOWN.after(earlier));
   }
 
   private void record(String check, VolumeHealthReport report) {
@@ -50,18 +59,39 @@ final class TrackedVolume {
 
   void report(Map<String, VolumeHealthReport> checks, KubernetesVersion version, Instant now) {
     checks.forEach(this::record);
-    VolumeHealthReport all = VolumeHealthReport.combine(List.copyOf(byCheck.values()));
-    inherited.removeIf(
-        condition ->
-            !all.isUnknown() || Collections.binarySearch(all.conditions(), condition) >= 0);
-    List<VolumeHealthCondition> conditions = all.addedTo(List.copyOf(inherited));
-    hasResult |= !conditions.isEmpty() || !all.isUnknown();
-    if (!conditions.isEmpty() || health.state() == HealthState.UNHEALTHY) {
-      health = HealthReconciler.reconcile(health, VolumeHealthReport.of(conditions), now);
+    VolumeHealthReport combined = VolumeHealthReport.combine(List.copyOf(byCheck.values()));
+    boolean haveAllSucceeded = !combined.isUnknown();
+    if (haveAllSucceeded) {
+      inherited.clear();
+    } else {
+      // A check that reports an inherited condition takes it over, and can clear it later.
+      inherited.removeIf(condition -> hasStatusAndReason(combined, condition));
     }
-    if (conditions.isEmpty()) {
-      health = HealthReconciler.reconcile(health, all, now, version); // Healthy or unknown.
+    List<VolumeHealthCondition> adverse = combined.addedTo(List.copyOf(inherited));
+    if (haveAllSucceeded || !adverse.isEmpty()) {
+      hasResult = true;
     }
+    if (adverse.isEmpty()) {
+      setHealthyOrUnknown(combined, version, now);
+    } else {
+      health = HealthReconciler.reconcile(health, VolumeHealthReport.of(adverse), now);
+    }
+  }
+
+  private static boolean hasStatusAndReason(
+      VolumeHealthReport report, VolumeHealthCondition condition) {
+    // The conditions are sorted by status and reason, and their order ignores messages.
+    return Collections.binarySearch(report.conditions(), condition) >= 0;
+  }
+
+  private void setHealthyOrUnknown(
+      VolumeHealthReport combined, KubernetesVersion version, Instant now) {
+    if (health.state() == HealthState.UNHEALTHY) {
+      // Clear the adverse conditions first. Their own checks have succeeded, but if another check
+      // has failed, the combined report is unknown and would keep them.
+      health = HealthReconciler.reconcile(health, VolumeHealthReport.HEALTHY, now);
+    }
+    health = HealthReconciler.reconcile(health, combined, now, version);
   }
 
   /** Whether any report so far has left the volume healthy or unhealthy, instead of unknown. */
