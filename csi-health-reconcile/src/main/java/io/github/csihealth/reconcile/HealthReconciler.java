@@ -102,13 +102,13 @@ public final class HealthReconciler {
     requireNonNull(now, "now");
     requireNonNull(version, "version");
     var conditions =
-        conditions(
+        conditionsToStore(
             stored,
             report,
             version,
             unknown ->
                 new VolumeHealthCondition(unknown.status(), unknown.reason(), unknown.message()));
-    boolean isHealthy = saysHealthy(stored, report, version);
+    boolean isHealthy = storesHealthy(stored, report, version);
     HealthChange change =
         isHealthy == stored.isReportedHealthy()
             ? HealthChange.between(stored.conditions(), conditions)
@@ -127,7 +127,7 @@ public final class HealthReconciler {
    *
    * @param storable turns an unknown condition into one that the API server accepts
    */
-  private static <C extends HealthCondition<C>> List<C> conditions(
+  private static <C extends HealthCondition<C>> List<C> conditionsToStore(
       Health<C> stored,
       HealthReport<C> report,
       KubernetesVersion version,
@@ -136,23 +136,32 @@ public final class HealthReconciler {
       return report.conditions();
     }
     if (!report.conditions().isEmpty()) {
-      return report.addedTo(stored.conditions());
+      return report.addedTo(stored.conditions()); // The report is unknown only in part.
     }
-    return version == KubernetesVersion.V1_37 || stored.state() == HealthState.UNHEALTHY
-        ? stored.conditions()
-        : List.copyOf(new TreeSet<>(report.unknownConditions().stream().map(storable).toList()));
+    // The report is wholly unknown. v1.37 cannot store that, and it clears no adverse condition.
+    if (version == KubernetesVersion.V1_37 || stored.state() == HealthState.UNHEALTHY) {
+      return stored.conditions();
+    }
+    return List.copyOf(new TreeSet<>(report.unknownConditions().stream().map(storable).toList()));
   }
 
-  private static boolean saysHealthy(
+  /** Whether to store an explicit {@code Healthy}. For v1.37 it is kept, but never added. */
+  private static boolean storesHealthy(
       Health<?> stored, Health<?> report, KubernetesVersion version) {
     return report.isHealthy()
         && (version != KubernetesVersion.V1_37 || stored.state() == HealthState.REPORTED_HEALTHY);
   }
 
+  /** The time of a transition that happens now. Clock skew does not move a stored time back. */
   private static Instant transitionTime(@Nullable Instant stored, Instant now) {
-    return stored != null && stored.isAfter(now) && !stored.isAfter(now.plus(MAX_CLOCK_SKEW))
-        ? stored
-        : now;
+    if (stored != null && isAheadWithinSkew(stored, now)) {
+      return stored;
+    }
+    return now;
+  }
+
+  private static boolean isAheadWithinSkew(Instant time, Instant now) {
+    return time.isAfter(now) && !time.isAfter(now.plus(MAX_CLOCK_SKEW));
   }
 
   /**
@@ -189,20 +198,21 @@ public final class HealthReconciler {
     requireNonNull(report, "report");
     requireNonNull(now, "now");
     requireNonNull(version, "version");
-    var conditions = conditions(stored, report, version, HealthReconciler::storable);
-    boolean isHealthy = saysHealthy(stored, report, version);
+    var conditions = conditionsToStore(stored, report, version, HealthReconciler::storable);
+    boolean isHealthy = storesHealthy(stored, report, version);
     if (isHealthy == stored.isReportedHealthy()
         && HealthChange.between(stored.conditions(), conditions) == HealthChange.NONE) {
       return stored;
     }
     return new StorageHealthStatus(
         conditions.stream()
-            .map(condition -> condition.since(transitionTime(stored, condition, now)))
+            .map(condition -> condition.since(keptTransitionTime(stored, condition, now)))
             .toList(),
         isHealthy,
         now);
   }
 
+  /** Returns an unknown condition without the values that the API server would reject. */
   private static StorageHealthCondition storable(StorageHealthCondition unknown) {
     return new StorageHealthCondition(
         StorageHealthStatusType.UNKNOWN,
@@ -210,10 +220,13 @@ public final class HealthReconciler {
         unknown.message(),
         unknown.accessMode() == AccessMode.UNKNOWN ? null : unknown.accessMode(),
         unknown.volumeMode() == VolumeMode.UNKNOWN ? null : unknown.volumeMode(),
-        null);
+        /* lastTransitionTime= */ null);
   }
 
-  private static Instant transitionTime(
+  /**
+   * The transition time of the stored condition with the same key; {@code now} if there is none.
+   */
+  private static Instant keptTransitionTime(
       StorageHealthStatus stored, StorageHealthCondition condition, Instant now) {
     int index = Collections.binarySearch(stored.conditions(), condition);
     Instant time = index < 0 ? null : stored.conditions().get(index).lastTransitionTime();
